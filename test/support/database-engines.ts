@@ -43,9 +43,7 @@ const FOREIGN: DatabaseEngine = {
   name: 'shards over postgres_fdw',
   create: async () => {
     const { url } = await POSTGRES.create();
-    const connections = new Connections(url, 'test', 1, () => {});
-    await connections.session(openSchema).finally(() => connections.close());
-    spreadOverForeignTables(url);
+    await spreadOverForeignTables(url);
     return new TestDatabase(url, true);
   },
 };
@@ -59,11 +57,18 @@ const GIVEN: DatabaseEngine | undefined =
 export const DEFAULT_ENGINE: DatabaseEngine = GIVEN ?? POSTGRES;
 export const DATABASE_ENGINES: readonly DatabaseEngine[] = GIVEN ? [GIVEN] : [POSTGRES, FOREIGN];
 
+/** Creates or migrates the tables, without sharding them. */
+export async function createTables(url: string): Promise<void> {
+  const connections = new Connections(url, 'test', 1, () => {});
+  await connections.session(openSchema).finally(() => connections.close());
+}
+
 /**
  * Moves keys and events to foreign tables. Each foreign server has its own connection, snapshot and commit, like a worker of a
  * sharded engine, although all lead back to schemas of the same database.
  */
-export function spreadOverForeignTables(url: string): void {
+export async function spreadOverForeignTables(url: string): Promise<void> {
+  await createTables(url);
   const { port, pathname, username } = new URL(url);
   const shards = Array.from({ length: FOREIGN_SHARDS }, (_, i) => `shard${i}`);
   const servers = shards.flatMap((shard) => [

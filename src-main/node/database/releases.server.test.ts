@@ -4,27 +4,38 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { responseTo } from '../../../test/releases/database-responses.ts';
 import { etcdctl, onPath, ROOT, TestCluster } from '../../../test/support/cluster.ts';
-import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
+import {
+  spreadOverForeignTables,
+  type TestDatabase,
+} from '../../../test/support/database-engines.ts';
+import { hasPostgres } from '../../../test/support/postgres.ts';
 
 const FOLDER = join(ROOT, 'test/releases');
 const RELEASES = readdirSync(FOLDER).filter((name) =>
   existsSync(join(FOLDER, name, 'database.sql')),
 );
 
-test.skipIf(!hasPostgres || !onPath('etcdctl')).each(RELEASES)(
-  'the database of release %s opens with its keys, history, leases and users',
-  async (release) => {
+const CASES = RELEASES.flatMap((release) => [
+  [release, 'as it is'],
+  [release, 'sharded'],
+]);
+
+test.skipIf(!hasPostgres || !onPath('etcdctl')).each(CASES)(
+  'the database of release %s opens %s with its keys, history, leases and users',
+  async (release, how) => {
     const read = (file: string) => readFileSync(join(FOLDER, release, file), 'utf8');
-    const postgres = await sharedPostgres();
-    const cluster = await TestCluster.prepare({ engine: 'database', postgres });
+    const cluster = await TestCluster.prepare({ engine: 'database' });
     onTestFinished(() => cluster.dispose());
-    postgres.sql(read('database.sql'));
-    await cluster.start();
+    const database = cluster.database as TestDatabase;
+    database.sql(read('database.sql'));
+    if (how === 'sharded' && !database.isSharded) await spreadOverForeignTables(database.url);
+    await cluster.at(0).start(...(how === 'sharded' ? ['--shard-database'] : []));
 
     const { endpoints } = cluster;
     for (const [command, response] of JSON.parse(read('database.json')) as [string, unknown][]) {
       expect(responseTo(endpoints, command), command).toEqual(response);
     }
     expect(etcdctl(endpoints, '--user', 'root:secret', 'put', '/today', 'new').stdout).toBe('OK\n');
+    expect(database.sql('SELECT format FROM head')).toEqual([how === 'sharded' ? '3' : '2']);
   },
 );

@@ -68,8 +68,8 @@ export class Sweeper {
       values: [BigInt.asIntN(64, nodeId)],
     });
     if (claim === undefined) return;
-    await this.#endLeases();
     await upkeep.tidy();
+    await this.#endLeases();
     if (numberOf(claim[0]) < tracker.compacted) await upkeep.cleanTo(tracker.compacted);
   }
 

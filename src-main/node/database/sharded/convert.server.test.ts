@@ -1,13 +1,12 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
+  createTables,
   DEFAULT_ENGINE,
   spreadOverForeignTables,
 } from '../../../../test/support/database-engines.ts';
 import { hasPostgres, sharedPostgres } from '../../../../test/support/postgres.ts';
 import { RecordingSink, watchSpec } from '../../apply/testing/watchers.ts';
 import { parseNodeFlags } from '../../config.ts';
-import { Connections } from '../connections.ts';
-import { openSchema } from '../schema.ts';
 import { getValue, nodeForTest, openNode, putKey } from '../testing/nodes.ts';
 
 function openToShard(url: string): ReturnType<typeof openNode> {
@@ -20,14 +19,13 @@ describe.skipIf(!hasPostgres)('--shard-database', () => {
     const database = await DEFAULT_ENGINE.create();
     onTestFinished(database.drop);
     const { url } = database;
-    const connections = new Connections(url, 'test', 1, () => {});
-    await connections.session(openSchema).finally(() => connections.close());
+    await createTables(url);
     // Citus would shard an unused database immediately.
     database.sql('UPDATE head SET turn = 1');
     const old = await openNode('old', url);
     for (const value of ['one', 'two', 'three']) await putKey(old, 'k', value);
     const hash = await old.hashKv(0);
-    if (!database.isSharded) spreadOverForeignTables(url);
+    if (!database.isSharded) await spreadOverForeignTables(url);
     await expect(openToShard(url)).rejects.toThrow(/while these nodes use it: old$/);
     await old.stop();
 

@@ -98,8 +98,11 @@ async function isComplete(session: Session, batch: string): Promise<boolean> {
   return numberOf(found) >= newest.rows;
 }
 
-/** Finishes the second phase now, if the user may do that. Otherwise Citus does it within `citus.recover_2pc_interval`. */
-async function recover(session: Session): Promise<void> {
+/**
+ * Commits or rolls back the transactions that are left prepared on workers, if the user may do that. Otherwise Citus does it
+ * within `citus.recover_2pc_interval`.
+ */
+export async function recover(session: Session): Promise<void> {
   const may = await session.run({ text: MAY_RECOVER });
   if (may.length > 0) await session.run({ text: 'SELECT recover_prepared_transactions()' });
 }

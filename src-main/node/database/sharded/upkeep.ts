@@ -4,10 +4,12 @@ import type { Connections } from '../connections.ts';
 import { readHead } from '../head.ts';
 import { RETAINED_COMMITS, type Upkeep } from '../history-cleaner.ts';
 import type { Session, Statement } from '../session.ts';
-import type { Shards } from './shards.ts';
+import { recover, type Shards } from './shards.ts';
 
 /** Writers wait while blocks are split, so a sweep splits only this many. */
 const MAX_SPLITS = 8;
+/** A failed commit can stay prepared on a worker and keep its keys locked, so one sweep in this many looks for that. */
+const SWEEPS_PER_RECOVERY = 4;
 /** The number of revisions whose replaced versions one statement deletes. */
 const CLEAN_REVISIONS = 20_000;
 
@@ -22,6 +24,7 @@ export const RELEASE_HISTORY: Statement = {
 export class ShardedUpkeep implements Upkeep {
   readonly #connections: Connections;
   readonly #shards: Shards;
+  #sweeps = 0;
 
   constructor(connections: Connections, shards: Shards) {
     this.#connections = connections;
@@ -29,6 +32,7 @@ export class ShardedUpkeep implements Upkeep {
   }
 
   async tidy(): Promise<void> {
+    if (++this.#sweeps % SWEEPS_PER_RECOVERY === 0) await this.#connections.session(recover);
     await this.#connections.run({
       name: 'trim',
       text: `DELETE FROM log WHERE turn < (SELECT max(turn) FROM log) - ${RETAINED_COMMITS}`,

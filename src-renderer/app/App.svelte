@@ -38,7 +38,7 @@ import ShortcutSheet from './ShortcutSheet.svelte';
 import StatusBar from './StatusBar.svelte';
 import LoginDialog from './secrets/LoginDialog.svelte';
 import SecretsDialog from './secrets/SecretsDialog.svelte';
-import { numberedSections, viewOf } from './sections.ts';
+import { numberedSections, sectionName, viewOf } from './sections.ts';
 import AboutDialog from './settings/AboutDialog.svelte';
 import DiagnosticsDialog from './settings/DiagnosticsDialog.svelte';
 import SettingsDialog from './settings/SettingsDialog.svelte';
@@ -80,7 +80,7 @@ $effect(() => {
   document.documentElement.lang = app.language === 'zh' ? 'zh-CN' : 'en';
 });
 $effect(() => {
-  const shown = view === null ? [] : [app.i18n.t(`nav.${view}`)];
+  const shown = view === null ? [] : [app.i18n.t(sectionName(cluster, view))];
   const named = cluster === null ? [] : [clusterLabel(cluster, app.i18n)];
   document.title = [...shown, ...named, 'Raftdeck'].join(' – ');
 });
@@ -258,7 +258,7 @@ onMount(() => {
     <SectionNav {app} {cluster} />
   {/if}
   <div class="panes">
-  <main class="main" tabindex="-1" aria-label={view === null ? undefined : app.i18n.t(`nav.${view}`)} aria-busy={app.connection.state !== 'open'}>
+  <main class="main" tabindex="-1" aria-label={view === null ? undefined : app.i18n.t(sectionName(cluster, view))} aria-busy={app.connection.state !== 'open'}>
     {#if app.connection.lostSinceMs !== null}
       <ConnectionNotice {app} />
     {/if}

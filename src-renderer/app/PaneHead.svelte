@@ -9,7 +9,7 @@ import { useMessages, useT } from '../lib/context.ts';
 import { clusterTone, quotaTexts, upText } from '../lib/health.ts';
 import type { ViewName } from '../stores/router.svelte.ts';
 import { paneMessages } from './pane-messages.ts';
-import { SECTION_ICONS, sectionsOf, viewOf } from './sections.ts';
+import { SECTION_ICONS, sectionName, sectionsOf, viewOf } from './sections.ts';
 
 interface Props {
   clusters: readonly ClusterSummary[];
@@ -57,13 +57,13 @@ function switchTo(clusterId: string): void {
         type="button"
         class:on={section === view}
         aria-current={section === view ? 'page' : undefined}
-        aria-label={t(`nav.${section}`)}
-        title={t(`nav.${section}`)}
+        aria-label={t(sectionName(cluster, section))}
+        title={t(sectionName(cluster, section))}
         data-testid="pane-nav-{section}"
         onclick={() => onchoose(cluster.id, section)}
       >
         <Icon name={SECTION_ICONS[section]} size={16} />
-        <span class="word">{t(`nav.${section}`)}</span>
+        <span class="word">{t(sectionName(cluster, section))}</span>
       </button>
     {/each}
   </nav>

@@ -6,7 +6,7 @@ import { useT } from '../lib/context.ts';
 import { formatBytes, formatInteger } from '../lib/format.ts';
 import { formatRoute, type ViewName } from '../stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
-import { SECTION_ICONS, sectionsOf, viewOf } from './sections.ts';
+import { SECTION_ICONS, sectionName, sectionsOf, viewOf } from './sections.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
@@ -46,7 +46,7 @@ function count(section: ViewName): string {
 </script>
 
 {#snippet link(section: ViewName)}
-  {@const name = t(`nav.${section}`)}
+  {@const name = t(sectionName(cluster, section))}
   {@const n = isNarrow.current ? '' : count(section)}
   <li>
     <a

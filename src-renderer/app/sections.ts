@@ -54,3 +54,13 @@ export function viewOf(cluster: ClusterSummary | null, wanted: ViewName): ViewNa
   // Until its nodes have responded, the cluster may still turn out to use a database.
   return cluster.isMemberListKnown ? 'raft' : wanted;
 }
+
+/** Returns the message that names a view. Without a history there are no changes to show, only comparisons. */
+export function sectionName(
+  cluster: ClusterSummary | null,
+  view: ViewName,
+): `nav.${ViewName | 'compare'}` {
+  return view === 'diff' && cluster !== null && !can(cluster, 'history')
+    ? 'nav.compare'
+    : `nav.${view}`;
+}

@@ -48,7 +48,11 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     await server.put({ '/shop/db': 'main', '/shop/db/port': '5432', '/shop/db-old': 'x' });
     const owner = await server.client();
     owner.addAuthInfo('digest', Buffer.from('ann:word'));
-    const create = (path: string, mode: number, acl = zk.ACL.OPEN_ACL_UNSAFE) =>
+    const create = (
+      path: string,
+      mode: number,
+      acl = [new zk.ACL(zk.Permission.ALL, new zk.Id('world', 'anyone'))],
+    ) =>
       new Promise((resolve, reject) =>
         owner.create(path, Buffer.from('v'), acl, mode, (error) =>
           error ? reject(error) : resolve(path),
@@ -56,7 +60,9 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
       );
     await create('/shop/job-', zk.CreateMode.PERSISTENT_SEQUENTIAL);
     await create('/shop/leader', zk.CreateMode.EPHEMERAL);
-    await create('/shop/secret', zk.CreateMode.PERSISTENT, zk.ACL.CREATOR_ALL_ACL);
+    await create('/shop/secret', zk.CreateMode.PERSISTENT, [
+      new zk.ACL(zk.Permission.ALL, new zk.Id('auth', '')),
+    ]);
   });
   afterAll(() => server?.dispose());
 
@@ -155,7 +161,11 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
   let server: TestConsul;
 
   beforeAll(async () => {
-    server = await TestConsul.start({ acl: true, tls: true });
+    server = await TestConsul.start({
+      acl: true,
+      tls: true,
+      settings: { limits: { kv_max_value_size: 4_000_000 } },
+    });
     await server.put({ 'shop/db': 'main' });
     await server.first.write('kv/shop/mode?flags=7', 'fast');
     const { ID } = await server.first.write<{ ID: string }>('session/create', { Checks: [] });
@@ -174,6 +184,30 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
     expect(stderr).toMatch(/Keys with flags \(1\).*\n {2}shop\/mode\n/);
     expect(code).toBe(0);
     expect(etcd.read()).toEqual(['/shop/db=main', '/shop/mode=fast']);
+  });
+
+  it('names an oversized value, and copies the others', inFull, async () => {
+    await server.first.write('kv/big/large', 'x'.repeat(2_000_000));
+    await server.put({ 'big/small': 'y' });
+    const etcd = await startTarget();
+    const sides = ['--endpoints', server.url, '--to-endpoints', etcd.address];
+    const env = { CONSUL_HTTP_TOKEN: server.token };
+    const { code, stderr } = await keys(['copy', '--prefix', 'big/', ...sides], env);
+    expect(stderr).toMatch(/Oversized values \(1\).*\n {2}big\/large\n/);
+    expect(stderr).toContain('1 equal, 0 different, 1 missing');
+    expect({ code, copied: etcd.read() }).toEqual({ code: 1, copied: ['big/small=y'] });
+  });
+
+  it('takes the token of a saved connection from the environment', inFull, async () => {
+    const env = { RAFTDECK_DATA_DIR: await tempDir() };
+    const { app, client } = await startApp(env.RAFTDECK_DATA_DIR);
+    const user = { name: 'token', password: server.token };
+    await client.call('clusters.addRemote', { name: 'kv', endpoints: [server.url], user });
+    await app.close();
+    const get = ['get', 'shop/db', '--cluster', 'kv'];
+    expect((await keys(get, env)).stderr).toContain('set CONSUL_HTTP_TOKEN');
+    expect((await keys(get, { ...env, CONSUL_HTTP_TOKEN: server.token })).stdout).toBe('main\n');
+    expect((await raftdeck(['clusters', 'list', '--all'], env).exit).stdout).toContain(server.url);
   });
 
   it('pages through many keys, and sees a write in the next listing', inFull, async () => {

@@ -15,7 +15,9 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
     const owner = await server.client();
     owner.addAuthInfo('digest', Buffer.from('ann:word'));
     await new Promise((done) => owner.create('/shop/leader', zk.CreateMode.EPHEMERAL, done));
-    await new Promise((done) => owner.create('/shop/secret', zk.ACL.CREATOR_ALL_ACL, done));
+    await new Promise((done) =>
+      owner.create('/shop/secret', [new zk.ACL(zk.Permission.ALL, new zk.Id('auth', ''))], done),
+    );
     await addRemote(page, server.url, 'legacy');
     await expect(page.getByTestId('keys-say')).toHaveText('7 keys');
     await expect(page.getByTestId('keys-unreadable')).toContainText('/shop/secret');

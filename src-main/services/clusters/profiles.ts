@@ -84,7 +84,7 @@ function isStore({ endpoints }: RemoteProfile): boolean {
   return endpoints.some(productOf);
 }
 
-/** Stores the connection settings of remote clusters in <dataDir>/remotes.json, and their secrets separately. */
+/** Stores the connection settings of remote clusters in the data folder, and their secrets separately. */
 export class RemoteProfiles {
   readonly #files: Record<'etcd' | 'stores', JsonFile<Remotes>>;
   readonly secrets: ProfileSecrets;

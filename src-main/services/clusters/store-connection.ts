@@ -14,7 +14,7 @@ import type { AccessSettings } from '../../remote/access.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import type { KeyStore } from '../../remote/stores/key-store.ts';
 import { parseStoreAddress, StoreOpener } from '../../remote/stores/open-store.ts';
-import { StoreKeys } from '../keys/stores/store-keys.ts';
+import { StoreKeys } from '../keys/store-keys.ts';
 import { etcdOnly } from '../session/protection.ts';
 import { Poller } from '../shared/poller.ts';
 import { Signal } from '../shared/signal.ts';

@@ -8,7 +8,7 @@ import type { KeyStore } from '../../remote/stores/key-store.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { scopeRows } from '../keys/bulk/bulk-plan.ts';
 import { type KeyReader, readerOf } from '../keys/stale-reads.ts';
-import type { StoreKeys } from '../keys/stores/store-keys.ts';
+import type { StoreKeys } from '../keys/store-keys.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';

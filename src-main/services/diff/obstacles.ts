@@ -7,7 +7,7 @@ import type { KeyStore, StoreEntry } from '../../remote/stores/key-store.ts';
 import { scopeTest } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { nameOf } from '../keys/key-lookup.ts';
-import { coveringPrefix, READ_KEYS } from '../keys/stores/store-keys.ts';
+import { coveringPrefix, READ_KEYS } from '../keys/store-keys.ts';
 
 const MAX_SAMPLE = 20;
 /** The default of etcd's --max-request-bytes, less the framing of a transaction. */

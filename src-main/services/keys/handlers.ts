@@ -22,7 +22,7 @@ import { countKeys, deleteKeyRange, getKey } from './keys.ts';
 import type { PageEnds } from './page-ends.ts';
 import { addSampleKeys } from './sample-keys.ts';
 import { type KeyReader, readerOf } from './stale-reads.ts';
-import type { StoreKeys } from './stores/store-keys.ts';
+import type { StoreKeys } from './store-keys.ts';
 
 type Names = keyof (typeof KEY_CALLS &
   typeof KEY_LEVEL_CALLS &

@@ -61,6 +61,7 @@ export const en = {
   'nav.overview': 'Overview',
   'nav.keys': 'Keys',
   'nav.diff': 'Changes',
+  'nav.compare': 'Compare keys',
   'nav.watch': 'Watch',
   'nav.leases': 'Leases',
   'nav.storage': 'Storage',
@@ -189,7 +190,7 @@ export const en = {
   'add.local': 'Start a local cluster',
   'add.localText': 'Real nodes on this machine, compatible with etcd’s v3 API.',
   'add.remote': 'Connect to a cluster',
-  'add.remoteText': 'Any etcd that this machine can reach.',
+  'add.remoteText': 'Any etcd that this machine can reach. ZooKeeper and Consul are read-only.',
   'add.name': 'Name',
   'add.nodes': 'Nodes',
   'add.nodesText': {

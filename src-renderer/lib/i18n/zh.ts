@@ -59,6 +59,7 @@ export const zh: Translation<typeof en> = {
   'nav.overview': '概览',
   'nav.keys': '键',
   'nav.diff': '变更',
+  'nav.compare': '比较键',
   'nav.watch': '监听',
   'nav.leases': '租约',
   'nav.storage': '存储',
@@ -173,7 +174,7 @@ export const zh: Translation<typeof en> = {
   'add.local': '启动本地集群',
   'add.localText': '在本机运行真实的节点，支持 etcd v3 API。',
   'add.remote': '连接到集群',
-  'add.remoteText': '本机可以访问的任何 etcd。',
+  'add.remoteText': '本机可以访问的任何 etcd。ZooKeeper 和 Consul 为只读。',
   'add.name': '名称',
   'add.nodes': '节点数',
   'add.nodesText': {

@@ -1,26 +1,26 @@
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import { prefixEnd } from '../../../base/bytes.ts';
-import type { UnreadableKeys } from '../../../contract/clusters/summary.ts';
-import type { KeyMetadata } from '../../../contract/keys/metadata.ts';
-import type { KeyDetail } from '../../../contract/keys/rows.ts';
-import { storesMessage } from '../../../messages/stores.ts';
-import { KeyValue } from '../../../proto/etcd/kv.ts';
+import { prefixEnd } from '../../base/bytes.ts';
+import type { UnreadableKeys } from '../../contract/clusters/summary.ts';
+import type { KeyMetadata } from '../../contract/keys/metadata.ts';
+import type { KeyDetail } from '../../contract/keys/rows.ts';
+import { storesMessage } from '../../messages/stores.ts';
+import { KeyValue } from '../../proto/etcd/kv.ts';
 import {
   LeaseTimeToLiveResponse,
   type RangeRequest,
   type RangeResponse,
   ResponseHeader,
   type ResponseOp,
-} from '../../../proto/etcd/rpc.ts';
-import type { KeyStore } from '../../../remote/stores/key-store.ts';
-import { failure } from '../../shared/errors.ts';
-import { nameOf } from '../key-lookup.ts';
-import { isBefore } from '../key-seek.ts';
-import { toRow } from '../keys.ts';
-import { NO_END } from '../range-cursor.ts';
-import type { KeyReader } from '../stale-reads.ts';
+} from '../../proto/etcd/rpc.ts';
+import type { KeyStore } from '../../remote/stores/key-store.ts';
+import { failure } from '../shared/errors.ts';
 import { KeyIndex, positionOf } from './key-index.ts';
+import { nameOf } from './key-lookup.ts';
+import { isBefore } from './key-seek.ts';
+import { toRow } from './keys.ts';
+import { NO_END } from './range-cursor.ts';
+import type { KeyReader } from './stale-reads.ts';
 
 /** Values are read in chunks of this many keys, until a page has PAGE_BYTES. */
 export const READ_KEYS = 256;

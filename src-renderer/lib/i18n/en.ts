@@ -72,7 +72,7 @@ export const en = {
   'nav.database': 'Database',
   'nav.users': 'Users and roles',
   'nav.logs': 'Logs',
-  'nav.notes': 'Compare stores',
+  'nav.notes': 'Choose a store',
 
   'cluster.kindLocal': { one: 'local, {n} node', other: 'local, {n} nodes' },
   'cluster.kindRemote': { one: 'remote, {n} member', other: 'remote, {n} members' },

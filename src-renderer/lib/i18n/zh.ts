@@ -70,7 +70,7 @@ export const zh: Translation<typeof en> = {
   'nav.database': '数据库',
   'nav.users': '用户与角色',
   'nav.logs': '日志',
-  'nav.notes': '存储对比',
+  'nav.notes': '存储选型',
 
   'cluster.kindLocal': '本地，{n} 个节点',
   'cluster.kindRemote': '远程，{n} 个成员',

@@ -23,6 +23,7 @@ const FOLDERS = [
   ['src-main/node/', [...NODE, ...main('certificates/')], ['node:*', 'commander', 'pino', 'yaml']],
   ['src-main/node/api/', NODE, ['node:*']],
   ['src-main/node/auth/', NODE, ['node:*', 'jose']],
+  ['src-main/node/config/', NODE, ['node:*', 'commander', 'yaml', '@bufbuild/protobuf']],
   ['src-main/node/database/', NODE, ['node:*', 'pg', 'pg-protocol']],
   ['src-main/node/raft/', main('node/raft/', 'base/', 'proto/raftdeck/raft.ts'), []],
   ['src-main/node/rpc/', main('node/rpc/', 'base/'), ['node:*']],

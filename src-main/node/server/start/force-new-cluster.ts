@@ -1,12 +1,11 @@
 /** Implements --force-new-cluster, which recovers a cluster that has permanently lost its quorum. */
 import { CodedError } from '../../../base/errors.ts';
 import type { Member } from '../../../proto/etcd/rpc.ts';
-import { MembershipChange } from '../../../proto/raftdeck/internal.ts';
+import { InternalRequest, MembershipChange } from '../../../proto/raftdeck/internal.ts';
 import { ConfChange, type ConfState, EntryType } from '../../../proto/raftdeck/raft.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { RaftRestore } from '../../raft/types.ts';
 import type { StateStore } from '../../storage/types.ts';
-import { decodeEntry } from '../group/entry-codec.ts';
 
 /** Throws if the member joined a cluster but never received its data. */
 export function checkHasData(state: BatchingStateMachine): void {
@@ -44,7 +43,7 @@ export async function forceNewCluster(
     } else if (data.length === 0) {
       state.applyEmpty(index, term);
     } else {
-      state.apply(index, term, decodeEntry(data));
+      state.apply(index, term, InternalRequest.decode(data));
     }
     await store.pressure;
   }

@@ -1,9 +1,12 @@
 import { mkdirSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { type DestinationStream, pino } from 'pino';
+import type * as Pino from 'pino';
 import type { Logger } from '../base/logger.ts';
 import type { LogLevel } from './config.ts';
 import { RotatingLogFile } from './log-file.ts';
+
+const LEVELS: readonly LogLevel[] = ['debug', 'info', 'warn', 'error', 'fatal'];
 
 /** The outputs that are not files. Under systemd, stderr goes to the journal. */
 const DESCRIPTORS = new Map([
@@ -17,14 +20,41 @@ const DESCRIPTORS = new Map([
  * cannot be opened.
  */
 export function createNodeLogger(name: string, level: LogLevel, outputs: string[]): Logger {
-  const streams: DestinationStream[] = outputs.map((output) => {
-    const descriptor = DESCRIPTORS.get(output);
-    if (descriptor !== undefined) return pino.destination({ dest: descriptor, sync: true });
-    const path = resolve(output);
-    mkdirSync(dirname(path), { recursive: true });
-    return new RotatingLogFile(path);
-  });
-  const log = pino(
+  const targets = outputs.map((output) => DESCRIPTORS.get(output) ?? openLogFile(output));
+  let log: Pino.Logger | undefined;
+  const writer = (own: keyof Logger): Logger['info'] => {
+    if (LEVELS.indexOf(own) < LEVELS.indexOf(level)) return () => {};
+    return (message, fields) => {
+      log ??= createPino(name, level, targets);
+      log[own](fields ?? {}, message);
+    };
+  };
+  return {
+    debug: writer('debug'),
+    info: writer('info'),
+    warn: writer('warn'),
+    error: writer('error'),
+  };
+}
+
+function openLogFile(output: string): RotatingLogFile {
+  const path = resolve(output);
+  mkdirSync(dirname(path), { recursive: true });
+  return new RotatingLogFile(path);
+}
+
+/** Called for the first line, because loading pino is a fifth of the startup of a node that logs nothing. */
+function createPino(
+  name: string,
+  level: LogLevel,
+  targets: (number | RotatingLogFile)[],
+): Pino.Logger {
+  const require = createRequire(import.meta.url);
+  const { pino } = require('pino') as typeof Pino;
+  const streams = targets.map((dest) =>
+    typeof dest === 'number' ? pino.destination({ dest, sync: true }) : dest,
+  );
+  return pino(
     {
       level,
       base: { node: name },
@@ -33,10 +63,4 @@ export function createNodeLogger(name: string, level: LogLevel, outputs: string[
     },
     { write: (line: string) => streams.forEach((stream) => void stream.write(line)) },
   );
-  return {
-    debug: (message, fields) => log.debug(fields ?? {}, message),
-    info: (message, fields) => log.info(fields ?? {}, message),
-    warn: (message, fields) => log.warn(fields ?? {}, message),
-    error: (message, fields) => log.error(fields ?? {}, message),
-  };
 }

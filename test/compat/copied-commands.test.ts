@@ -3,11 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Cluster } from '../../src-main/hosts/testing/api.d.ts';
+import { startCluster } from '../../src-main/hosts/testing/index.ts';
 import { deleteIf, type KeyAction, putIf } from '../../src-renderer/lib/code/actions.ts';
 import { toEtcdctl } from '../../src-renderer/lib/code/etcdctl.ts';
 import { toTypeScript } from '../../src-renderer/lib/code/typescript.ts';
-import { onPath, ROOT, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { onPath, ROOT } from '../support/tools.ts';
 import { raftdeckWanted } from './support/compat.ts';
 
 /** All byte values. The samples add text that is special to shells, Go or JavaScript. */
@@ -26,7 +28,7 @@ const SAMPLES: [string, Uint8Array][] = [
 
 /** A copied command has the same effect on the cluster as the action in the app. */
 describe.runIf(raftdeckWanted && onPath('etcdctl'))('copied commands', inFull, () => {
-  let cluster: TestCluster;
+  let cluster: Cluster;
   // The folder is inside the project, so that the script can resolve its package.
   const dir = mkdtempSync(join(ROOT, 'dist', 'copied-'));
   const shell = (action: KeyAction) => {
@@ -53,11 +55,11 @@ describe.runIf(raftdeckWanted && onPath('etcdctl'))('copied commands', inFull, (
     return found === undefined ? null : new Uint8Array(Buffer.from(found.value ?? '', 'base64'));
   };
   beforeAll(async () => {
-    cluster = await TestCluster.start({ count: 3 });
+    cluster = await startCluster({ nodes: 3 });
   });
   afterAll(async () => {
     rmSync(dir, { recursive: true, force: true });
-    await cluster?.dispose();
+    await cluster?.stop();
   });
 
   it.each(SAMPLES)('etcdctl puts the very bytes: %s', (_, sample) => {

@@ -2,11 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
+import { startCluster } from '../../src-main/hosts/testing/index.ts';
 import { TestClient } from '../support/client.ts';
 import { freeBasePort, removeDir, tempDir, type Up, up } from '../support/cluster.ts';
 
 const dirs: string[] = [];
-const running: Up[] = [];
+const running: { stop(): Promise<unknown> }[] = [];
 const clients: TestClient[] = [];
 
 afterEach(async () => {
@@ -21,19 +22,10 @@ async function start(dir: string, port: number): Promise<Up> {
   return cluster;
 }
 
-function connect(cluster: Up): TestClient[] {
+function connect(cluster: { endpoints: string[] }): TestClient[] {
   const made = cluster.endpoints.map((url) => new TestClient(url));
   clients.push(...made);
   return made;
-}
-
-/** Returns the index of the node that reports itself as the leader. */
-async function leaderOf(members: TestClient[]): Promise<number | undefined> {
-  const statuses = await Promise.all(members.map((m) => m.status(1_000).catch(() => undefined)));
-  const index = statuses.findIndex(
-    (status) => status !== undefined && status.leader === status.header?.memberId,
-  );
-  return index < 0 ? undefined : index;
 }
 
 /** Writes sequentially through any member that responds, and records the acknowledged puts. */
@@ -68,9 +60,8 @@ class Writer {
 }
 
 test('kill -9 of the leader during a stream of puts loses no acknowledged put', async () => {
-  const dir = tempDir();
-  dirs.push(dir);
-  const cluster = await start(dir, await freeBasePort(6));
+  const cluster = await startCluster({ nodes: 3 });
+  running.push(cluster);
   const members = connect(cluster);
   const writers = ['a', 'b', 'c', 'd'].map((name) => new Writer(members, name));
   const count = () => writers.reduce((sum, writer) => sum + writer.acknowledged.size, 0);
@@ -78,24 +69,16 @@ test('kill -9 of the leader during a stream of puts loses no acknowledged put', 
   for (let round = 0; round < 2; round++) {
     const before = count();
     await until('the stream flows', () => count() > before + 100 || undefined);
-    const leader = await until('a leader', () => leaderOf(members));
-    const pid = (await pids(cluster))[leader] as number;
-    process.kill(pid, 'SIGKILL');
-    await until('another leader', async () => {
-      const now = await leaderOf(members);
-      return now !== undefined && (await pids(cluster))[now] !== pid ? now : undefined;
-    });
+    await cluster.fail('leader-dies');
+    await cluster.leader();
     const after = count();
     await until('puts go on', () => count() > after + 100 || undefined);
+    await cluster.heal();
   }
   await Promise.all(writers.map((writer) => writer.stop()));
 
   const expected = new Map(writers.flatMap((writer) => [...writer.acknowledged]));
   expect(expected.size).toBeGreaterThan(200);
-  await until('every member is back', async () => {
-    const answers = await Promise.all(members.map((m) => m.status(1_000).catch(() => undefined)));
-    return answers.every(Boolean) || undefined;
-  });
   for (const member of members) {
     // Waits until the member's local state has all acknowledged puts.
     await until('it knows its leader', () => member.get('/writer/').catch(() => undefined));

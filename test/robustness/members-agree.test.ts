@@ -1,19 +1,16 @@
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { seededRandom } from '../../src-main/base/prng.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { type GrpcClients, outcome, WatchCall } from '../compat/support/grpc.ts';
 import { bytes, del, get, nested, type Op, put, versionIs } from '../compat/support/ops.ts';
-import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-
-let cluster: TestCluster;
-afterEach(() => cluster.dispose());
+import { threeNodes } from '../support/temporary.ts';
 
 const WHOLE = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 const ROUNDS = 400;
 
 /** Returns everything that a client can read from one member's local state. */
-async function stateOf({ clients }: { clients: GrpcClients }, from: number, head: number) {
+async function stateOf(clients: GrpcClients, from: number, head: number) {
   const revisions = [];
   for (let revision = from; revision <= head; revision += 7) {
     revisions.push((await clients.range({ ...WHOLE, revision, serializable: true })).kvs);
@@ -38,12 +35,12 @@ test(
   'members that took the same requests hold the same state, whatever failed on the way',
   inFull,
   async () => {
-    cluster = await TestCluster.start({ count: 3, flags: ['--election-timeout', '2000'] });
+    const members = await threeNodes();
     const random = seededRandom(20261123);
     const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
     const key = () => pick(['a', 'b', 'c', 'd', 'e', 'f']);
     const lease = () => pick([0n, 0n, 9001n, 9002n, 9003n]);
-    let head = await cluster.at(0).clients.revision();
+    let head = await (members[0] as GrpcClients).revision();
     let compacted = 0;
 
     const op = (depth: number): Op => {
@@ -84,11 +81,9 @@ test(
 
     const failures = new Map<string, number>();
     for (let round = 0; round < ROUNDS; round++) {
-      const { clients } = pick(cluster.members);
+      const clients = pick(members);
       // Sends concurrent requests through different members, so that only the log determines their order.
-      const answers = await Promise.all(
-        [clients, pick(cluster.members).clients].map((to) => outcome(request(to))),
-      );
+      const answers = await Promise.all([clients, pick(members)].map((to) => outcome(request(to))));
       for (const answer of answers as { header?: { revision: number }; message?: string }[]) {
         if (answer.message) failures.set(answer.message, (failures.get(answer.message) ?? 0) + 1);
         head = Math.max(head, answer.header?.revision ?? 0);
@@ -106,10 +101,10 @@ test(
 
     // A linearizable read brings each member up to date.
     const heads = [];
-    for (const { clients } of cluster.members) heads.push(await clients.revision());
+    for (const clients of members) heads.push(await clients.revision());
     expect(new Set(heads)).toEqual(new Set([head]));
     const states = [];
-    for (const member of cluster.members) states.push(await stateOf(member, compacted, head));
+    for (const member of members) states.push(await stateOf(member, compacted, head));
     expect(states[0]?.events.length).toBeGreaterThan(20);
     expect(states[1]).toEqual(states[0]);
     expect(states[2]).toEqual(states[0]);

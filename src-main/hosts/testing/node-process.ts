@@ -11,13 +11,18 @@ import {
   type TemporaryResponse,
 } from '../../base/temporary-node.ts';
 import { failuresMessage } from '../../messages/failures.ts';
-import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '../../supervisor/node-runtime.ts';
+import { nodeRuntimeEnvironment } from '../../supervisor/node-runtime.ts';
 
 /** The path is the same from the sources and from the bundle. */
 const NODE_ENTRY = fileURLToPath(new URL('../../../dist/main/node/main.js', import.meta.url));
 /** A node that has not exited by then is hung or paused, and is killed. */
 const EXIT_WITHIN_MS = 3_000;
 const MAX_STDERR_CHARS = 4_000;
+/**
+ * ETCD_* variables are flags. A test runner's options would load its debugger and coverage into the node. With extra CA
+ * certificates Node.js parses all root certificates at startup, which takes as long as the rest of its startup.
+ */
+const NOT_INHERITED = /^(ETCD_|NODE_(OPTIONS|V8_COVERAGE|EXTRA_CA_CERTS)$)/;
 
 export class NodeProcess {
   readonly #child: ChildProcess;
@@ -27,11 +32,9 @@ export class NodeProcess {
   #nextId = 0;
 
   constructor(name: string, folder: string) {
-    // A test runner's NODE_OPTIONS would load its debugger, loaders and coverage into the node.
-    const env = Object.entries(process.env).filter(
-      ([variable]) => !/^(ETCD_(?!UNSUPPORTED)|NODE_(OPTIONS|V8_COVERAGE)$)/.test(variable),
-    );
-    this.#child = spawn(process.execPath, [...NODE_EXEC_ARGV, NODE_ENTRY, TEMPORARY_MODE, folder], {
+    const env = Object.entries(process.env).filter(([variable]) => !NOT_INHERITED.test(variable));
+    // NODE_EXEC_ARGV is left out, because V8 flags invalidate the code cache of Node's own modules.
+    this.#child = spawn(process.execPath, [NODE_ENTRY, TEMPORARY_MODE, folder], {
       env: nodeRuntimeEnvironment(Object.fromEntries(env)),
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',

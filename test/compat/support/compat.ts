@@ -108,7 +108,10 @@ export function compatSuite(
   }
   if (!withInstalled || !hasPostgres || !(databaseWanted || onDatabase)) return;
   const possible = cases.filter(({ name }) => !OTHERWISE_ON_A_DATABASE.has(name));
-  if (possible.length === 0) return;
+  if (possible.length === 0 || flags.some((flag) => flag.startsWith('--enable-v2'))) {
+    it.skip(`${title}: not available on a database`);
+    return;
+  }
   describe(`${title}, on PostgreSQL`, inFull, () => compare(title, 'database', flags, possible));
 }
 

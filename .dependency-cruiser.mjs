@@ -40,6 +40,11 @@ const FOLDERS = [
     ['node:*', 'cross-spawn', 'ws', 'yaml', 'zod'],
   ],
   [
+    'src-main/remote/stores/',
+    main('remote/', 'contract/', 'base/', 'proto/'),
+    ['node:*', 'node-zookeeper-client', '@types/node-zookeeper-client', 'zod'],
+  ],
+  [
     'src-main/supervisor/',
     main('supervisor/', 'certificates/', 'contract/', 'base/'),
     ['node:*', 'zod'],

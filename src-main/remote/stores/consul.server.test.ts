@@ -9,7 +9,14 @@ import { httpProxy } from '../testing/proxies.ts';
 import { clientTlsContext } from '../tls-context.ts';
 import { ConsulStore } from './consul.ts';
 import type { ConsulOptions } from './key-store.ts';
-import { closedAfterTest, listed, listening, optionsFor, signal, values } from './testing.ts';
+import {
+  closedAfterTest,
+  listed,
+  listening,
+  optionsFor,
+  signal,
+  values,
+} from './testing/helpers.ts';
 
 const open = (address: string, options: Partial<ConsulOptions> = {}) =>
   closedAfterTest(

@@ -1,11 +1,16 @@
 /** The behaviour that every KeyStore shares, on the real servers. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember } from '../../../test/support/cluster.ts';
 import { hasConsul, TestConsul } from '../../../test/support/consul.ts';
 import { hasZooKeeper, TestZooKeeper } from '../../../test/support/zookeeper.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
+import { EtcdConnection } from '../connection.ts';
+import { hasEtcd } from '../testing/etcd.ts';
 import { ConsulStore } from './consul.ts';
+import { EtcdStore } from './etcd.ts';
 import type { KeyStore } from './key-store.ts';
-import { closedAfterTest, listed, optionsFor, signal, values } from './testing.ts';
+import { groupsOf } from './store-link.ts';
+import { closedAfterTest, listed, optionsFor, signal, values } from './testing/helpers.ts';
 import { ZooKeeperStore } from './zookeeper.ts';
 
 type Keys = Record<string, string | Buffer>;
@@ -47,6 +52,25 @@ const SUBJECTS: Subject[] = [
       };
     },
     open: (...addresses) => new ConsulStore(optionsFor(...addresses)),
+  },
+  {
+    name: 'etcd',
+    isInstalled: hasEtcd,
+    root: '/',
+    async start() {
+      const member = await startMember('etcd');
+      const put = async (keys: Keys) => {
+        const success = Object.entries(keys).map(([key, value]) => ({
+          request: {
+            $case: 'requestPut' as const,
+            value: { key: Buffer.from(key), value: Buffer.from(value) },
+          },
+        }));
+        for (const group of groupsOf(success, 128)) await member.client.txn({ success: group });
+      };
+      return { address: member.address, put, dispose: () => member.dispose() };
+    },
+    open: (...addresses) => new EtcdStore(new EtcdConnection(addresses)),
   },
 ];
 

@@ -8,7 +8,14 @@ import { passes, until } from '../../base/testing/wait.ts';
 import { ProxyTunnel } from '../proxy-tunnel.ts';
 import { httpProxy } from '../testing/proxies.ts';
 import type { ZooKeeperOptions } from './key-store.ts';
-import { closedAfterTest, listed, listening, optionsFor, signal, values } from './testing.ts';
+import {
+  closedAfterTest,
+  listed,
+  listening,
+  optionsFor,
+  signal,
+  values,
+} from './testing/helpers.ts';
 import { ZooKeeperStore } from './zookeeper.ts';
 
 const { CreateMode, Permission } = zookeeper;

@@ -108,10 +108,9 @@ const markdown = (): string =>
     border-bottom-color: var(--line-2);
   }
   time {
-    margin-left: var(--s-1);
+    display: block;
     color: var(--fg-3);
     font-weight: var(--weight-regular);
-    white-space: nowrap;
   }
   button {
     padding: 0;

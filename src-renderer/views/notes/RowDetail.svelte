@@ -77,7 +77,7 @@ export function run(): void {
         {#if test !== undefined}
           {@const { version, date } = test[system]}
           <p class="tested" data-testid="tested-{system}">
-            <span>{w('testedOn', { server: `${SYSTEM_NAMES[system]} ${version}`, date })}</span>
+            <span>{w('testedOn', { version, date })}</span>
             {test[system][language]}
           </p>
         {/if}

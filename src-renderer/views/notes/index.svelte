@@ -137,7 +137,7 @@ async function backToRow(): Promise<void> {
         icon="search"
         placeholder={w('searchPlaceholder')}
         kbd="/"
-        width="min(200px, 25cqw)"
+        width="min(200px, 19cqw)"
         testid="notes-search"
         onkeydown={(event) => {
           if (event.key === 'Escape') model.query = '';

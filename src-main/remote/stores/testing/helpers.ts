@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, type Server, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { onTestFinished } from 'vitest';
-import { hostAndPort } from '../endpoint.ts';
-import type { KeyStore, StoreOptions, StoreServer } from './key-store.ts';
+import { hostAndPort } from '../../endpoint.ts';
+import type { KeyStore, StoreOptions, StoreServer } from '../key-store.ts';
 
 export const signal: AbortSignal = new AbortController().signal;
 

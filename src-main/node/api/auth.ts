@@ -71,7 +71,7 @@ export function authService(
     methods: [
       change(AuthService.authEnable, 'authEnable'),
       change(AuthService.authDisable, 'authDisable'),
-      read(AuthService.authStatus, () => auth.status()),
+      read(AuthService.authStatus, (_, context) => auth.status(context)),
       unary(
         AuthService.authenticate,
         guard.unary((request, context) => auth.authenticate(request, context)),
@@ -134,7 +134,9 @@ class AuthApi {
     return { header: this.#backend.header() };
   }
 
-  status(): AuthStatusResponse {
+  /** As in etcd, this needs no login, but throws InvalidAuthToken for a bad token. */
+  status(context: CallContext): AuthStatusResponse {
+    this.#authenticator.of(context);
     const { enabled, revision } = this.#backend.state.users;
     return { header: this.#backend.header(), enabled, authRevision: revision };
   }

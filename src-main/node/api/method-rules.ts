@@ -77,7 +77,8 @@ const RULES: Readonly<Record<string, MethodRule>> = {
   '/etcdserverpb.Maintenance/Hash': { callers: 'root', needs: 'barrierOrNoUsers' },
   '/etcdserverpb.Maintenance/HashKV': { callers: 'root', needs: 'barrierOrNoUsers' },
   '/etcdserverpb.Auth/Authenticate': { callers: 'anybody', needs: 'catchUp' },
-  '/etcdserverpb.Auth/AuthStatus': { callers: 'anybody', needs: 'barrier' },
+  // Needs no login, but an invalid token is an error.
+  '/etcdserverpb.Auth/AuthStatus': { callers: 'keys', needs: 'barrier' },
   // Users may see their own roles.
   '/etcdserverpb.Auth/UserGet': { callers: 'keys', needs: 'barrier' },
   '/etcdserverpb.Auth/RoleGet': { callers: 'keys', needs: 'barrier' },

@@ -126,8 +126,8 @@ describe.each([
       NEW_ETCD === undefined ? undefined : askEtcd(NEW_ETCD, rows),
     ]);
     for (const [name, outcomes] of Object.entries(ours)) {
-      // Unauthenticated clients may check liveness and log in.
-      const isOpen = /Health|Auth\/Authenticate|Maintenance\/Status/.test(name);
+      // Unauthenticated clients may check liveness, learn whether they must log in, and do so.
+      const isOpen = /Health|Auth\/Auth(enticate|Status)|Maintenance\/Status/.test(name);
       if (!isOpen) expect([outcomes.nobody, outcomes['a stranger']], name).not.toContain('ok');
     }
     if (theirs === undefined) return;

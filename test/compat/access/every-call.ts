@@ -26,7 +26,7 @@ export type Kind = 'probe' | 'status' | 'login' | 'stale' | 'running' | 'open' |
 const METHODS: Readonly<Record<Kind, string>> = {
   probe: 'Health/Check Health/Watch',
   status: 'Maintenance/Status',
-  login: 'Auth/Authenticate',
+  login: 'Auth/Authenticate Auth/AuthStatus',
   stale: 'Inspect/Raft FaultLab/Get FaultLab/Set',
   running: '',
   open: 'Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV Lease/LeaseLeases Watch/Watch',
@@ -34,7 +34,7 @@ const METHODS: Readonly<Record<Kind, string>> = {
     Lease/LeaseGrant Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseTimeToLive
     Cluster/MemberAdd Cluster/MemberRemove Cluster/MemberUpdate Cluster/MemberPromote Cluster/MemberList
     Maintenance/Alarm Maintenance/Defragment Maintenance/MoveLeader
-    Maintenance/Downgrade FaultLab/Step Auth/AuthEnable Auth/AuthDisable Auth/AuthStatus
+    Maintenance/Downgrade FaultLab/Step Auth/AuthEnable Auth/AuthDisable
     Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole
     Auth/RoleAdd Auth/RoleGet Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
     Lock/Lock Lock/Unlock Election/Campaign Election/Proclaim Election/Leader Election/Observe Election/Resign`,

@@ -185,8 +185,8 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: `${APPLY}/txn.ts`,
-        find: '  checkPuts(context, plan);\n  checkReads(context.kv, plan);\n',
-        replace: '  checkPuts(context, plan);\n',
+        find: "    if (request?.$case === 'requestRange') checkTxnRead(context.kv, request.value);\n",
+        replace: '',
       },
     ],
   },

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember } from '../../../test/support/cluster.ts';
 import { hasConsul, TestConsul } from '../../../test/support/consul.ts';
+import { inFull } from '../../../test/support/full.ts';
 import { hasZooKeeper, TestZooKeeper } from '../../../test/support/zookeeper.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
 import { EtcdConnection } from '../connection.ts';
@@ -107,7 +108,7 @@ const TREE: Keys = {
 };
 
 for (const { name, isInstalled, root, start, open } of SUBJECTS) {
-  describe.skipIf(!isInstalled)(name, () => {
+  describe.skipIf(!isInstalled)(name, name === 'etcd' ? inFull : {}, () => {
     let server: Awaited<ReturnType<typeof start>>;
     const rooted = (...keys: string[]) => keys.map((key) => root + key);
     const store = () => closedAfterTest(open(server.address));

@@ -3,6 +3,9 @@
 /** The first argument of a temporary node. The second is the cluster's folder. */
 export const TEMPORARY_MODE = '--temporary';
 
+/** A pid or, until the process is spawned, a unique NAME=value of its environment. Null for no process. */
+export type Guarded = number | string | null;
+
 /** The calls that a temporary node serves. */
 export interface TemporaryCalls {
   /** Takes the listening socket that is sent with the call. The folder exists once any call has returned. */
@@ -15,6 +18,8 @@ export interface TemporaryCalls {
   saveBaseline(): number;
   /** Restores the baseline, which the keys last matched at the given revision. Returns the new such revision. */
   reset(matchedAt: number): number;
+  /** Returns once this node has applied every acknowledged write. */
+  catchUp(): void;
   /** Performs a step of the FaultLab service, without its permission check. */
   step(request: { step: number; prefix: Buffer; lease: bigint }): {
     isLeader: boolean;
@@ -22,8 +27,8 @@ export interface TemporaryCalls {
   };
   /** Clears this node's injected faults. */
   heal(): void;
-  /** Names a process that the node kills, with its descendants, if the owner dies. Null clears it. */
-  guard(pid: number | null): void;
+  /** Names a process that the node kills, with its descendants, if the owner dies. */
+  guard(command: Guarded): void;
 }
 
 export interface TemporaryRequest {

@@ -58,6 +58,15 @@ it('exactly one of many concurrent writes through all nodes loses its response',
   expect(await connect().getAll().prefix('mine/').count()).toBe(12);
 });
 
+it('reset restarts a node that the test killed, and returns once every node has applied it', async () => {
+  const leader = await cluster.leader();
+  await connect().put('old').value('');
+  process.kill(cluster.nodes.find((node) => node !== leader)?.pid as number, 'SIGKILL');
+  await cluster.reset();
+  const local = (host: string) => connect([host]).getAll().serializable(true).count();
+  expect(await Promise.all(cluster.endpoints.map(local))).toEqual([0, 0, 0]);
+});
+
 it('healing cancels a pending loss', async () => {
   await cluster.fail('lost-response');
   await cluster.heal();

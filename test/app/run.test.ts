@@ -52,9 +52,8 @@ describe('raftdeck run', () => {
   ] as const) {
     it(`leaves nothing behind after kill -9 of ${victim}`, options, async () => {
       const TMPDIR = await tempDir();
-      // The call to the cluster's owner returns after it has told the nodes about the command.
-      const script = `sleep 600 & "$0" "$1" fault heal >/dev/null; echo $$ $!; wait`;
-      const command = ['run', `--nodes=${nodes}`, 'sh', '-c', script, process.execPath, BIN];
+      const script = 'sleep 600 & echo $$ $!; wait';
+      const command = ['run', `--nodes=${nodes}`, 'sh', '-c', script];
       const run = spawn(process.execPath, [BIN, ...command], {
         env: { ...process.env, TMPDIR },
         detached: true,
@@ -67,6 +66,12 @@ describe('raftdeck run', () => {
       await expect.poll(() => line.split(' ').map(Number).filter(isRunning)).toEqual([]);
     });
   }
+
+  it('kills a command whose first action is to kill raftdeck', inFull, async () => {
+    const run = raftdeck(['run', 'sh', '-c', 'kill -9 $PPID; exec sleep 600']);
+    // The command holds stdout open for as long as it runs.
+    expect((await run.exit).signal).toBe('SIGKILL');
+  });
 
   it('has its own exit codes for its own failures', inFull, async () => {
     const TMPDIR = await tempDir();

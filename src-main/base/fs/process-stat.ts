@@ -9,6 +9,7 @@ export interface ProcessStat {
   /** The start time in clock ticks since boot. */
   startTicks: string;
   parent: number;
+  group: number;
   /** The process is in the foreground of a terminal, which sends it Ctrl-C. */
   isForeground: boolean;
 }
@@ -35,6 +36,7 @@ export function processStat(pid: number): ProcessStat | undefined {
       isPaused: state === 'T',
       startTicks: fields[19] ?? '',
       parent: Number(fields[1]),
+      group: Number(fields[2]),
       isForeground: fields[2] === fields[5],
     };
   } catch {
@@ -42,10 +44,28 @@ export function processStat(pid: number): ProcessStat | undefined {
   }
 }
 
+function allPids(): number[] {
+  return existsSync('/proc/self') ? readdirSync('/proc').map(Number).filter(Boolean) : [];
+}
+
+/** Returns the members of a process group that started no earlier than this process, and have this NAME=value. */
+export function startedWith(variable: string, group: number | undefined): number[] {
+  const ownTicks = Number(processStat(process.pid)?.startTicks);
+  return allPids().filter((pid) => {
+    const stat = processStat(pid);
+    if (stat === undefined || stat.group !== group || Number(stat.startTicks) < ownTicks)
+      return false;
+    try {
+      return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(variable);
+    } catch {
+      return false;
+    }
+  });
+}
+
 /** Sends SIGKILL to a process and, where /proc lists them, to its descendants. */
 export function killTree(root: number): void {
-  const all = existsSync('/proc/self') ? readdirSync('/proc').map(Number).filter(Boolean) : [];
-  const parents = all.map((pid) => ({ pid, parent: processStat(pid)?.parent }));
+  const parents = allPids().map((pid) => ({ pid, parent: processStat(pid)?.parent }));
   const tree = new Set([root]);
   for (const member of tree) {
     for (const { pid, parent } of parents) if (parent === member) tree.add(pid);

@@ -44,10 +44,13 @@ export async function runCommand(
     const start = await spawner();
     const cluster = await TemporaryCluster.start(options, starting.signal);
     try {
+      const control = await serveControl(cluster);
+      // This process may be killed before it can report the command's pid.
+      await cluster.guard(`${CONTROL_VARIABLE}=${control}`);
       const env = {
         ...process.env,
         ...cluster.env,
-        [CONTROL_VARIABLE]: await serveControl(cluster),
+        [CONTROL_VARIABLE]: control,
       };
       starting.signal.throwIfAborted();
       child = start(command, args, { stdio: 'inherit', env });

@@ -1,11 +1,12 @@
 /** A cluster that exists for as long as the process that started it. */
 import { randomUUID } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { systemClock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import { Sequencer } from '../../base/sequencer.ts';
+import type { Guarded } from '../../base/temporary-node.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import type { FailureTarget } from '../../services/raft/failures.ts';
 import { MAX_NODES } from '../../supervisor/limits.ts';
@@ -23,7 +24,7 @@ export class TemporaryCluster implements Cluster {
   #flags: string[] = [];
   /** The keys differ from the seed only by changes after this revision. */
   #matchedAt = 0;
-  #guarded: number | null = null;
+  #guarded: Guarded = null;
   #stopped: Promise<void> | undefined;
 
   /** `signal` stops a cluster that is still starting. */
@@ -62,6 +63,7 @@ export class TemporaryCluster implements Cluster {
     const { process } = this.#named('n1');
     for await (const pairs of seed?.pages ?? []) await process.call('seed', pairs);
     this.#matchedAt = await process.call('saveBaseline');
+    await this.#catchUp();
   }
 
   get endpoints(): string[] {
@@ -81,6 +83,7 @@ export class TemporaryCluster implements Cluster {
     return this.#sequencer.take(async () => {
       await this.#heal();
       this.#matchedAt = await (await this.leader()).process.call('reset', this.#matchedAt);
+      await this.#catchUp();
     });
   }
 
@@ -93,16 +96,17 @@ export class TemporaryCluster implements Cluster {
   }
 
   /** Has the nodes kill a process if this one dies first. Null clears that. */
-  async guard(pid: number | null): Promise<void> {
-    this.#guarded = pid;
-    await Promise.allSettled(this.#running().map(({ process }) => process.call('guard', pid)));
+  async guard(command: Guarded): Promise<void> {
+    this.#guarded = command;
+    await Promise.allSettled(this.#running().map(({ process }) => process.call('guard', command)));
   }
 
   stop(): Promise<void> {
-    this.#stopped ??= Promise.all(this.nodes.map((node) => node.stop())).then(() =>
+    this.#stopped ??= Promise.all(this.nodes.map((node) => node.stop())).then(() => {
       // The nodes have deleted it, unless all of them were down.
-      rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 }),
-    );
+      if (existsSync(this.#folder))
+        rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+    });
     return this.#stopped;
   }
 
@@ -110,11 +114,20 @@ export class TemporaryCluster implements Cluster {
     return this.stop();
   }
 
+  /** Otherwise a serializable read or a new watch on a follower could still see the previous state. */
+  async #catchUp(): Promise<void> {
+    await Promise.all(this.#running().map(({ process }) => process.call('catchUp')));
+  }
+
   async #heal(): Promise<void> {
     this.#assertRunning();
     await Promise.all(
       this.nodes.map((node) =>
-        node.pid === undefined ? this.#restart(node) : node.process.call('heal'),
+        // The call also detects a node that has just been killed.
+        node.process.call('heal').catch((error: unknown) => {
+          if (node.pid !== undefined) throw error;
+          return this.#restart(node);
+        }),
       ),
     );
   }

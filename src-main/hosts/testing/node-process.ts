@@ -53,7 +53,8 @@ export class NodeProcess {
       const exited = (fallback: string) => {
         // JSON log lines repeat the error that the node prints.
         const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('{'));
-        const cause = lines.join(' ') || fallback;
+        const cause =
+          lines.map((line) => line.replace('raftdeck node:', '').trim()).join('; ') || fallback;
         this.#exit ??= new CodedError(
           'Unavailable',
           failuresMessage('nodeExited', { name, cause }),

@@ -42,7 +42,9 @@ export async function prepareSeed(
       hint: failuresMessage('seedFormatHint', { formats: choices.join(', ') }),
     });
   }
-  for (const { line, message: cause } of faults) {
+  for (const { line, message } of faults) {
+    // A seed has no --encoding flag.
+    const cause = message.replace('choose its encoding (--encoding), or ', '');
     throw new CodedError('InvalidArgument', failuresMessage('seedInvalid', { path, line, cause }), {
       hint: failuresMessage('seedInvalidHint'),
     });

@@ -6,9 +6,10 @@ import { mkdirSync, rmSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { killTree } from '../../base/fs/process-stat.ts';
+import { killTree, processStat, startedWith } from '../../base/fs/process-stat.ts';
 import { inheritListener } from '../../base/inherited-listeners.ts';
 import type {
+  Guarded,
   TemporaryCalls,
   TemporaryRequest,
   TemporaryResponse,
@@ -29,16 +30,23 @@ type RunNode = (flags: string[], onServing: (node: NodeServer) => void) => Promi
 export function runTemporary(folder: string, runNode: RunNode): Promise<number> {
   if (process.send === undefined) throw new Error('a temporary node requires an IPC channel');
   const owner = process.ppid;
-  let guarded: number | null = null;
+  const ownerGroup = processStat(owner)?.group;
+  let guarded: Guarded = null;
   // The node may also exit because the owner's end of stderr has closed.
   process.once('exit', () => {
     if (process.connected && process.ppid === owner) return;
-    if (guarded !== null) killTree(guarded);
+    if (typeof guarded === 'number') killTree(guarded);
+    if (typeof guarded === 'string') startedWith(guarded, ownerGroup).forEach(killTree);
     rmSync(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 10 });
   });
   process.once('disconnect', () => process.exit(0));
   // Created here and not by the owner, so that the folder never exists without a process that would delete it.
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    process.stderr.write(`${errorMessage(error)}; set TMPDIR to a writable folder\n`);
+    return Promise.resolve(1);
+  }
   return new Promise((exit) => {
     let node: NodeServer;
     let baseline: Baseline;
@@ -52,13 +60,14 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
       seed: (pairs) => baseline.seed(pairs),
       saveBaseline: () => baseline.save(),
       reset: (matchedAt) => baseline.restore(matchedAt),
+      catchUp: () => node.linearizableRead(),
       step: (request) => node.failures.step(request as StepRequest),
       heal: () => {
         node.faults?.heal();
         return node.failures.heal();
       },
-      guard: (pid) => {
-        guarded = pid;
+      guard: (command) => {
+        guarded = command;
       },
     };
     process.on('message', async ({ id, name, args }: TemporaryRequest, listener) => {

@@ -1,7 +1,10 @@
 /** etcd's two recipes for a lost quorum: restoring a snapshot with etcd's tools, and --force-new-cluster. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { restoreState } from '../../src-main/node/bolt/from-etcd.ts';
+import { LmdbStateStore } from '../../src-main/node/storage/lmdb-store.ts';
+import { META_APPLIED } from '../../src-main/node/storage/schema/meta.ts';
 import {
   addLearner,
   type ClusterOptions,
@@ -66,10 +69,30 @@ describe.skipIf(!onPath('etcd') || !onPath('etcdctl'))('a folder from `snapshot 
     const cluster = await restoredCluster('raftdeck', (await snapshotWithKey()).file, 3);
     await cluster.at(1).client.put('later', 'yes');
     await cluster.at(2).kill();
+    cluster.at(2).setFlag('initial-cluster-token', 'restored');
     await cluster.start();
     expect(await memberLines(cluster.at(2))).toHaveLength(3);
     expect(await value(cluster.at(2), 'saved')).toBe('yes');
     expect(await value(cluster.at(2), 'later')).toBe('yes');
+  });
+
+  it('is converted again after an interrupted first start', inFull, async () => {
+    const member = (await restoredCluster('raftdeck', (await snapshotWithKey()).file, 1)).at(0);
+    await member.kill();
+    // An interrupted conversion has written keys, but no marker, log or metadata.
+    rmSync(join(member.dataDir, 'raftdeck-node.json'));
+    const stateDir = join(member.dataDir, 'member', 'state');
+    removeDir(join(member.dataDir, 'member'));
+    mkdirSync(stateDir, { recursive: true });
+    const store = await LmdbStateStore.open(stateDir);
+    await restoreState(store, join(member.dataDir, 'restored-member', 'snap', 'db'));
+    store.delete('meta', META_APPLIED);
+    store.endBatch();
+    await store.flush();
+    await store.close();
+
+    await member.start();
+    expect(await value(member, 'saved')).toBe('yes');
   });
 
   it('is found under the default name of etcd', inFull, async () => {
@@ -155,7 +178,7 @@ describe.skipIf(!onPath('etcdctl'))('--force-new-cluster', () => {
 
     const moved = (await prepare({})).at(0);
     moved.setFlag('data-dir', learner.dataDir);
-    await moved.start('--force-new-cluster');
+    await moved.start('--force-new-cluster', '--initial-cluster-token=typed-for-the-recovery');
     await moved.kill();
     await moved.start();
     expect(await value(moved, 'key')).toBe('kept');

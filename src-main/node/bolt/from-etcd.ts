@@ -58,10 +58,15 @@ type Newest = Map<string, Revision & { lease: bigint }>;
  * Fills an empty state from a snapshot (etcd's or ours), or from a database file copied from a data directory. As with
  * `etcdctl snapshot restore`, this restores keys, history, revisions and leases, but not members, alarms or the log.
  * Users and roles are restored too, so protected keys stay protected. Throws BoltInvalid, BoltNoBucket, or
- * RestoreCutShort if an earlier attempt was interrupted.
+ * RestoreCutShort if an earlier attempt was interrupted, unless that attempt is known to have read the same file: its rows
+ * are then overwritten.
  */
-export async function restoreState(store: StateStore, path: string): Promise<Restored> {
-  for (const _ of store.keys('revisions', {})) throw cutShort();
+export async function restoreState(
+  store: StateStore,
+  path: string,
+  { isSameFile = false } = {},
+): Promise<Restored> {
+  if (!isSameFile) for (const _ of store.keys('revisions', {})) throw cutShort();
   const file = await BoltFile.open(path);
   try {
     if (file.hasDigest) await file.checkDigest();

@@ -63,7 +63,8 @@ export async function openNode(config: NodeConfig, io: NodeIo, logger: Logger): 
     const fromEtcd = marker === undefined ? await restoredByEtcd(config, io) : undefined;
     const file = fromEtcd?.file ?? config.restoreFrom;
     if (file !== undefined && isEmpty) {
-      logger.info('restored from a snapshot', { file, ...(await restoreState(store, file)) });
+      const restored = await restoreState(store, file, { isSameFile: fromEtcd !== undefined });
+      logger.info('restored from a snapshot', { file, ...restored });
     }
     const later = (task: () => void) => void io.clock.setTimer(AFTER_START_MS, task);
     const state = createStateMachine(store, { schedule, later });
@@ -97,6 +98,8 @@ function logMissing(walDir: string): CodedError {
 
 /** The initial state of a first start. */
 interface Beginning {
+  /** The cluster token that later starts must use. A restored folder does not record its token. */
+  token?: string;
   identity: WalMetadata;
   members: Member[];
   confState: ConfState;
@@ -121,7 +124,8 @@ function foundCluster(config: NodeConfig): Beginning {
     }),
   );
   const id = clusterId(config.initialCluster, config.initialClusterToken);
-  return founding({ clusterId: id, memberId: selfId(config) }, members);
+  const identity = { clusterId: id, memberId: selfId(config) };
+  return { ...founding(identity, members), token: config.initialClusterToken };
 }
 
 function founding(identity: WalMetadata, members: Member[]): Beginning {
@@ -166,6 +170,7 @@ async function enterCluster(config: NodeConfig, io: NodeIo, logger: Logger): Pro
   const { clusterId, memberId, members } = await joinCluster(config, io, logger);
   return {
     identity: { clusterId, memberId },
+    token: config.initialClusterToken,
     members,
     confState: emptyConfState([]),
     hardState: EMPTY_HARD_STATE,
@@ -176,7 +181,7 @@ async function enterCluster(config: NodeConfig, io: NodeIo, logger: Logger): Pro
 async function createNew(
   config: NodeConfig,
   io: NodeIo,
-  { identity, members, confState, hardState, at }: Beginning,
+  { identity, token, members, confState, hardState, at }: Beginning,
   walDir: string,
   store: StateStore,
   state: BatchingStateMachine,
@@ -188,7 +193,7 @@ async function createNew(
   const initial = [{ group: GROUP, hardState, snapshot: { ...at, confState } }];
   const wal = await createWal(walDir, identity, initial, io.disk);
   // The marker is written last: a start without it begins again, and a start with it finds everything in place.
-  await writeMarker(io.disk.files, config.dataDir, markerFor(config, identity));
+  await writeMarker(io.disk.files, config.dataDir, markerFor(config, identity, token));
   const restore: RaftRestore = {
     hardState,
     confState,
@@ -199,14 +204,18 @@ async function createNew(
   return { identity, wal, store, state, restore };
 }
 
-function markerFor(config: NodeConfig, identity: WalMetadata): NodeMarker {
+function markerFor(
+  config: NodeConfig,
+  identity: WalMetadata,
+  token: string | undefined,
+): NodeMarker {
   const startedAs = selfId(config);
   return {
     format: 1,
     name: config.name,
     clusterId: idToHex(identity.clusterId),
     memberId: idToHex(identity.memberId),
-    token: config.initialClusterToken,
+    ...(token !== undefined && { token }),
     ...(startedAs !== identity.memberId && { startedAs: idToHex(startedAs) }),
   };
 }
@@ -256,7 +265,9 @@ async function reopen(
   if (isForced) {
     checkHasData(state);
     const others = state.members().filter(({ ID }) => ID !== memberId);
-    const forced = markerFor(config, recovery.metadata);
+    // If the recovery uses another token, later starts may use either one.
+    const token = marker.token === config.initialClusterToken ? marker.token : undefined;
+    const forced = markerFor(config, recovery.metadata, token);
     await writeMarker(io.disk.files, config.dataDir, { ...forced, forcing: true });
     await forceNewCluster(selfAs(memberId, config), restore, state, store);
     restore = await reconcile(wal, group, state);

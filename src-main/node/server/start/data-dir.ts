@@ -19,7 +19,7 @@ export interface NodeMarker {
   name: string;
   clusterId: string;
   memberId: string;
-  /** --initial-cluster-token at the first start. Absent in folders from older versions. */
+  /** --initial-cluster-token at the first start. Absent in folders from older versions, and after a recovery. */
   token?: string;
   /** The member was removed from the cluster and must not start again. */
   removed?: boolean;

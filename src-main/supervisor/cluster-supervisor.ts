@@ -239,13 +239,11 @@ export class ClusterSupervisor {
       const isDown = (name: string) => this.#member(name).node.snapshot().pid === null;
       return checkPorts(
         this.#definition,
-        this.#definition.nodes.filter((node) => isDown(node.name) && node.change !== 'adding'),
+        nodesToStart(this.#definition).filter(({ name }) => isDown(name)),
       );
     });
-    // A node that is being added starts only after the cluster has confirmed its membership.
-    const adding = this.#definition.nodes.filter((node) => node.change === 'adding');
-    const names = new Set(adding.map((node) => node.name));
-    await this.#each((node) => (names.has(node.snapshot().name) ? NOTHING : node.start()));
+    const names = new Set(nodesToStart(this.#definition).map(({ name }) => name));
+    await this.#each((node) => (names.has(node.snapshot().name) ? node.start() : NOTHING));
   }
 
   /**
@@ -404,4 +402,13 @@ export class ClusterSupervisor {
       if (result.status === 'rejected') throw result.reason;
     }
   }
+}
+
+/**
+ * A node that is being added starts only after the cluster has confirmed its membership. The survivor of a forced new
+ * cluster starts alone, because the others could form a second cluster.
+ */
+function nodesToStart({ nodes }: ClusterDefinition): NodeDefinition[] {
+  const forced = nodes.filter(({ change }) => change === 'forcing');
+  return forced.length > 0 ? forced : nodes.filter(({ change }) => change !== 'adding');
 }

@@ -93,6 +93,26 @@ describe('raftdeck clusters, while no app runs', () => {
     );
   });
 
+  it('completes an interrupted recovery without starting the removed nodes', inFull, async () => {
+    const dir = await tempDir();
+    await json(dir, 'clusters', 'create', 'dev');
+    onTestFinished(async () => void (await run(dir, 'clusters', 'stop', 'dev')));
+    await json(dir, 'clusters', 'stop', 'dev');
+    const file = join(dir, 'clusters', 'dev', 'cluster.json');
+    const definition = JSON.parse(await readFile(file, 'utf8'));
+    for (const node of definition.nodes) node.change = node.name === 'n3' ? 'forcing' : 'removing';
+    await writeFile(file, JSON.stringify(definition));
+
+    const started = await json(dir, 'clusters', 'start', 'dev');
+    expect(started).toMatchObject({ health: 'healthy', leader: 'n3', nodeCount: 1 });
+    expect(await readFile(file, 'utf8')).not.toContain('forcing');
+    const folders = join(dir, 'clusters', 'dev', 'nodes');
+    for (const name of await readdir(folders)) {
+      const marker = await readFile(join(folders, name, 'data', 'raftdeck-node.json'), 'utf8');
+      expect(marker).not.toContain('removed');
+    }
+  });
+
   it('starts nodes that outlive the command, and stops them', async () => {
     const dir = await tempDir();
     const nothing = await run(dir, 'clusters');

@@ -117,7 +117,8 @@ export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<
   throw new CodedError<ContractErrorCode>('NoLeader', message, { hint });
 }
 
-async function overviewWhere(
+/** Returns the first overview that satisfies `holds`, or the latest one after the timeout. */
+export async function overviewWhere(
   client: ContractClient,
   clusterId: string,
   withinMs: number,

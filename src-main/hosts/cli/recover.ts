@@ -1,7 +1,12 @@
 /** Implements `raftdeck clusters recover`. */
 import { can } from '../../contract/clusters/capabilities.ts';
-import { survivors } from '../../contract/members/survivors.ts';
-import { findLocal, overviewOf, waitForLeader } from './cluster-state.ts';
+import {
+  areSurvivorsKnown,
+  hasLostQuorum,
+  SURVIVORS_TIMEOUT_MS,
+  survivors,
+} from '../../contract/members/survivors.ts';
+import { findLocal, overviewWhere, waitForLeader } from './cluster-state.ts';
 import { type CommonOptions, printStatus } from './clusters.ts';
 import { withDataFolder } from './data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
@@ -22,10 +27,11 @@ export async function recoverCluster(
     const cluster = await findLocal(client, wanted);
     const { id } = cluster;
     rejectCredentials(cluster);
-    const { nodes, quorum } = await overviewOf(client, id);
+    const overview = await overviewWhere(client, id, SURVIVORS_TIMEOUT_MS, areSurvivorsKnown);
+    const { nodes } = overview;
     const running = survivors(nodes).map(({ name }) => name);
-    if (!can(cluster, 'raft') || running.length >= quorum) {
-      const hint = `nothing needs to be recovered; see raftdeck clusters status ${id}`;
+    if (!can(cluster, 'raft') || !hasLostQuorum(overview)) {
+      const hint = `see raftdeck clusters status ${id}; a node that hangs counts as running until you kill it`;
       throw new UsageError(`${id} has not lost its quorum`, hint);
     }
     const node = options.node ?? running[0];

@@ -128,6 +128,7 @@ export class LocalClusters {
     const cluster = this.#context.clusters.get(id);
     const hasMoved = otherPorts && (await moveOffTakenPorts(cluster));
     await this.#startNodes(id);
+    await cluster.members.resumeForced();
     if (hasMoved) await dropOldPorts(cluster);
     if (this.#supervisor(id).definition.securing === undefined) return;
     void this.runTask(() => this.#security.resume(id)).catch(() => {});

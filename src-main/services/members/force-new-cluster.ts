@@ -1,7 +1,12 @@
 /** Recovers a local cluster that has permanently lost its quorum, with etcd's --force-new-cluster. */
 
 import { can } from '../../contract/clusters/capabilities.ts';
-import { survivors } from '../../contract/members/survivors.ts';
+import {
+  areSurvivorsKnown,
+  hasLostQuorum,
+  SURVIVORS_TIMEOUT_MS,
+  survivors,
+} from '../../contract/members/survivors.ts';
 import { featuresMessage } from '../../messages/features.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import type { NodeDefinition } from '../../supervisor/definition.ts';
@@ -17,16 +22,15 @@ export async function restartAlone(
   monitor: ClusterMonitor,
   name: string,
 ): Promise<void> {
-  const { cluster, nodes, quorum } = await monitor.freshOverview();
-  const candidates = survivors(nodes);
-  if (!can(cluster, 'raft') || candidates.length >= quorum) {
+  const overview = await monitor.until(areSurvivorsKnown, SURVIVORS_TIMEOUT_MS);
+  if (!can(overview.cluster, 'raft') || !hasLostQuorum(overview)) {
     throw failure(
       'FailedPrecondition',
       featuresMessage('quorumNotLost'),
       featuresMessage('removeMembersInstead'),
     );
   }
-  if (!candidates.some((node) => node.name === name)) {
+  if (!survivors(overview.nodes).some((node) => node.name === name)) {
     throw failure(
       'FailedPrecondition',
       featuresMessage('notASurvivor', { name }),

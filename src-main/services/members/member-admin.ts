@@ -218,22 +218,35 @@ export class MemberAdmin implements Disposable {
 
   forceNewCluster({ node }: { node: string }): Promise<Record<string, never>> {
     return this.#sequencer.take(async () => {
-      const { supervisor, monitor, clock } = this.#options;
+      const { supervisor, monitor } = this.#options;
       assert(supervisor !== null, 'only a local cluster has the capability');
-      const deadlineMs = clock.nowMs() + FORCE_TIMEOUT_MS;
       try {
         await restartAlone(supervisor, monitor, node);
-        do {
-          await new Promise<void>((resolve) => clock.setTimer(RECHECK_EVERY_MS, resolve));
-          await this.#settleNow();
-        } while (this.#unsettled().length > 0 && !this.#disposed && clock.nowMs() < deadlineMs);
       } finally {
         if (this.#unsettled().length > 0) this.#settleLater();
       }
-      if (this.#unsettled().length === 0) return {};
-      const hint = featuresMessage('checkSurvivorLog');
-      throw failure('Timeout', featuresMessage('survivorNotServing', { name: node }), hint);
+      await this.#settleForced(node);
+      return {};
     });
+  }
+
+  /** Completes an interrupted `forceNewCluster` now, because a command may exit before the background attempt. */
+  async resumeForced(): Promise<void> {
+    const forced = this.#unsettled().find(({ change }) => change === 'forcing');
+    if (forced !== undefined) await this.#sequencer.take(() => this.#settleForced(forced.name));
+  }
+
+  async #settleForced(name: string): Promise<void> {
+    const { clock } = this.#options;
+    const deadlineMs = clock.nowMs() + FORCE_TIMEOUT_MS;
+    while (this.#unsettled().length > 0) {
+      if (this.#disposed || clock.nowMs() >= deadlineMs) {
+        const hint = featuresMessage('checkSurvivorLog');
+        throw failure('Timeout', featuresMessage('survivorNotServing', { name }), hint);
+      }
+      await new Promise<void>((resolve) => clock.setTimer(RECHECK_EVERY_MS, resolve));
+      await this.#settleNow();
+    }
   }
 
   /** Changes the peer URLs of a local cluster's nodes, and resolves when all running nodes have applied them. */
@@ -460,9 +473,9 @@ export class MemberAdmin implements Disposable {
    */
   async #settleNow(): Promise<void> {
     const { supervisor } = this.#options;
-    if (supervisor === null || this.#disposed) return;
+    const unsettled = this.#unsettled();
+    if (supervisor === null || this.#disposed || unsettled.length === 0) return;
     try {
-      const unsettled = this.#unsettled();
       const members = await this.#changer.membersNow(certainMembers(supervisor));
       const urls = new Set(members.flatMap((member) => member.peerURLs));
       for (const node of unsettled) {

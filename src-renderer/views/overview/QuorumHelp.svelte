@@ -1,7 +1,7 @@
 <script lang="ts">
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { survivors } from '../../../src-main/contract/members/survivors.ts';
+import { hasLostQuorum, survivors } from '../../../src-main/contract/members/survivors.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import Button from '../../components/Button.svelte';
 import Icon from '../../components/Icon.svelte';
@@ -25,9 +25,8 @@ const w = useMessages(overviewMessages);
 const force = useMessages(forceMessages);
 
 const canForce = $derived.by(() => {
-  const running = survivors(overview.nodes).length;
   const isLocalRaft = can(cluster, 'processes') && can(cluster, 'raft');
-  return isLocalRaft && running > 0 && running < overview.quorum;
+  return isLocalRaft && hasLostQuorum(overview) && survivors(overview.nodes).length > 0;
 });
 const works = $derived(operationStatuses(overview, w));
 const steps = $derived(recoverySteps(cluster, overview, w));

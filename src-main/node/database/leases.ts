@@ -31,7 +31,7 @@ export class Leases {
     this.#clock = clock;
   }
 
-  /** Returns the granted TTL in seconds, or 0 if the lease does not exist or is being revoked. */
+  /** Returns the granted TTL in seconds, or 0 if the lease does not exist. For an expired lease, it waits until the keys are deleted. */
   renew(id: bigint): Promise<number> {
     return new Promise((resolve, reject) => {
       const renewal = {
@@ -51,8 +51,7 @@ export class Leases {
         this.#deadlines.remove(deadline);
       };
       const deadline = this.#deadlines.add(renewal);
-      this.#waiting.push(renewal);
-      if (!this.#isRenewing) void this.#renewAll();
+      this.#enqueue(renewal);
     });
   }
 
@@ -67,6 +66,11 @@ export class Leases {
     return row && { ttl: Math.max(0, numberOf(row[0])), grantedTtl: numberOf(row[1]) };
   }
 
+  #enqueue(renewal: Renewal): void {
+    this.#waiting.push(renewal);
+    if (!this.#isRenewing) void this.#renewAll();
+  }
+
   /** Renewals that arrive while a statement is in flight share the next statement. */
   async #renewAll(): Promise<void> {
     this.#isRenewing = true;
@@ -75,7 +79,13 @@ export class Leases {
       this.#waiting = [];
       try {
         const ttls = await this.#update(batch.map(({ id }) => id));
-        for (const { id, renewed } of batch) renewed(ttls.get(id) ?? 0);
+        const ending = await this.#existing(
+          batch.map(({ id }) => id).filter((id) => !ttls.has(id)),
+        );
+        for (const one of batch) {
+          if (ending.has(one.id)) this.#clock.setTimer(RETRY_MS, () => this.#enqueue(one));
+          else one.renewed(ttls.get(one.id) ?? 0);
+        }
       } catch (error) {
         if (isLost(error)) {
           this.#waiting.unshift(...batch);
@@ -84,6 +94,13 @@ export class Leases {
       }
     }
     this.#isRenewing = false;
+  }
+
+  async #existing(ids: bigint[]): Promise<Set<bigint>> {
+    if (ids.length === 0) return new Set();
+    const text = 'SELECT id FROM lease WHERE id = ANY($1::int8[])';
+    const rows = await this.#connections.run({ text, values: [ids] });
+    return new Set(rows.map(([id]) => BigInt(id ?? 0)));
   }
 
   async #update(ids: bigint[]): Promise<Map<bigint, number>> {

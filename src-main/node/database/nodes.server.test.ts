@@ -224,6 +224,14 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect(left?.ttl).toBeLessThanOrEqual(60);
     });
 
+    test('refuse to renew an expired lease only after its keys are deleted', async () => {
+      await node(0).propose({ $case: 'leaseGrant', value: { TTL: 60, ID: 78n } });
+      await node(0).propose({ $case: 'put', value: putRequest({ key: 'leased', lease: 78n }) });
+      database.sql('UPDATE lease SET ending = true WHERE id = 78');
+      expect(await node(1).leaseRenew(78n)).toBe(0);
+      expect((await readRange(node(2), rangeRequest({ key: 'leased' }))).kvs).toEqual([]);
+    });
+
     test('leave the tables of another program alone', async () => {
       const postgres = await sharedPostgres();
       const theirs = postgres.database();

@@ -94,8 +94,10 @@ export async function startEtcd(): Promise<Subject> {
       const granted: string[] = [];
       const waiting: Promise<unknown>[] = [];
       for (const name of CONTENDERS) {
-        const unlock = ({ key }: Record<string, string>) =>
-          granted.push(name) && post('lock/unlock', { key });
+        const unlock = ({ key }: Record<string, string>) => {
+          granted.push(name);
+          return post('lock/unlock', { key });
+        };
         waiting.push(lock().then(unlock));
         await until(
           `${name} to wait`,

@@ -2,7 +2,8 @@
 import { totalmem } from 'node:os';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { Connections } from '../../src-main/node/database/connections.ts';
-import type { Statement } from '../../src-main/node/database/session.ts';
+import type { SqlRow, Statement } from '../../src-main/node/database/session.ts';
+import { createDatabaseOn, ENGINE_URL, type TestDatabase } from '../support/database-engines.ts';
 import { ensureKine } from '../support/kine.mjs';
 import { TestPostgres } from '../support/postgres.ts';
 import { FOLDER_KEYS } from './client/messages.ts';
@@ -19,7 +20,7 @@ const KINE_CONNECTIONS = 50;
 const FILL_MS = 3_600_000;
 
 export interface DatabaseTarget {
-  /** If empty, the benchmark starts its own server. */
+  /** If empty, the benchmark uses TEST_DATABASE_URL, or starts its own server. */
   url: string;
   /** Compares a store with this many keys against a small store, and skips kine. */
   keys: number | undefined;
@@ -30,8 +31,9 @@ export interface DatabaseTarget {
 /** Runs the database workloads and returns the results table. */
 export async function runDatabase(
   plan: Omit<Plan, 'engines' | 'users'>,
-  { url, keys, before }: DatabaseTarget,
+  { url: given, keys, before }: DatabaseTarget,
 ): Promise<string> {
+  const url = given || (ENGINE_URL ?? '');
   const postgres = url === '' ? await startPostgres() : undefined;
   const databases = new Databases(postgres?.url('postgres') ?? url, postgres?.pid);
   if (postgres === undefined)
@@ -41,6 +43,7 @@ export async function runDatabase(
     const engines =
       keys === undefined
         ? [
+            ...(await databases.sharded()),
             await databases.ours('on PostgreSQL'),
             ...(await databases.kine()),
             ourEngine(),
@@ -49,7 +52,7 @@ export async function runDatabase(
         : [await databases.ours(`${keys} keys`, keys), await databases.ours('few keys')];
     await runGroup({ ...plan, engines, users: false }, group);
     const names = engines.map(({ name }) => name);
-    return markdownTable(plan.results, names, names[1]);
+    return markdownTable(plan.results, names, keys === undefined ? 'kine' : names[1]);
   } finally {
     if (postgres === undefined) await databases.drop();
     else await postgres.dispose();
@@ -69,6 +72,7 @@ class Databases {
   readonly #url: string;
   readonly #pid: number | undefined;
   readonly #names: string[] = [];
+  #sharded: TestDatabase | undefined;
 
   /** Without `pid`, the database's CPU time is unknown. */
   constructor(url: string, pid: number | undefined) {
@@ -77,7 +81,20 @@ class Databases {
   }
 
   async ours(name: string, keys?: number, main?: string): Promise<Engine> {
-    const url = await this.#create();
+    return this.#nodeOn(await this.#create(), name, keys, main);
+  }
+
+  /** Returns an empty list unless the server is a Citus coordinator. The other databases stay on that one server. */
+  async sharded(): Promise<Engine[]> {
+    const citus = await run(this.#url, {
+      text: "SELECT 1 FROM pg_extension WHERE extname = 'citus'",
+    });
+    if (citus.length === 0) return [];
+    this.#sharded = createDatabaseOn(this.#url);
+    return [this.#nodeOn(this.#sharded.url, 'on Citus')];
+  }
+
+  #nodeOn(url: string, name: string, keys?: number, main?: string): Engine {
     const engine = ourEngine(name, main);
     return {
       ...engine,
@@ -114,6 +131,7 @@ class Databases {
   }
 
   async drop(): Promise<void> {
+    this.#sharded?.drop();
     for (const name of this.#names) {
       // The connections of a killed node linger briefly.
       const drop = () => run(this.#url, { text: `DROP DATABASE ${name}` }).then(() => true);
@@ -141,10 +159,10 @@ class Databases {
   }
 }
 
-async function run(url: string, statement: Statement): Promise<void> {
+async function run(url: string, statement: Statement): Promise<SqlRow[]> {
   const connections = new Connections(url, 'bench', 1, () => {});
   try {
-    await connections.session((session) => session.run(statement), FILL_MS);
+    return await connections.session((session) => session.run(statement), FILL_MS);
   } finally {
     await connections.close();
   }

@@ -21,10 +21,10 @@ import { CURRENT_ETCD, compatSuite } from './support/compat.ts';
 import { call, failure, outcome } from './support/grpc.ts';
 import { bytes, get, grpcCases, nested, type Op, put } from './support/ops.ts';
 
-const fetchJson = async ({ clientUrl }: TestMember, path: string, body?: unknown) =>
-  (
-    await fetch(clientUrl + path, body ? { method: 'POST', body: JSON.stringify(body) } : {})
-  ).json();
+async function fetchJson({ clientUrl }: TestMember, path: string, body?: unknown) {
+  const init = body ? { method: 'POST', body: JSON.stringify(body) } : {};
+  return JSON.parse(await (await fetch(clientUrl + path, init)).text());
+}
 
 const inside = (levels: number, op: Op): Op =>
   levels === 0 ? op : nested({ success: [inside(levels - 1, op)] });

@@ -148,8 +148,7 @@ class Run {
 
   /** Lists all keys, which fills the list cache, so that a change that it misses shows in the next list. */
   compareList(): void {
-    const all = Buffer.from([0]);
-    const request = rangeRequest({ key: all, rangeEnd: all });
+    const request = rangeRequest({ key: '\0', rangeEnd: '\0' });
     this.walks.compare(this.machine.state, request, this.machine.state.range(request));
   }
 

@@ -115,6 +115,17 @@ export function arrayOf(type: Element, values: readonly (Buffer | number | bigin
   return array;
 }
 
+/** Decodes a bytea array without NULLs. The elements are views of it. */
+export function elementsOf(array: Buffer): Buffer[] {
+  const elements: Buffer[] = [];
+  for (let at = ARRAY_HEADER_BYTES; at < array.length; ) {
+    const start = at + LENGTH_BYTES;
+    at = start + array.readInt32BE(at);
+    elements.push(array.subarray(start, at));
+  }
+  return elements;
+}
+
 function writeInt8(array: Buffer, value: number | bigint, at: number): void {
   if (value === 0n) writeU64(array, 0, at);
   else if (typeof value === 'number' && value >= 0) writeU64(array, value, at);

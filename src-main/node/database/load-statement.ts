@@ -132,6 +132,11 @@ export class LoadStatement {
     return revision === undefined ? undefined : `${this.value(revision)}::int8`;
   }
 
+  /** Splits keys into the lists that are looked up together. */
+  protected groups(keys: Buffer[]): Buffer[][] {
+    return keys.length === 0 ? [] : [keys];
+  }
+
   protected logAfter(since: number): string {
     return `log WHERE last > ${this.value(since)}::int8 AND first <= last`;
   }
@@ -185,13 +190,14 @@ export class LoadStatement {
     rows.learnAsked(missing.keys);
     for (const withValue of [true, false]) {
       const keys = all.filter(({ value }) => value === withValue).map(({ key }) => key as Buffer);
-      if (keys.length === 0) continue;
       const columns = withValue ? COLUMNS : WITHOUT_VALUE;
-      const where = `key = ANY(${this.value(arrayOf('bytea', keys))}::bytea[])`;
-      this.push({
-        select: this.versions(at, columns, where),
-        take: (row) => rows.learnKey(keyOf(row)),
-      });
+      for (const group of this.groups(keys)) {
+        const where = `key = ANY(${this.value(arrayOf('bytea', group))}::bytea[])`;
+        this.push({
+          select: this.versions(at, columns, where),
+          take: (row) => rows.learnKey(keyOf(row)),
+        });
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import { encodeEvents, withoutInnerVersions } from '../log-events.ts';
 import { nameOf } from '../missing-rows.ts';
 import type { Statement } from '../session.ts';
 import { VERSION_COLUMNS } from '../version-rows.ts';
+import { keyGroups } from './key-groups.ts';
 
 const COLUMNS = VERSION_COLUMNS.join(', ');
 
@@ -32,7 +33,8 @@ export function shardedStatements(batch: Batch): Statement[] {
     const statement = new BatchStatement();
     if (isNeeded) statements.push(statement.only(text(statement)));
   };
-  add(replaced.length > 0, (statement) => retire(statement, replaced));
+  for (const group of keyGroups(replaced, ({ key }) => key))
+    add(true, (statement) => retire(statement, group));
   add(
     passed.length > 0,
     (statement) =>

@@ -7,6 +7,7 @@ import type { WantedSpan } from '../missing-rows.ts';
 import type { Session } from '../session.ts';
 import { ALL_VERSIONS } from '../version-rows.ts';
 import { endsBetween } from './event-log.ts';
+import { keyGroups } from './key-groups.ts';
 import { requireRetained, type Shards } from './shards.ts';
 
 /** Every shard returns up to the limit of a span. From this limit on, it is cheaper to narrow the span first. */
@@ -73,6 +74,10 @@ export class ShardedLoad extends LoadStatement {
     this.#oldest = Math.min(this.#oldest, revision);
     // A future revision is refused later, and must not make a count read beyond the head.
     return String(Math.min(revision, this.#head.revision));
+  }
+
+  protected override groups(keys: Buffer[]): Buffer[][] {
+    return keyGroups(keys, (key) => key);
   }
 
   protected override logAfter(since: number): string {

@@ -83,8 +83,8 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
         });
       const few = names.filter((_, i) => i % 20 === 0);
       const { revision } = await putAll(few);
-      await putAll(names);
-      await expect.poll(() => database.sql('SELECT count(*) > 3 FROM block')).toEqual(['t']);
+      for (let i = 0; i < names.length; i += 310) await putAll(names.slice(i, i + 310));
+      await expect.poll(() => database.sql('SELECT count(*) >= 3 FROM block')).toEqual(['t']);
       for (const [at, keys] of [
         [0, names],
         [revision, few],
@@ -96,6 +96,9 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
         expect(page.kvs.map(({ key }) => String(key))).toEqual(keys.slice(0, 150));
         expect(page.count).toBe(keys.length);
       }
+      const some = { key: name(0), rangeEnd: name(300) };
+      await a.propose({ $case: 'txn', value: txnRequest({ success: [deleteOp(some)] }) });
+      expect((await readRange(b, rangeRequest(some))).kvs).toEqual([]);
     });
 
     test('hold up reads and writes while a worker has not finished their commit', async ({
@@ -107,14 +110,15 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       database.sql("DELETE FROM live WHERE key = 'late/3'");
       // The other nodes may have checked the commit already.
       const node = await nodeForTest('c', database.url);
-      const list = readRange(node, rangeRequest({ ...under('late'), revision }));
-      const put = putKey(node, 'late/3');
-      const waiting =
-        "SELECT count(*) >= 2 FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
-      await expect.poll(() => database.sql(waiting)).toEqual(['t']);
+      const list = () => readRange(node, rangeRequest({ ...under('late'), revision }));
+      const timeout = { reason: { code: 'Timeout' } };
+      expect(await Promise.allSettled([list(), putKey(node, 'other')])).toMatchObject([
+        timeout,
+        timeout,
+      ]);
       database.sql('INSERT INTO live TABLE hidden');
-      expect((await list).kvs).toHaveLength(KEYS);
-      await put;
+      expect((await list()).kvs).toHaveLength(KEYS);
+      await putKey(node, 'late/3');
       expect(database.sql("SELECT version FROM live WHERE key = 'late/3'")).toEqual(['2']);
     });
   },

@@ -3,11 +3,13 @@
  * `head` can name a commit that some workers do not show yet: for a millisecond, or much longer if one missed the second phase.
  */
 import { assert } from '../../../base/assert.ts';
+import { arrayOf, elementsOf } from '../binary.ts';
 import { numberOf } from '../columns.ts';
 import { RefusedConnection } from '../errors.ts';
 import { BATCH_NAME, decodeBatchName, HEAD_MISSING, type Head } from '../head.ts';
 import type { Session, Statement } from '../session.ts';
 import { ALL_VERSIONS } from '../version-rows.ts';
+import { keyGroups } from './key-groups.ts';
 
 /** The pauses between checks. After the last, the caller releases its locks and tries again. */
 const PAUSES_MS = [1, 2, 5, 10, 20, 50, 100, 200, 400];
@@ -21,12 +23,13 @@ const NEWEST = {
     'CROSS JOIN (SELECT * FROM log ORDER BY last DESC, turn DESC LIMIT 1) AS log',
 };
 
-/** Counts a commit's rows. Later commits move them from `live` to `past`, which does not change the count. */
+/** Counts a commit's versions. Later commits move them from `live` to `past`, which does not change the count. */
 const WRITTEN =
-  `SELECT (SELECT count(*) FROM ${ALL_VERSIONS} WHERE key = ANY($1::bytea[]) AND until >= $2::int8 ` +
-  'AND (modified BETWEEN $2 AND $3::int8 OR until <= $3)) + (SELECT count(*) FROM event_log WHERE last = $3)';
+  `SELECT count(*) FROM ${ALL_VERSIONS} WHERE key = ANY($1::bytea[]) AND until >= $2::int8 ` +
+  'AND (modified BETWEEN $2 AND $3::int8 OR until <= $3)';
+const LOGGED = 'SELECT count(*) FROM event_log WHERE last = $1';
 
-/** The number of all rows, which stands in for WRITTEN after a restore. */
+/** The number of all rows, which stands in for the two above after a restore. */
 const ALL_ROWS = `SELECT (SELECT count(*) FROM ${ALL_VERSIONS}) + (SELECT count(*) FROM event_log)`;
 
 const MAY_RECOVER =
@@ -35,8 +38,8 @@ const MAY_RECOVER =
 interface Commit {
   name: string;
   rows: number;
-  /** Counts the rows that are visible. */
-  check: Statement;
+  /** Together these count the rows that are visible. */
+  checks: Statement[];
 }
 
 /** One per node. It remembers the newest commit that is complete on all workers. */
@@ -88,14 +91,23 @@ async function isComplete(session: Session, batch: string): Promise<boolean> {
       row.number(),
     ];
     const keys = row.bytes();
-    const check = keys
-      ? { text: WRITTEN, values: [Buffer.from(keys), first, last] }
-      : { text: ALL_ROWS };
-    newest = { name, rows, check };
+    newest = {
+      name,
+      rows,
+      checks: keys ? checksOf(Buffer.from(keys), first, last) : [{ text: ALL_ROWS }],
+    };
   });
   if (newest === undefined || newest.name !== batch || newest.rows === 0) return true;
-  const [[found] = []] = await session.run(newest.check);
-  return numberOf(found) >= newest.rows;
+  const counts = await Promise.all(newest.checks.map((check) => session.run(check)));
+  return counts.reduce((sum, [row]) => sum + numberOf(row?.[0]), 0) >= newest.rows;
+}
+
+function checksOf(keys: Buffer, first: number, last: number): Statement[] {
+  const groups = keyGroups(elementsOf(keys), (key) => key);
+  return [
+    ...groups.map((group) => ({ text: WRITTEN, values: [arrayOf('bytea', group), first, last] })),
+    { text: LOGGED, values: [last] },
+  ];
 }
 
 /**

@@ -31,8 +31,11 @@ import { WriteBuffer } from './write-buffer.ts';
 /** Enough rows to amortize a sync, and few enough to hand over in a few milliseconds. */
 const FLUSH_ROWS = 32_768;
 const FLUSH_DELAY_MS = 1_000;
-/** Smaller flushes are passed to LMDB row by row. That takes 1 to 2 ms, and an idle node then needs no thread. */
-const THREAD_ROWS = 1_500;
+/**
+ * Smaller flushes are passed to LMDB row by row, at about 1 ms per 1,000. A single client stays below this, which saves
+ * the thread's 12 MiB and the 110 ms of CPU time that its start costs.
+ */
+const THREAD_ROWS = 8_192;
 /** The estimated memory of all overlays above which `pressure` is set. */
 const OVERLAY_LIMIT_BYTES = 64 * 1024 * 1024;
 /** The maximum number of concurrent exports and views. Each holds a read transaction, whose pages LMDB cannot reuse. */

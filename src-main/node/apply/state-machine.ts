@@ -255,6 +255,10 @@ class StoredStateMachine implements BatchingStateMachine {
     return this.#members.list();
   }
 
+  get memberChanges(): number {
+    return this.#members.changes;
+  }
+
   isRemoved(memberId: bigint): boolean {
     return this.#members.isRemoved(memberId);
   }

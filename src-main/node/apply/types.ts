@@ -132,6 +132,8 @@ export interface StateMachine {
   leaseKeys(id: bigint): Buffer[];
   alarms(): AlarmMember[];
   members(): Member[];
+  /** Increases whenever `members` may have changed, and is much cheaper to check. */
+  readonly memberChanges: number;
   /** Returns true if the member was removed. Its ID is never reused. */
   isRemoved(memberId: bigint): boolean;
   clusterVersion(): string | undefined;

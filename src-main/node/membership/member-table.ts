@@ -13,12 +13,15 @@ export class MemberTable {
   /** IDs are never reused, so those of removed members are stored as rows with an empty value. */
   #removed = new Set<bigint>();
   #confState: ConfState | undefined;
+  /** Increases whenever the members may have changed. */
+  changes = 0;
 
   constructor(store: StateStore) {
     this.#store = store;
   }
 
   load(): void {
+    this.changes++;
     this.#members = new Map();
     this.#removed = new Set();
     for (const { key, value } of this.#store.range('members', {})) {
@@ -92,6 +95,7 @@ export class MemberTable {
   }
 
   #put(member: Member): void {
+    this.changes++;
     // Only --force-new-cluster brings a removed member back.
     this.#removed.delete(member.ID);
     this.#members.set(member.ID, member);
@@ -99,6 +103,7 @@ export class MemberTable {
   }
 
   #remove(id: bigint): void {
+    this.changes++;
     this.#members.delete(id);
     this.#removed.add(id);
     this.#store.put('members', idKey(id), Buffer.alloc(0));

@@ -268,6 +268,7 @@ export class TestBackend implements Backend {
     return {
       appliedIndex: 99,
       appliedTerm: 3,
+      memberChanges: 0,
       confState: undefined,
       get revision() {
         return backend.revision;

@@ -39,6 +39,8 @@ export interface CallRequest {
 
 /** Node fires timers with a longer delay immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
+/** The default reason of an abort, shared because capturing its stack is the costliest part of ending a stream. */
+const ABORTED = new DOMException('This operation was aborted', 'AbortError');
 
 /** One gRPC call on its stream. It ends exactly once: by its handler, the client, its deadline or a shutdown. */
 export class GrpcCall implements StreamListener, CallContext {
@@ -326,7 +328,7 @@ export class GrpcCall implements StreamListener, CallContext {
   #abortSignal(reason: RpcError | undefined): void {
     if (this.#aborted) return;
     this.#aborted = true;
-    this.#abort?.abort(reason);
+    this.#abort?.abort(reason ?? ABORTED);
   }
 
   /** Returns false if the call had already ended. */

@@ -82,7 +82,8 @@ test('members of before are no change when a node starts again', async () => {
   };
   state.bootstrap(alone, [Member.fromPartial(self)], 1, 1);
   let changes = 0;
-  const peers = peersOf({ state, membersChanged: () => changes++ }, [
+  const group = () => ({ raft: { isLeader: false } }) as ReturnType<PeersDeps['group']>;
+  const peers = peersOf({ state, group, membersChanged: () => changes++ }, [
     `--listen-peer-urls=${self.peerURLs[0]}`,
     `--initial-advertise-peer-urls=${self.peerURLs[0]}`,
     `--initial-cluster=a=${self.peerURLs[0]}`,

@@ -37,6 +37,7 @@ export class Peers {
   readonly transport: PeerNetwork;
   readonly calls: PeerCalls;
   readonly #deps: PeersDeps;
+  #changesSeen = -1;
   #membersSeen = '';
   #isLearner = false;
   #removed = false;
@@ -102,6 +103,8 @@ export class Peers {
   /** Returns false if the members are unchanged. */
   #followMembers(): boolean {
     const { state, identity } = this.#deps;
+    if (state.memberChanges === this.#changesSeen) return false;
+    this.#changesSeen = state.memberChanges;
     const members = state.members();
     const seen = members
       .map((member) => `${member.ID}${member.isLearner ? '~' : '='}${this.#peerUrlOf(member)}`)

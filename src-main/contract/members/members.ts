@@ -4,12 +4,13 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { hexId, inCluster } from '../fields.ts';
 import type { NodeRole } from '../overview/overview.ts';
-import { PEER_URL } from './peer-url.ts';
+import { TCP_PEER_URL, UNIX_PEER_URL } from './peer-url.ts';
 
 const MAX_URLS = 8;
 
+const url = z.string().trim().max(512);
 const peerUrls = z
-  .array(z.string().trim().max(512).regex(PEER_URL, 'http://host:port'))
+  .array(z.union([url.regex(TCP_PEER_URL), url.regex(UNIX_PEER_URL)], 'http://host:port'))
   .min(1)
   .max(MAX_URLS);
 /** The user has seen the risk of the change and confirmed it. */

@@ -26,7 +26,7 @@ function usedBelow(folder: string): (word: string) => boolean {
   const text = [...below.map((path) => sources[path]), ...Object.values(contract)].join('\n');
   // Matches quoted names, and the keys of numeric tables.
   const literals = new Set(
-    [...text.matchAll(/'([\w.]+)'|\b\w+(?=: (?:\d|null))/g)].map(([all, word]) => word ?? all),
+    [...text.matchAll(/'([\w.-]+)'|\b\w+(?=: (?:\d|null))/g)].map(([all, word]) => word ?? all),
   );
   const patterns = [...text.matchAll(/`([\w.]*\$\{[^`]+)`/g)]
     .map(([, template = '']) => template.split(/\$\{[^}]*\}/))

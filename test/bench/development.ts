@@ -1,6 +1,8 @@
 /** Measures a cluster as developers use it: newly started, through the official client, mostly by one caller. */
 import { Cluster } from './cluster.ts';
 import { runGoLoad } from './go-client.ts';
+import { median, pairedRatio } from './measure/statistics.ts';
+import { compact, type Results } from './report/table.ts';
 import { inTurn, type Plan, record } from './run.ts';
 import type { Measurement } from './workloads.ts';
 
@@ -76,6 +78,32 @@ export async function runDevelopment(plan: Plan, client: string): Promise<void> 
       }
     }
   }
+}
+
+/** Returns the table of docs/benchmarks.md: our result and its ratio to etcd's, for one and three nodes side by side. */
+export function developmentTable(results: Results): string {
+  const cellOf = ({ id, unit }: Measurement): string => {
+    const [ours = [], etcd = []] = ['raftdeck', 'etcd'].map((name) =>
+      results.of(id, name).map(({ value }) => value),
+    );
+    if (ours.length === 0 || etcd.length === 0) return '';
+    const result = `${compact(median(ours))}${unit === '/s' ? '' : ' '}${unit}`;
+    return `${pairedRatio(ours, etcd).toFixed(2)}x (${result})`;
+  };
+  const [one = [], three = []] = [1, 3]
+    .map(stepsFor)
+    .map(({ steps, memory }) => [...steps.map(({ row }) => row), memory]);
+  const lines = one.flatMap((row, i) => {
+    const cells = [row, three[i] as Measurement].map(cellOf);
+    const title = row.title.replace('1 node, ', '');
+    return cells.join('') === ''
+      ? []
+      : [`| ${title} | ${cells.join(' | ')} | ${row.goal?.ratio}x |`];
+  });
+  if (lines.length === 0) return '';
+  return ['| workload | 1 node | 3 nodes | goal |', '| --- | --- | --- | --- |', ...lines].join(
+    '\n',
+  );
 }
 
 function stepsFor(nodes: number) {

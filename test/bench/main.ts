@@ -10,7 +10,7 @@ import { HELP, parseArguments } from './arguments.ts';
 import { measureCeilings } from './ceiling.ts';
 import { etcdEngine, ourEngine } from './cluster.ts';
 import { runDatabase } from './database.ts';
-import { runDevelopment } from './development.ts';
+import { developmentTable, runDevelopment } from './development.ts';
 import { goPrograms } from './go-client.ts';
 import { runGrowth } from './growth.ts';
 import { runIdle } from './idle.ts';
@@ -104,7 +104,7 @@ async function main(args: string[]): Promise<void> {
       if (go.client === undefined) console.warn('Go is not on PATH: skipping the Go client');
       else if (!tls && !users) await runDevelopment(plan, go.client);
       await runPlan(plan);
-      console.log(`\n${markdownTable(results, names)}`);
+      console.log(`\n${markdownTable(results, names)}\n\n${developmentTable(results)}`);
       figures = { machine, scale, ceilings, samples: results.toJson() };
     }
     save(json, figures);

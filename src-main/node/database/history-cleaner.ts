@@ -12,6 +12,8 @@ export const RETAINED_COMMITS = 1_000;
 
 /** The background work on the tables. It is safe for several nodes to do this concurrently. */
 export interface Upkeep {
+  /** Rejects during an outage that reading `head` does not reveal. Every node runs it before each sweep. */
+  requireAvailable?(): Promise<void>;
   /** Runs at every sweep. */
   tidy(): Promise<void>;
   /** Deletes every version that is visible only before this revision. */

@@ -59,6 +59,7 @@ export class Sweeper {
   async #sweep(): Promise<void> {
     const { connections, nodeId, upkeep, tracker } = this.#deps;
     await this.#deps.refresh();
+    await upkeep.requireAvailable?.();
     const [claim] = await connections.run({
       name: 'sweep',
       text:

@@ -10,6 +10,9 @@ import { recover, type Shards } from './shards.ts';
 const MAX_SPLITS = 8;
 /** A failed commit can stay prepared on a worker and keep its keys locked, so one sweep in this many looks for that. */
 const SWEEPS_PER_RECOVERY = 4;
+/** A probe asks every shard, so only one sweep in this many sends it while the workers respond. */
+const SWEEPS_PER_PROBE = 4;
+const PROBE: Statement = { text: 'SELECT 1 FROM event_log WHERE last < 0' };
 /** The number of revisions whose replaced versions one statement deletes. */
 const CLEAN_REVISIONS = 20_000;
 
@@ -25,10 +28,18 @@ export class ShardedUpkeep implements Upkeep {
   readonly #connections: Connections;
   readonly #shards: Shards;
   #sweeps = 0;
+  #sweepsUntilProbe = 0;
 
   constructor(connections: Connections, shards: Shards) {
     this.#connections = connections;
     this.#shards = shards;
+  }
+
+  /** Clients may be unable to renew their leases while a worker is down, so that must count as an outage on idle nodes too. */
+  async requireAvailable(): Promise<void> {
+    if (--this.#sweepsUntilProbe > 0) return;
+    await this.#connections.run(PROBE);
+    this.#sweepsUntilProbe = SWEEPS_PER_PROBE;
   }
 
   async tidy(): Promise<void> {

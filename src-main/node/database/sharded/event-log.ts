@@ -35,10 +35,12 @@ export async function readEvents(
 ): Promise<LogPage | undefined> {
   if (from > head.revision) return undefined;
   let where = endsBetween(from, head.revision);
+  let chosen: number[] = [];
   if (head.revision - from >= PAGE_ROWS) {
     // Otherwise every shard would send the events of a full page.
     const text = `SELECT last FROM event_log WHERE ${where} AND first <= last ORDER BY last LIMIT ${PAGE_ROWS}`;
-    where = endsAt((await session.run({ text })).map(([last]) => numberOf(last)));
+    chosen = (await session.run({ text })).map(([last]) => numberOf(last));
+    where = endsAt(chosen);
   }
   const rows = await readLogRows(session, {
     text:
@@ -46,6 +48,8 @@ export async function readEvents(
       `WHERE ${where} AND first <= last ORDER BY last, turn`,
     values: [head.settings],
   });
+  // Compaction has deleted the chosen rows. Without a page, a watch would take all later revisions for empty.
+  if (rows.length === 0 && chosen.length > 0) return readEvents(session, head, from);
   // Compacted rows do not vanish from all shards at the same moment, and a page must have no gap.
   const gap = rows.findIndex(({ first }, i) => i > 0 && first > (rows[i - 1]?.last ?? 0) + 1);
   return joinRows(gap < 0 ? rows : rows.slice(0, gap), from);

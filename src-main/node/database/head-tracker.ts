@@ -54,7 +54,7 @@ export class HeadTracker {
     const reason = this.#isReset ? '' : divergence(this.#head, head, from);
     if (reason !== undefined) throw this.reset(reason, 'lost');
     if (this.sequence >= 0 && head.table !== this.#head.table) {
-      throw this.reset('the table head was dropped and created again', 'replaced');
+      throw this.reset('the tables were created again or sharded', 'replaced');
     }
     if (head.sequence >= this.#head.sequence) this.#head = head;
   }

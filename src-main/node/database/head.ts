@@ -1,5 +1,6 @@
 import { assert } from '../../base/assert.ts';
 import type { RowReader } from './binary.ts';
+import { SHARDED_FORMAT } from './schema.ts';
 import type { Session } from './session.ts';
 
 /** A copy of the row of `head`, which orders all writes. */
@@ -16,7 +17,7 @@ export interface Head {
    * numbers and revisions, but a batch id is random and so belongs to one history.
    */
   lastBatch: string;
-  /** The OID of the table `head`. It changes when a dump is restored, also under open connections. */
+  /** Identifies the tables. It changes when a dump is restored or they are sharded, also under open connections. */
   table: number;
 }
 
@@ -25,7 +26,7 @@ export const HEAD_MISSING = 'the table head has no row';
 /** An expression for `lastBatch`, over a row of `log`. */
 export const BATCH_NAME = "concat_ws(' ', log.last, log.turn, log.batch)::bytea";
 export const LAST_BATCH: string = `(SELECT ${BATCH_NAME} FROM log ORDER BY last DESC, turn DESC LIMIT 1)`;
-export const HEAD_TABLE = 'head.tableoid::int4';
+export const HEAD_TABLE: string = `(head.tableoid::int4 # (head.format = ${SHARDED_FORMAT})::int4)`;
 /** The columns that `decodeHead` reads. */
 export const HEAD_COLUMNS: string = `turn, revision, compacted, settings, ${LAST_BATCH}, ${HEAD_TABLE}`;
 

@@ -5,8 +5,10 @@ import {
   spreadOverForeignTables,
 } from '../../../../test/support/database-engines.ts';
 import { hasPostgres, sharedPostgres } from '../../../../test/support/postgres.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { RecordingSink, watchSpec } from '../../apply/testing/watchers.ts';
 import { parseNodeFlags } from '../../config.ts';
+import { SHARDED_FORMAT } from '../schema.ts';
 import { getValue, nodeForTest, openNode, putKey } from '../testing/nodes.ts';
 
 function openToShard(url: string): ReturnType<typeof openNode> {
@@ -42,6 +44,21 @@ describe.skipIf(!hasPostgres)('--shard-database', () => {
     expect(() => database.sql(asBefore)).toThrow(
       /column "events" of relation "log" does not exist/,
     );
+  });
+
+  test('resets a node that was frozen meanwhile, before it reads through an open connection', async () => {
+    const database = await DEFAULT_ENGINE.create();
+    onTestFinished(database.drop);
+    await createTables(database.url);
+    database.sql('UPDATE head SET turn = 1');
+    const causes: string[] = [];
+    const clock = new FakeClock();
+    const frozen = await nodeForTest('old', database.url, (_, cause) => causes.push(cause), {
+      clock,
+    });
+    database.sql(`UPDATE head SET format = ${SHARDED_FORMAT}`);
+    await expect(frozen.linearizableRead()).rejects.toMatchObject({ code: 'Timeout' });
+    expect(causes).toEqual(['replaced']);
   });
 
   test('is refused without Citus', async () => {

@@ -93,7 +93,8 @@ function splitCredentials(text: string): { user?: string; password?: string; res
   const [user = '', ...password] = authority.slice(0, at).split(':');
   return {
     user: user.replaceAll('@', '%40'),
-    password: password.join(':'),
+    // libpq rejects a % that starts no escape, but released versions took it literally.
+    password: password.join(':').replace(/%(?![\da-f]{2})/gi, '%25'),
     rest: text.slice(at + 1),
   };
 }
@@ -121,7 +122,8 @@ function parseQueryEntry(entry: string): Entry {
   // Released versions read + as a space, and stored URLs in that form. No server accepts "-c+".
   const hasPlus = name === 'options' && /^-c\+|\+-[c-]/.test(encoded);
   const value = decode(hasPlus ? encoded.replaceAll('+', ' ') : encoded);
-  const mode = name === 'ssl' ? SSL_MODES.get(value) : undefined;
+  const isAlias = name === 'ssl' || (name === 'sslmode' && value === 'no-verify');
+  const mode = isAlias ? SSL_MODES.get(value) : undefined;
   return mode === undefined ? [name, value] : ['sslmode', mode];
 }
 

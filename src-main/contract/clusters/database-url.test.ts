@@ -25,6 +25,7 @@ test.each([
   ['postgres://me:a?b=c:d@db/keys', 'postgres://me@db/keys', 'a%3Fb%3Dc%3Ad'],
   ['postgres://me@db:1?password=a@b', 'postgres://me@db:1', 'a%40b'],
   ['postgres://db:1?user=me@example', 'postgres://db:1?user=me@example', undefined],
+  ['postgres://me:50%off%@db/keys', 'postgres://me@db/keys', '50%25off%25'],
   ['POSTGRES://me@db/keys', 'postgres://me@db/keys', undefined],
 ])('keeps the password of %s apart', (text, url, password) => {
   const parsed = parseDatabaseUrl(text);
@@ -43,7 +44,7 @@ test.each(['', 'localhost:5432', 'http://db/keys', 'postgres://me:a/b@db/keys', 
 test.each([
   'postgres://me:hun/ter2@db/keys',
   'postgres://me:1234/hunter2@db/keys',
-  'postgres://me:hunter2%@db/keys',
+  'postgres://me:hunter2%ff@db/keys',
   'postgres://me:hunter2/keys',
   'postgres://db/keys?password=a&hunter2',
   'postgres://db/keys?password=a&hunter2=b',

@@ -269,6 +269,7 @@ describe.skipIf(!hasPostgres)('a connection string', () => {
 
   test.each([
     '?options=-c+work_mem%3D5MB&uselibpqcompat=true',
+    '?options=-cwork_mem=5MB&sslmode=no-verify',
     '?options=-cwork_mem=5MB&ssl=1&statement_timeout=1',
   ])('that only released versions accepted still works: %s', async (query) => {
     expect(await report(fill(AT + query))).toBe(`${TLS} 5MB`);

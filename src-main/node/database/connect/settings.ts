@@ -55,6 +55,25 @@ export function resolveSettings(
   };
 }
 
+/** Returns a warning for the spellings with which released versions verified the server completely, but libpq does not. */
+export function weakTlsWarning(
+  text: string,
+  env: NodeJS.ProcessEnv = process.env,
+): string | undefined {
+  const { sslmode } = resolveSettings(text, '', env);
+  if (sslmode === 'verify-full' || sslmode === 'disable') return undefined;
+  const { parameters: given } = parseConnectionString(text);
+  const wasVerified =
+    given.sslmode === undefined
+      ? Boolean(given.sslrootcert || given.sslcert) || env.PGSSLMODE === sslmode
+      : /[?&]ssl=(?:true|1)(?:&|$)/.test(text) && !/[?&]sslmode=/.test(text);
+  if (!wasVerified) return undefined;
+  return (
+    `the database connection uses sslmode=${sslmode}, which does not fully verify the server; ` +
+    `add sslmode=verify-full to the connection string, or sslmode=${sslmode} to accept that`
+  );
+}
+
 function sslModeOf({ sslmode, sslrootcert, sslnegotiation }: ConnectionParameters): string {
   const mode = sslmode ?? (sslrootcert === 'system' ? 'verify-full' : 'prefer');
   const tooWeakFor = (name: string) =>

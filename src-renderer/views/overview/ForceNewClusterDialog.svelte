@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import { survivors } from '../../../src-main/contract/members/survivors.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import { errorText } from '../../api/client.ts';
+import { type ContractClient, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import Select from '../../components/Select.svelte';
@@ -14,10 +14,11 @@ import { forceMessages } from './force-messages.ts';
 interface Props {
   /** The overview when the dialog was opened. All nodes stop during the recovery, which must not change the text. */
   overview: ClusterOverview;
+  client: Pick<ContractClient, 'call'>;
   onclose: () => void;
 }
 
-const { overview, onclose }: Props = $props();
+const { overview, client, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(forceMessages);
 
@@ -40,7 +41,7 @@ async function force(): Promise<void> {
   busy = true;
   failure = null;
   try {
-    await app.client.call('members.forceNewCluster', { clusterId: cluster.id, node });
+    await client.call('members.forceNewCluster', { clusterId: cluster.id, node });
     app.toasts.done(w('done', { node }));
     onclose();
   } catch (error) {

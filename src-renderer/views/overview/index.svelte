@@ -292,7 +292,7 @@ function onkeydown(event: KeyboardEvent): void {
 </div>
 
 {#if forcing !== null}
-  <ForceNewClusterDialog overview={forcing} onclose={() => (forcing = null)} />
+  <ForceNewClusterDialog overview={forcing} {client} onclose={() => (forcing = null)} />
 {/if}
 
 <style>

@@ -49,6 +49,17 @@ test.skipIf(!hasPostgres)('a host that never responds is skipped', async () => {
   expect(await connections.run({ text: 'SELECT 1' })).toEqual([['1']]);
 });
 
+test.skipIf(!hasPostgres)('an abandoned statement stops waiting for its lock', async () => {
+  const url = (await sharedPostgres()).database();
+  const lock = { text: 'SELECT pg_advisory_lock(1)' };
+  const [holder, waiter] = [connect(url), connect(url)];
+  await holder.run(lock);
+  await expect(waiter.session((session) => session.run(lock), 1_000)).rejects.toThrow(/timeout/);
+  const text =
+    "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory'";
+  await expect.poll(() => holder.run({ text })).toEqual([['0']]);
+});
+
 describe.skipIf(!hasPostgres)('with a limit of three connections', () => {
   async function limitedUrl(): Promise<string> {
     const postgres = await sharedPostgres();

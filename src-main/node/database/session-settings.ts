@@ -84,6 +84,9 @@ async function applySettings(session: Session): Promise<void> {
         ...STATEMENTS.map((text) => session.run({ text })),
         // It is several times faster than the default, but not every server has it.
         session.run({ text: 'SET default_toast_compression = lz4' }).catch(() => {}),
+        // Otherwise a backend that waits for a lock outlives its connection, and retries use up all connections. Not every
+        // server has this either.
+        session.run({ text: "SET client_connection_check_interval = '2s'" }).catch(() => {}),
       ]);
       return;
     } catch (error) {

@@ -64,6 +64,8 @@ function parseUrl(text: string): ConnectionString {
   const [, hosts = '', path = '', query = ''] = /^([^/?]*)([^?]*)\??(.*)$/s.exec(rest) ?? [];
   // A password with a slash would be read as a port and a database, and then be displayed.
   if (user === undefined && hosts.includes(':') && path.includes('@')) throw malformedUrl();
+  // After an @ in the password, its next part would be read as the host, and the real address as the database.
+  if (password !== undefined && /@.*[/:]/s.test(path)) throw malformedUrl();
   const addresses = hosts.split(',').map(splitAddress);
   const parts = Object.entries({
     ...{ user, password, dbname: path.slice(1) },

@@ -26,6 +26,7 @@ test.each([
   ['postgres://me@db:1?password=a@b', 'postgres://me@db:1', 'a%40b'],
   ['postgres://db:1?user=me@example', 'postgres://db:1?user=me@example', undefined],
   ['postgres://me:50%off%@db/keys', 'postgres://me@db/keys', '50%25off%25'],
+  ['postgres://me:x@db/my@keys', 'postgres://me@db/my@keys', 'x'],
   ['POSTGRES://me@db/keys', 'postgres://me@db/keys', undefined],
 ])('keeps the password of %s apart', (text, url, password) => {
   const parsed = parseDatabaseUrl(text);
@@ -46,6 +47,7 @@ test.each([
   'postgres://me:1234/hunter2@db/keys',
   'postgres://me:hunter2%ff@db/keys',
   'postgres://me:hunter2/keys',
+  'postgres://me:a@hun/ter2@db/keys',
   'postgres://db/keys?password=a&hunter2',
   'postgres://db/keys?password=a&hunter2=b',
   'postgress://me:hunter2@db/keys?sslmode=require',

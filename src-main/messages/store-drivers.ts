@@ -27,8 +27,8 @@ export const driverMessage = defineMessages('storeDrivers', {
     zh: '位于 {address} 的 {store} 在 {seconds} 秒内没有响应',
   },
   timedOutHint: {
-    en: 'Check that the server is reachable and has a quorum, or increase the timeout.',
-    zh: '请确认服务器可以访问且具有法定人数，或增大超时时间。',
+    en: 'Check that this is the client port and that the server has a quorum, or increase the timeout.',
+    zh: '请确认这是客户端端口且服务器具有法定人数，或增大超时时间。',
   },
   lost: {
     en: '{store} at {address} closed the connection',

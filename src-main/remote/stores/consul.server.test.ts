@@ -72,6 +72,17 @@ describe.skipIf(!hasConsul)('on a server', inFull, () => {
     expect(await values(store, 'secret/b', 'app/a', 'app/z')).toEqual(['denied', '1', 'missing']);
   });
 
+  it('distinguishes a prefix that may not be read from an empty one', async () => {
+    const store = asRoot({
+      token: await consul.tokenWith('key_prefix "app/" { policy = "read" }'),
+    });
+    expect(await listed(store, 'secret/')).toEqual({ keys: [], unreadable: ['secret/'] });
+    expect(await listed(store, 'app/none/')).toEqual({ keys: [], unreadable: [] });
+    await expect(listed(asRoot({ token: undefined }), 'app/')).rejects.toMatchObject({
+      code: 'Unauthenticated',
+    });
+  });
+
   it.each([undefined, 'unknown', 'line\nbreak'])('rejects the token %j', async (token) => {
     await expect(asRoot({ token }).probe(signal)).rejects.toMatchObject({
       code: 'Unauthenticated',

@@ -68,10 +68,7 @@ export class ConsulStore implements KeyStore {
   }
 
   async probe(signal: AbortSignal): Promise<StoreInfo> {
-    const isDenied = (await this.#get(PROBE_KEY, signal)) === 'denied';
-    if (isDenied && !this.#hasToken && (await this.#names('', true, signal)).names.length === 0) {
-      throw failure('Unauthenticated', driverMessage('tokenNeeded'), driverMessage('tokenHint'));
-    }
+    await this.#isDenied('', signal);
     if (this.#version === undefined) {
       // This needs the permission agent:read.
       const response = await this.#http.send({ path: 'agent/self' }, signal);
@@ -87,6 +84,7 @@ export class ConsulStore implements KeyStore {
         .filter((key) => key.subarray(0, prefix.length).equals(prefix));
     const unlisted: Subtree[] = [{ prefix: addressablePart(prefix), parts: LIST_PARTS }];
     let wasFiltered = false;
+    let isEmpty = true;
     while (unlisted.length > 0) {
       const subtrees = unlisted.splice(-MAX_CONNECTIONS);
       const listings = await Promise.all(
@@ -95,8 +93,13 @@ export class ConsulStore implements KeyStore {
       for (const { names, garbled, isFiltered } of listings) {
         const unreadable = [...matching(garbled), ...(isFiltered && !wasFiltered ? [prefix] : [])];
         wasFiltered ||= isFiltered;
+        isEmpty &&= names.length === 0;
         yield { keys: matching(names), unreadable };
       }
+    }
+    // Consul lists a prefix that may not be read as empty.
+    if (isEmpty && !wasFiltered && (await this.#isDenied(addressablePart(prefix), signal))) {
+      yield { keys: [], unreadable: [prefix] };
     }
   }
 
@@ -113,6 +116,15 @@ export class ConsulStore implements KeyStore {
 
   close(): void {
     this.#http.close();
+  }
+
+  /** Returns whether the ACLs deny reading below a prefix. Throws Unauthenticated if no key is visible without a token. */
+  async #isDenied(prefix: string, signal: AbortSignal): Promise<boolean> {
+    const isDenied = (await this.#get(prefix + PROBE_KEY, signal)) === 'denied';
+    if (isDenied && !this.#hasToken && (await this.#names('', true, signal)).names.length === 0) {
+      throw failure('Unauthenticated', driverMessage('tokenNeeded'), driverMessage('tokenHint'));
+    }
+    return isDenied;
   }
 
   /** Lists the keys directly under a prefix and adds its folders to `unlisted`, or else lists the entire subtree. */

@@ -33,6 +33,14 @@ export const storesMessage = defineMessages('stores', {
     en: 'Connect with a login or token that has permission.',
     zh: '请使用具有权限的登录名或令牌连接。',
   },
+  stillInSource: {
+    en: '{key} exists in {name} although the comparison did not see it, so nothing was written',
+    zh: '{key} 存在于 {name} 中，但比较时未发现它，因此未写入任何内容',
+  },
+  stillInSourceHint: {
+    en: 'Compare again, with a login or token that may read this key.',
+    zh: '请使用有权读取此键的登录名或令牌重新比较。',
+  },
   noDeletesFromUnreadable: {
     en: 'some keys of {name} cannot be read, so keys that seem to be missing from it are not deleted',
     zh: '{name} 的部分键无法读取，因此不会删除看似缺失的键',

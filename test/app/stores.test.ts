@@ -6,6 +6,7 @@ import zk from 'node-zookeeper-client';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
+import type { AccessInput } from '../../src-main/contract/clusters/profiles.ts';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
 import { socksProxy } from '../../src-main/remote/testing/proxies.ts';
@@ -38,6 +39,26 @@ async function startApp(dir: string) {
   const app = await openApp(dir);
   onTestFinished(() => app.close());
   return { app, client: new TestClient(app) };
+}
+
+/** Compares a store with etcd, and deletes the one key that only etcd has. Returns how the operation ended. */
+async function deleteExtraKeys(source: AccessInput, etcdAddress: string, prefix: string) {
+  const { client } = await startApp(await tempDir());
+  const sideAt = async (name: string, access: AccessInput) => {
+    const { id } = await client.call('clusters.addRemote', { name, ...access });
+    return { clusterId: id, prefix: bytes(prefix) };
+  };
+  const left = await sideAt('source', source);
+  const right = await sideAt('etcd', { endpoints: [etcdAddress] });
+  const { items } = client.open('diff.compare', { left, right });
+  const { id, counts } = await until('the comparison', () => items.find((one) => one.isDone));
+  expect(counts.right).toBe(1);
+  const { ends } = client.open('diff.apply', {
+    ...{ clusterId: right.clusterId, id, to: 'right', kinds: ['right'], skipsLeased: true },
+    selection: { filter: { kinds: ['right'], text: '' }, isAll: true, folders: [], indexes: [] },
+  });
+  await until('the end of the operation', () => ends.length > 0);
+  return ends;
 }
 
 describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
@@ -136,23 +157,19 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(await client.call('clusters.list', {})).toEqual([]);
   });
 
+  it('does not report an unreadable key as missing', inFull, async () => {
+    const sides = ['--endpoints', server.url, '--to-endpoints', (await startTarget()).address];
+    const { code, stderr } = await keys(['copy', '/shop/secret', ...sides]);
+    expect(stderr).toContain('Unreadable subtrees (1)');
+    expect(stderr).not.toContain('there is no key');
+    expect(code).toBe(1);
+  });
+
   it('never deletes keys that may be hidden in an unreadable subtree', inFull, async () => {
     const etcd = await startTarget();
     etcdctl(`--endpoints=${etcd.address}`, 'put', '/shop/secret', 'v');
-    const { client } = await startApp(await tempDir());
-    const sideAt = async (name: string, url: string) => {
-      const { id } = await client.call('clusters.addRemote', { name, endpoints: [url] });
-      return { clusterId: id, prefix: bytes('/shop/') };
-    };
-    const [left, right] = [await sideAt('zk', server.url), await sideAt('etcd', etcd.address)];
-    const { items } = client.open('diff.compare', { left, right });
-    const { id, counts } = await until('the comparison', () => items.find((one) => one.isDone));
-    expect(counts.right).toBe(1);
-    const { ends } = client.open('diff.apply', {
-      ...{ clusterId: right.clusterId, id, to: 'right', kinds: ['right'], skipsLeased: true },
-      selection: { filter: { kinds: ['right'], text: '' }, isAll: true, folders: [], indexes: [] },
-    });
-    await expect.poll(() => ends).toMatchObject([{ code: 'FailedPrecondition' }]);
+    const ends = await deleteExtraKeys({ endpoints: [server.url] }, etcd.address, '/shop/');
+    expect(ends).toMatchObject([{ code: 'FailedPrecondition' }]);
     expect(etcd.read()).toEqual(['/shop/secret=v']);
   });
 });
@@ -196,6 +213,21 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
     expect(stderr).toMatch(/Oversized values \(1\).*\n {2}big\/large\n/);
     expect(stderr).toContain('1 equal, 0 different, 1 missing');
     expect({ code, copied: etcd.read() }).toEqual({ code: 1, copied: ['big/small=y'] });
+  });
+
+  it.for([
+    { key: 'part/secret/word', kept: ['part/secret/word=v'] },
+    { key: 'part/removed', kept: [] },
+  ])('deletes $key from etcd only if Consul lacks it', inFull, async ({ key, kept }) => {
+    await server.put({ 'part/open': 'v', 'part/secret/word': 'v' });
+    const password = await server.tokenWith(
+      'key_prefix "part/" { policy = "read" } key_prefix "part/secret/" { policy = "deny" }',
+    );
+    const etcd = await startTarget();
+    etcdctl(`--endpoints=${etcd.address}`, 'put', key, 'v');
+    const source = { endpoints: [server.url], user: { name: 'token', password } };
+    await deleteExtraKeys(source, etcd.address, 'part/');
+    expect(etcd.read()).toEqual(kept);
   });
 
   it('takes the token of a saved connection from the environment', inFull, async () => {

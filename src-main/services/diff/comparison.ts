@@ -122,6 +122,15 @@ export class Comparison {
     }
   }
 
+  /** Yields the keys that applying the selection would delete, as the other side names them. */
+  async *deletions({ to, selection }: Applied): AsyncGenerator<Buffer[]> {
+    const { differences } = this.#finished;
+    for await (const block of differences.selected(selection, this.#closed.signal)) {
+      const deleted = block.filter((difference) => kindOf(difference) === to);
+      yield deleted.map(({ name }) => differences.keyOf(otherSide(to), name));
+    }
+  }
+
   close(): void {
     this.#closed.abort();
     this.#dropListed();

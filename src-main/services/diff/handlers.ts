@@ -77,7 +77,9 @@ export function diffHandlers(
           if (target.clusterId !== clusterId || target.revision !== 0) {
             throw failure('InvalidArgument', diffMessage('wrongTarget'));
           }
-          if (kinds.includes(to)) requireComplete(connection(source), source.prefix);
+          if (kinds.includes(to)) {
+            await requireAbsent(connection(source), source.prefix, compared.deletions(input));
+          }
           const work = {
             prefix: target.prefix,
             revision: await compared.confirmedRevision(to),
@@ -110,13 +112,25 @@ function comparedKeys(source: Compared): KeyReader {
 }
 
 /** Throws FailedPrecondition if a key that the source seems to lack may exist. */
-function requireComplete(source: Compared, prefix: Uint8Array): void {
+async function requireAbsent(
+  source: Compared,
+  prefix: Uint8Array,
+  deletions: AsyncIterable<Buffer[]>,
+): Promise<void> {
   if (isUnreliable(source.description.snapshot)) {
     throw failure('FailedPrecondition', diffMessage('noDeletesFromDamaged'));
   }
-  if ('storeKeys' in source && source.storeKeys.hidesKeys(prefix)) {
+  if (!('storeKeys' in source)) return;
+  if (source.storeKeys.hidesKeys(prefix)) {
     const message = storesMessage('noDeletesFromUnreadable', { name: source.name });
     throw failure('FailedPrecondition', message, storesMessage('keyDeniedHint'));
+  }
+  // A listing is not a consistent read, and Consul may omit unreadable keys from it without notice.
+  for await (const keys of deletions) {
+    const key = await source.storeKeys.findPresent(keys);
+    if (key === undefined) continue;
+    const message = storesMessage('stillInSource', { key: key.toString(), name: source.name });
+    throw failure('FailedPrecondition', message, storesMessage('stillInSourceHint'));
   }
 }
 

@@ -64,6 +64,12 @@ export class StoreKeys {
     return this.#unreadable.some((name) => name.startsWith(wanted) || wanted.startsWith(name));
   }
 
+  /** Returns the first of these keys that exists or may not be read. Unlike a listing, a read reveals a denial. */
+  async findPresent(keys: Buffer[]): Promise<Buffer | undefined> {
+    const entries = await (await this.#open()).read(keys, { signal: NEVER_ABORTED });
+    return keys.find((_, i) => entries[i] !== 'missing');
+  }
+
   /** With `marksTransient`, ephemeral nodes and locked keys get a lease, so that a copy can leave them out. */
   reader(marksTransient = false): KeyReader {
     const range: KeyReader['range'] = (request, options) =>

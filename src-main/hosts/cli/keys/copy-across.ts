@@ -56,6 +56,9 @@ export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): 
       withStaged({ from, to }, copy, flags, output, work);
     if (product === undefined) return withFile((file) => write(to, file, flags, output));
     const found = await reportObstacles(from, product, copy.scope, flags, output);
+    if (copy.scope.kind === 'keys' && found.unreadable?.count === copy.scope.keys.length) {
+      return EXIT_FAILURE;
+    }
     const obstacles = obstaclesJson(found);
     const code = await withFile((file) => write(to, { ...file, obstacles }, flags, output));
     if (flags.dryRun === true) return code;

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { readSecretFile } from '../../../src-main/contract/clusters/secret-file.ts';
+import Button from '../../components/Button.svelte';
 import Segments from '../../components/Segments.svelte';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
@@ -84,6 +85,11 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
     disabled={!login.hasUser && !isToken}
     testid="connect-password"
   />
+  {#if isToken && login.keepsPassword}
+    <div class="remove">
+      <Button testid="connect-remove-token" onclick={() => login.removeSaved()}>{w('removeToken')}</Button>
+    </div>
+  {/if}
 </div>
 {#if fields.exposesPassword}
   <p class="xs t-warn" data-testid="connect-plain-password">{w('plainPassword')}</p>
@@ -149,6 +155,9 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
     grid-template-columns: 1fr 1fr;
     align-items: start;
     gap: var(--s-3);
+  }
+  .remove {
+    align-self: end;
   }
   summary {
     width: fit-content;

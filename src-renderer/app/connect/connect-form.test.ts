@@ -173,6 +173,17 @@ describe('a connection', () => {
     connect.fields.login.user = 'root';
     expect(connect.fields.login.keepsPassword).toBe(false);
   });
+
+  it('keeps a saved Consul token until it is removed', () => {
+    const { fields } = form('r-9').form;
+    fields.load({
+      ...{ name: 'kv', endpoints: ['consul://a:1'], user: 'token', hasPassword: true, via: null },
+      ...{ tls: null, keepAliveSeconds: null, timeoutSeconds: null, secretsFile: '/s' },
+    });
+    expect(fields.input().user).toEqual({ name: 'token' });
+    fields.login.removeSaved();
+    expect(fields.input().user).toBeUndefined();
+  });
 });
 
 describe('a paste', () => {

@@ -27,6 +27,11 @@ export class LoginFields {
     this.#savedUser = hasPassword ? this.user : '';
   }
 
+  /** Stops using the saved password. A token needs this, because it has no user field to clear. */
+  removeSaved(): void {
+    this.#savedUser = '';
+  }
+
   input(): Pick<AccessInput, 'user'> {
     if (!this.hasUser) return {};
     const isKept = this.password === '' && this.keepsPassword;

@@ -46,6 +46,9 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
     await expect(page.getByTestId('diff-say')).toHaveText('1 key differs, 4 equal');
     await page.getByTestId('diff-row').click();
     await screenshots(page, 'zookeeper-compare');
+    await page.getByRole('button', { name: /^Apply all/ }).click();
+    await expect(page.getByTestId('obstacle-unreadable')).toContainText('1 unreadable subtree');
+    await screenshots(page, 'zookeeper-apply');
   } finally {
     await server.dispose();
   }

@@ -21,23 +21,14 @@ interface Props {
   wording: Wording;
   verb: Wording['verb'] | 'copy';
   choice: ApplyChoice;
-  /** Chooses the destination of a copy. */
-  destination?: Snippet | undefined;
+  /** Precedes the preview: the destination of a copy, or what cannot be copied. */
+  lead?: Snippet | undefined;
   /** False while the destination is being edited or the source is being checked. */
   isSettled?: boolean;
   onclose: (hasWritten: boolean) => void;
 }
 
-const {
-  client,
-  model,
-  wording,
-  verb,
-  choice,
-  destination,
-  isSettled = true,
-  onclose,
-}: Props = $props();
+const { client, model, wording, verb, choice, lead, isSettled = true, onclose }: Props = $props();
 const t = useT();
 const w = useMessages(diffMessages);
 
@@ -110,7 +101,7 @@ function close(): void {
   onclose={close}
 >
   {#if isPreview}
-    {@render destination?.()}
+    {@render lead?.()}
     {#if isUnreliable(wording.clusters[from]?.snapshot)}<Notice tone="warn">{w('damaged')}</Notice>{/if}
     {#if wording.product !== undefined}<p class="sm dim">{w('notConsistent', { product: wording.product })}</p>{/if}
     {#if refusal !== null}<Notice tone="warn">{refusal}</Notice>{/if}

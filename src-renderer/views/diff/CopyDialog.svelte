@@ -2,15 +2,12 @@
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { DIFF_KINDS } from '../../../src-main/contract/diff/kinds.ts';
-import type { Obstacles } from '../../../src-main/contract/diff/obstacles.ts';
-import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
+import type { ContractClient } from '../../api/client.ts';
 import Notice from '../../components/Notice.svelte';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
-import { displayText, typedBytes } from '../../lib/bytes.ts';
+import { displayText } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
-import { parseScope } from '../../lib/scope-param.ts';
 import ApplyDialog from './ApplyDialog.svelte';
 import type { ApplyChoice } from './apply-run.svelte.ts';
 import type { DiffModel } from './diff-model.svelte.ts';
@@ -58,33 +55,11 @@ $effect(() => {
 });
 
 const product = $derived(wording.clusters.left?.product);
-// The check depends only on the source, so another destination does not start it again.
-const { clusterId: sourceId, prefix: sourcePrefix } = $derived(request.left);
-const { isKey, within } = $derived(request);
-let obstacles = $state.raw<Obstacles | null>(null);
-let checkError = $state.raw<unknown>(null);
-$effect(() => {
-  if (product === undefined) return;
-  const key = typedBytes(sourcePrefix);
-  const whole: BulkScope = isKey ? { kind: 'keys', keys: [key] } : { kind: 'prefix', prefix: key };
-  const input = { clusterId: sourceId, scope: parseScope(within) ?? whole };
-  obstacles = null;
-  checkError = null;
-  const stream = client.open('diff.obstacles', input, {
-    onItems: (items) => {
-      obstacles = items.at(-1) ?? null;
-    },
-    onEnd: (error) => {
-      checkError = error;
-    },
-  });
-  return () => stream.close();
-});
-const isChecked = $derived(product === undefined || obstacles?.isDone === true);
+let isChecked = $state(false);
 </script>
 
-<ApplyDialog {client} {model} {wording} verb="copy" {choice} isSettled={isSettled && isChecked} {onclose}>
-  {#snippet destination()}
+<ApplyDialog {client} {model} {wording} verb="copy" {choice} isSettled={isSettled && (product === undefined || isChecked)} {onclose}>
+  {#snippet lead()}
     <div class="destination">
       <Select
         value={request.right.clusterId}
@@ -103,11 +78,7 @@ const isChecked = $derived(product === undefined || obstacles?.isDone === true);
       />
     </div>
     {#if product !== undefined && options.length === 0}<Notice tone="warn">{w('noEtcdText')}</Notice>{/if}
-    {#if checkError}
-      <Notice tone="danger">{errorText(checkError)}</Notice>
-    {:else if product !== undefined}
-      <ObstacleList {obstacles} {product} />
-    {/if}
+    {#if product !== undefined}<ObstacleList {client} {request} from="left" {product} bind:isChecked />{/if}
   {/snippet}
 </ApplyDialog>
 

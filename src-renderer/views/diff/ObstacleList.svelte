@@ -1,17 +1,58 @@
-<!-- Lists what a copy from ZooKeeper or Consul cannot carry over. -->
+<!-- Finds and lists what a copy from ZooKeeper or Consul cannot carry over. -->
 <script lang="ts">
 import type { StoreProduct } from '../../../src-main/contract/clusters/store-address.ts';
+import type { SideName } from '../../../src-main/contract/diff/diff.ts';
 import { OBSTACLE_KINDS, type Obstacles } from '../../../src-main/contract/diff/obstacles.ts';
+import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
+import { type ContractClient, errorText } from '../../api/client.ts';
 import Meter from '../../components/Meter.svelte';
+import Notice from '../../components/Notice.svelte';
 import TruncatedKey from '../../components/TruncatedKey.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
+import { displayBytes, typedBytes } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
+import { parseScope } from '../../lib/scope-param.ts';
 import { diffMessages } from './messages.ts';
+import type { DiffRequest } from './request.ts';
 import { obstacleMessages } from './store-messages.ts';
 
-const { obstacles, product }: { obstacles: Obstacles | null; product: StoreProduct } = $props();
+interface Props {
+  client: ContractClient;
+  request: DiffRequest;
+  /** The side that is copied. */
+  from: SideName;
+  product: StoreProduct;
+  /** True once the list is complete. */
+  isChecked: boolean;
+}
+
+let { client, request, from, product, isChecked = $bindable() }: Props = $props();
 const w = useMessages(obstacleMessages);
 const viewMessages = useMessages(diffMessages);
+
+// The check depends only on the source, so another destination does not start it again.
+const { clusterId, prefix } = $derived(request[from]);
+const isKey = $derived(request.isKey);
+const within = $derived(from === 'left' ? request.within : '');
+let obstacles = $state.raw<Obstacles | null>(null);
+let error = $state.raw<unknown>(null);
+$effect(() => {
+  const key = typedBytes(prefix);
+  const whole: BulkScope = isKey ? { kind: 'keys', keys: [key] } : { kind: 'prefix', prefix: key };
+  const input = { clusterId, scope: parseScope(within) ?? whole };
+  obstacles = null;
+  error = null;
+  isChecked = false;
+  const stream = client.open('diff.obstacles', input, {
+    onItems: (items) => {
+      obstacles = items.at(-1) ?? null;
+      isChecked = obstacles?.isDone === true;
+    },
+    onEnd: (cause) => {
+      error = cause;
+    },
+  });
+  return () => stream.close();
+});
 
 const found = $derived(
   OBSTACLE_KINDS.flatMap((kind) => {
@@ -22,7 +63,9 @@ const found = $derived(
 </script>
 
 <section aria-label={w('obstacles')} data-testid="copy-obstacles">
-  {#if !obstacles?.isDone}
+  {#if error}
+    <Notice tone="danger">{errorText(error)}</Notice>
+  {:else if !obstacles?.isDone}
     <p class="sm dim">{w('checking')}</p>
     <Meter value={obstacles?.total ? obstacles.looked / obstacles.total : 0} label={w('checking')} tone="plain" />
   {:else}

@@ -1,8 +1,9 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { StoreProduct } from '../../../src-main/contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { DiffEntry } from '../../../src-main/contract/diff/diff.ts';
+import type { DiffEntry, SideName } from '../../../src-main/contract/diff/diff.ts';
 import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
 import { followNewest } from '../../api/follow.ts';
 import EmptyState from '../../components/EmptyState.svelte';
@@ -20,6 +21,7 @@ import { captionsOf } from './captions.ts';
 import { DiffModel } from './diff-model.svelte.ts';
 import { Marks } from './marks.ts';
 import { diffMessages } from './messages.ts';
+import ObstacleList from './ObstacleList.svelte';
 import ResultPane from './ResultPane.svelte';
 import { type DiffRequest, paramsOf, requestOf, type SideForm } from './request.ts';
 import ScanState from './ScanState.svelte';
@@ -75,6 +77,9 @@ const wording = $derived({ ...named, directions: named.directions.map(withPermis
 const captions = $derived(captionsOf(w, model, wording, app.nowMs));
 const result = $derived(model.result?.isDone ? model.result : null);
 let choice = $state.raw<ApplyChoice | null>(null);
+/** The ZooKeeper or Consul side whose obstacles are listed before all differences are applied. */
+let checked = $state.raw<{ from: SideName; product: StoreProduct } | null>(null);
+let isChecked = $state(false);
 
 $effect(() =>
   app.offer(() => [
@@ -117,7 +122,9 @@ function startApply({ to }: Direction, entry?: DiffEntry): void {
   if (result === null) return;
   const one = entry && new Marks().withKeys([entry], true)?.selection(result.filter);
   const isPicked = entry !== undefined || !(result.marks.isEmpty || result.marks.isAll);
-  const source = wording.clusters[to === 'left' ? 'right' : 'left'];
+  const from = to === 'left' ? 'right' : 'left';
+  const source = wording.clusters[from];
+  checked = source?.product === undefined || isPicked ? null : { from, product: source.product };
   // A key may be missing from a damaged snapshot although it existed, so nothing is deleted or preselected.
   const effects = isUnreliable(source?.snapshot)
     ? { create: isPicked, overwrite: isPicked }
@@ -200,7 +207,11 @@ function closeDialog(hasWritten: boolean): void {
     onclose={closeDialog}
   />
 {:else if choice !== null}
-  <ApplyDialog {client} {model} {wording} verb={wording.verb} {choice} onclose={closeDialog} />
+  <ApplyDialog {client} {model} {wording} verb={wording.verb} {choice} isSettled={checked === null || isChecked} onclose={closeDialog}>
+    {#snippet lead()}
+      {#if checked !== null}<ObstacleList {client} {request} {...checked} bind:isChecked />{/if}
+    {/snippet}
+  </ApplyDialog>
 {/if}
 
 <style>

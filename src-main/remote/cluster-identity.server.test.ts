@@ -11,7 +11,7 @@ import {
 } from '../../test/support/cluster.ts';
 import { builtEtcd } from '../../test/support/etcd-versions.mjs';
 import { KVService, MaintenanceService, PutRequest, RangeRequest } from '../proto/etcd/rpc.ts';
-import { FaultSet } from '../proto/raftdeck/inspect.ts';
+import { FaultSet, StepRequest } from '../proto/raftdeck/inspect.ts';
 import { Access, type AccessSettings } from './access.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { EtcdConnection } from './connection.ts';
@@ -109,6 +109,7 @@ const CALLS: Record<string, Call> = {
   inspectRaft: (c, url) => c.inspectRaft(url, 0),
   checkOwnServer: (c, url) => c.checkOwnServer(url),
   faults: (c, url) => c.faults(url),
+  failureStep: (c, url) => c.failureStep(url, StepRequest.create(), {}),
   setFaults: (c, url) => c.setFaults(url, FaultSet.create()),
   keepAlive: (c) => renewOnce(c, 1n),
   watch: (c) =>

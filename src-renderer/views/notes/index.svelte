@@ -243,6 +243,11 @@ async function backToRow(): Promise<void> {
     }
   }
   @container pane (max-width: 700px) {
+    /* The controls get a line of their own. */
+    .view-head {
+      flex-wrap: wrap;
+      padding-block: var(--s-2);
+    }
     .split {
       grid-template: minmax(0, 1fr) / minmax(0, 2fr) minmax(0, 3fr);
     }

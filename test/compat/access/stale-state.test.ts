@@ -234,8 +234,10 @@ test.runIf(hasPostgres)('a node on a database sees that another enabled auth', i
   await second.process.says('serving clients');
   await secure(first);
   const [root, anonymous] = [asRoot(first), callerOf(first)];
+  // A node on a database has no fault lab.
+  const served = CALLS.filter(({ path }) => path !== undefined && !path.includes('FaultLab'));
   // Any one call brings the node up to date, so each needs its own change.
-  for (const call of CALLS.filter(({ path }) => path !== undefined)) {
+  for (const call of served) {
     await root(AuthService.authDisable, {});
     await second.client.get('k');
     await anonymous.call(AuthService.authEnable, {});

@@ -105,8 +105,8 @@ export const featuresMessage = defineMessages('features', {
   },
   startOrRemoveThem: { en: 'Start or remove these members first.', zh: '请先启动或移除这些成员。' },
   votersNotConnected: {
-    en: 'etcd rejected the change: not all voting members have been connected for five seconds',
-    zh: 'etcd 拒绝了此更改：并非所有投票成员都已连接满五秒',
+    en: 'etcd rejected the change: too few voting members have been connected for five seconds',
+    zh: 'etcd 拒绝了此更改：已连接满五秒的投票成员太少',
   },
   findUnreachable: {
     en: 'Find the unreachable members in the Raft view, and start or remove them first.',

@@ -83,7 +83,7 @@ const en = {
   working: 'Working',
   leave: 'Continue in background',
   waitPeers:
-    'etcd accepts membership changes only after all voters have been connected for five seconds. Retrying automatically.',
+    'etcd accepts membership changes only after enough voters have been connected for five seconds. Retrying automatically.',
   waitLearner: 'Waiting for the learner to catch up with the leader. Retrying automatically.',
   waitCluster: 'Waiting for a member to accept requests.',
   waitOutcome:
@@ -175,7 +175,7 @@ const zh: Translation<typeof en> = {
   cancel: '取消',
   working: '正在执行',
   leave: '在后台继续',
-  waitPeers: '正在等待：etcd 要求所有投票成员已互联五秒后才接受变更。会自动重试。',
+  waitPeers: '正在等待：etcd 要求足够多的投票成员已互联五秒后才接受变更。会自动重试。',
   waitLearner: '正在等待学习者追上领导者。会自动重试。',
   waitCluster: '正在等待：目前没有成员接受请求。',
   waitOutcome: '响应丢失。正在确认变更是否已生效，以免重复执行。',

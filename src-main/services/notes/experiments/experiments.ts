@@ -267,8 +267,8 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: memberAdd,
     ...THREE,
     ...about(
-      'A fourth member is added but never started. How does the cluster list it, does it accept a fifth, and how many members may fail now?',
-      '添加第四个成员但不启动。集群如何列出它？会接受第五个成员吗？现在能容忍几个成员故障？',
+      'A fourth member is added but never started. How does the cluster list it, and how many members may fail now?',
+      '添加第四个成员但不启动。集群如何列出它？现在能容忍几个成员故障？',
     ),
   },
   'start-list': {

@@ -3,8 +3,8 @@ import { initialMembers } from '../../../supervisor/node-args.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
 
-/** Peer URLs that nothing listens on. */
-const NOWHERE = ['http://127.0.0.1:1', 'http://127.0.0.1:2'] as const;
+/** A peer URL that nothing listens on. */
+const NOWHERE = 'http://127.0.0.1:1';
 
 /**
  * Returns the result of `read` once it has `count` members, or after SETTLE_MS. The responding member uses its own
@@ -100,25 +100,24 @@ export async function quorumGuard(experiment: ExperimentRun, own: OwnCluster): P
   );
 }
 
-/** Shows that an added member counts towards the quorum before it starts, and blocks further additions. */
+/** Shows that an added member counts towards the quorum before it starts. */
 export async function memberAdd(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [follower = ''] = own.followers;
-  const add = (peerUrl: string) =>
+  const add = () =>
     experiment.call(
-      { who: 'a', method: 'MemberAdd', request: `peerURLs=${peerUrl}` },
-      () => experiment.etcd.memberAdd({ peerURLs: [peerUrl], isLearner: false }),
+      { who: 'a', method: 'MemberAdd', request: `peerURLs=${NOWHERE}` },
+      () => experiment.etcd.memberAdd({ peerURLs: [NOWHERE], isLearner: false }),
       ({ member }) => `ID=${member?.ID.toString(16) ?? ''}`,
     );
   experiment.say(
     'The members must have been connected for a few seconds before a change is accepted.',
     '成员之间须连通数秒后才接受变更。',
   );
-  const isTaken = async () => (await experiment.refusal(add(NOWHERE[0]))) === null;
+  const isTaken = async () => (await experiment.refusal(add())) === null;
   await experiment.until(isTaken, 2 * SETTLE_MS);
   const list = async () => (await experiment.etcd.memberList()).members;
   const members = await listedOnce(experiment, own.names.length + 1, list);
   const unnamed = members.filter(({ name }) => name === '').length;
-  const error = (await experiment.refusal(add(NOWHERE[1]))) ?? '';
   const written = await own.put(own.leader, 'v1');
   await own.kill(follower);
   const refused = await own.refusalOfPut(own.leader, 'v2');
@@ -127,12 +126,6 @@ export async function memberAdd(experiment: ExperimentRun, own: OwnCluster): Pro
     '集群有 {n} 个成员；其中一个尚无名称，因为还没有启动它。',
     members.length === own.names.length + 1 && unnamed === 1,
     { n: members.length },
-  );
-  experiment.check(
-    'No other member can be added until it is running: {error}',
-    '在它运行之前不接受其他成员：{error}',
-    error !== '',
-    { error },
   );
   experiment.check(
     'Four members tolerate only one failure, like three. A write succeeded with the new member down, and failed after {name} was also killed. {error}',

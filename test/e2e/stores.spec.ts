@@ -33,6 +33,7 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
     await expect(page.getByTestId('keys-say')).toHaveText('6 keys');
     await page.getByTestId('keys-copy-to').click();
     await expect(page.getByTestId('apply-run')).toHaveText('Copy 4 keys');
+    await expect(page.getByText('Create 4 missing keys')).toBeVisible();
     await page.getByTestId('obstacle-ephemeral').getByText('1 ephemeral node').click();
     await expect(page.getByTestId('obstacle-ephemeral')).toContainText('/shop/leader');
     await expectAccessible(page, 'apply-dialog');

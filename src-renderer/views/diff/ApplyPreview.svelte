@@ -51,11 +51,11 @@ const sample = $derived(
   <p data-testid="apply-nothing">{w('nothingToDo')}</p>
 {:else}
   <div class="choices">
-    {#each offered as { effect, keys } (effect)}
+    {#each offered as { effect, keys, leased } (effect)}
       <Checkbox
         checked={run.effects[effect] === true}
         testid="apply-{effect}"
-        onchange={(isOn) => (run.effects[effect] = isOn)}>{w(effect, { n: keys })}</Checkbox
+        onchange={(isOn) => (run.effects[effect] = isOn)}>{w(effect, { n: run.includesLeased ? keys : keys - leased })}</Checkbox
       >
     {/each}
   </div>

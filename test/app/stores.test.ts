@@ -123,6 +123,11 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(found.stderr).toContain('no permission to read some keys, at or below /secret');
     const exported = await keys(['export', '--prefix', '/db/', ...at]);
     expect(exported.stdout).toBe('{"key":"/db/port","value":"5432"}\n');
+    expect(exported.code).toBe(0);
+    for (const format of [[], ['--format', 'decoded']]) {
+      const partial = await keys(['export', ...format, ...at]);
+      expect(partial).toMatchObject({ code: 1, stdout: expect.stringContaining('/db/port') });
+    }
     const { stdout } = await keys(['get', '/leader', '--json', ...at]);
     expect(JSON.parse(stdout).metadata.ephemeralOwner).toMatch(/^0x[1-9a-f]/);
     expect((await keys(['put', '/a', 'b', ...at])).stderr).toContain('read-only ZooKeeper');

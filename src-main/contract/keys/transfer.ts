@@ -99,7 +99,8 @@ export const KEY_TRANSFER_STREAMS = {
 export type ExportItem =
   | { kind: 'opened'; total: number; revision: number }
   | { kind: 'chunk'; text: string; keys: number }
-  | { kind: 'done'; keys: number };
+  /** `isPartial` is set if ZooKeeper or Consul denied access to some keys of the scope. */
+  | { kind: 'done'; keys: number; isPartial?: true };
 
 export interface ImportFault {
   /** Counted from 1. */

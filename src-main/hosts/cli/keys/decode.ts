@@ -101,13 +101,16 @@ export async function readPages(
   { client, clusterId }: Target,
   input: { scope: BulkScope; revision?: number },
   take: (rows: StoredRow[], total: number) => Promise<boolean>,
-): Promise<void> {
+): Promise<{ isPartial: boolean }> {
   let total = 0;
+  let isPartial = false;
   await client.follow('keys.export', { clusterId, ...input, format: 'jsonl' }, async (item) => {
     if (item.kind === 'opened') total = item.total;
+    if (item.kind === 'done') isPartial = item.isPartial === true;
     if (item.kind !== 'chunk') return false;
     return !(await take(item.text.trimEnd().split('\n').map(parseRow), total));
   });
+  return { isPartial };
 }
 
 function parseRow(line: string): StoredRow {

@@ -6,7 +6,7 @@ import { gzip } from 'node:zlib';
 import type { BulkScope } from '../../../contract/keys/bulk.ts';
 import { type ExportFormat, exportFormatOf } from '../../../contract/keys/file-formats.ts';
 import { withNewFile } from '../new-file.ts';
-import { EXIT_OK, type Output, UsageError } from '../output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { countKeys, StatusLine } from './operation.ts';
@@ -25,7 +25,10 @@ type Write = (text: string) => Promise<boolean>;
 /** Takes the next text, the number of keys so far, and the total. */
 type Take = (text: string, keys: number, total: number) => Promise<boolean>;
 
-/** Exports to a new file or to standard output. If no keys are named, all keys are exported. */
+/**
+ * Exports to a new file or to standard output. If no keys are named, all keys are exported. Fails after
+ * writing the other keys if some could not be read, so that a script does not take the result for a complete backup.
+ */
 export function exportKeys(
   args: readonly string[],
   flags: ExportFlags,
@@ -40,6 +43,7 @@ export function exportKeys(
   }
   const format = flags.format ?? exportFormatOf(name.replace(/\.gz$/i, ''));
   return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
+    let code = EXIT_OK;
     const exportTo = async (write: Write): Promise<number> => {
       const status = new StatusLine(output);
       let count = 0;
@@ -48,15 +52,17 @@ export function exportKeys(
         if (name !== '-') status.show(`${countKeys(keys)} written`, keys, total);
         return write(text);
       };
-      if (decode !== undefined || format === 'decoded')
-        await readDecoded(target, input, flags, take);
-      else await readStored(target, { ...input, format }, take);
+      const { isPartial } =
+        decode !== undefined || format === 'decoded'
+          ? await readDecoded(target, input, flags, take)
+          : await readStored(target, { ...input, format }, take);
+      if (isPartial) code = EXIT_FAILURE;
       status.clear();
       return count;
     };
     if (name === '-') {
       await exportTo((text) => output.write(text));
-      return EXIT_OK;
+      return code;
     }
     const file = resolve(name);
     const keys = await withNewFile(file, async (handle) => {
@@ -68,7 +74,7 @@ export function exportKeys(
     });
     const summary = `${countKeys(keys)} written to ${file}\n`;
     output.out(flags.json === true ? jsonLine({ file, keys }) : summary);
-    return EXIT_OK;
+    return code;
   });
 }
 
@@ -84,12 +90,15 @@ async function readStored(
   { client, clusterId }: Target,
   input: { scope: BulkScope; revision?: number; format: ExportFormat },
   take: Take,
-): Promise<void> {
+): Promise<{ isPartial: boolean }> {
   let total = 0;
+  let isPartial = false;
   await client.follow('keys.export', { clusterId, ...input }, async (item) => {
     if (item.kind === 'opened') total = item.total;
+    if (item.kind === 'done') isPartial = item.isPartial === true;
     return item.kind === 'chunk' && !(await take(item.text, item.keys, total));
   });
+  return { isPartial };
 }
 
 async function readDecoded(
@@ -97,7 +106,7 @@ async function readDecoded(
   input: { scope: BulkScope; revision?: number },
   { decode: language = 'yaml', ...flags }: DecodeFlags,
   take: Take,
-): Promise<void> {
+): Promise<{ isPartial: boolean }> {
   const { decoderFor, readPages } = await import('./decode.ts');
   const { DECODED_HEAD, decodedEntry } = await import(
     '../../../services/keys/files/write-decoded.ts'
@@ -105,7 +114,7 @@ async function readDecoded(
   const decode = await decoderFor(target, { ...flags, decode: language });
   if (language === 'yaml') await take(DECODED_HEAD, 0, 0);
   let keys = 0;
-  await readPages(target, input, async (rows, total) => {
+  return readPages(target, input, async (rows, total) => {
     const values = await decode(rows);
     const entries = rows.map((row, i) => decodedEntry(row, values[i] ?? null, language));
     keys += rows.length;

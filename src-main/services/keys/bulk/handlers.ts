@@ -6,7 +6,7 @@ import type {
 import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '../../../contract/keys/transfer.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
-import { type KeySource, readerOf } from '../stale-reads.ts';
+import type { KeySource } from '../stale-reads.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { openExport, weighExport } from './key-export.ts';
 
@@ -38,13 +38,7 @@ export function bulkHandlers(
       'keys.export': {
         mode: 'queue',
         weigh: weighExport,
-        open: ({ clusterId, ...input }, sink) =>
-          openExport(
-            readerOf(connection({ clusterId })),
-            input,
-            sink,
-            connection({ clusterId }).values,
-          ),
+        open: ({ clusterId, ...input }, sink) => openExport(connection({ clusterId }), input, sink),
       },
       'keys.importCheck': {
         mode: 'latest',

@@ -10,6 +10,7 @@ import { failure } from '../../shared/errors.ts';
 import { ValueDecoder } from '../../values/value-decoder.ts';
 import { DECODED_HEAD, decodedEntry } from '../files/write-decoded.ts';
 import { keyWriter } from '../files/write-keys.ts';
+import { type KeySource, readerOf } from '../stale-reads.ts';
 import { type PlanEtcd, scopeRows } from './bulk-plan.ts';
 
 export type KeyExport = Omit<StreamParsed<'keys.export'>, 'clusterId'>;
@@ -75,12 +76,17 @@ function folderOf(scope: BulkScope): Buffer {
 
 /** Streams an export. Reading pauses while the consumer applies backpressure. */
 export function openExport(
-  etcd: PlanEtcd,
+  source: KeySource & { values: Decoder },
   input: KeyExport,
   sink: StreamSink<ExportItem>,
-  values: Decoder,
 ): StreamSource {
-  return pausable(sink, (signal) => exportKeys(etcd, input, signal, values));
+  const etcd = readerOf(source);
+  const isPartial = () => 'storeKeys' in source && source.storeKeys.hidesKeysIn(input.scope);
+  return pausable(sink, async function* (signal): AsyncGenerator<ExportItem, undefined> {
+    for await (const item of exportKeys(etcd, input, signal, source.values)) {
+      yield item.kind === 'done' && isPartial() ? { ...item, isPartial: true } : item;
+    }
+  });
 }
 
 export function weighExport(item: ExportItem): Weight {

@@ -89,6 +89,8 @@ export class RaftCore {
   releaseAll = false;
   /** Leader: the lowest `sentCommit` of the members from which the last flush withheld entries or the commit index. */
   heldSince: number | undefined;
+  /** Leader: the newest read round, if it was sent to only one quorum. */
+  heldRound: number | undefined;
   /** Leader: the index of its first entry in this term. Earlier entries commit only through it (thesis 3.6.2). */
   termStart = 0;
   /** Leader: it won as the only voter, so its vote may not be durable yet. */
@@ -190,6 +192,7 @@ export class RaftCore {
     this.unsent = false;
     this.releaseAll = false;
     this.heldSince = undefined;
+    this.heldRound = undefined;
     this.termStart = 0;
     this.electedAlone = false;
     this.transferee = NONE;

@@ -41,7 +41,13 @@ import {
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 import { applyConfChange, switchTo } from './membership.ts';
 import { localRead } from './readindex.ts';
-import { acknowledgeSelf, canStartReads, flushAppends, startReads } from './replication.ts';
+import {
+  acknowledgeSelf,
+  canStartReads,
+  flushAppends,
+  startReads,
+  widenReads,
+} from './replication.ts';
 import { confirmsOwnRead } from './thrift.ts';
 import {
   type ConfState,
@@ -337,6 +343,17 @@ export class RaftNode {
     if (core.heldSince === undefined) return;
     core.releaseAll = true;
     core.unsent = true;
+  }
+
+  /** The number of the newest read round, while it is unconfirmed and only one quorum has been sent it. */
+  get heldRound(): number | undefined {
+    const { heldRound, reads } = this.#core;
+    return heldRound === reads.context ? heldRound : undefined;
+  }
+
+  /** Sends the held read round to the other members, because a member of its quorum may be slow or down. */
+  sendHeldRound(): void {
+    if (this.heldRound !== undefined) widenReads(this.#core);
   }
 
   /** Returns the pending work and clears it. */

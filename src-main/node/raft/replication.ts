@@ -142,11 +142,20 @@ export function startReads(core: RaftCore): void {
   core.reads.start(core.log.commit);
   confirmReads(core);
   if (core.reads.context === 0) return;
-  // If one of that quorum does not respond, the next periodic heartbeat takes the round to all members.
   const toAll = core.config.thrifty !== true || !hasReadQuorum(core);
+  core.heldRound = toAll ? undefined : core.reads.context;
   for (const progress of core.progress.values()) {
     if (progress.id === core.id) continue;
     if (toAll || progress.confirmsReads) sendHeartbeat(core, progress, true, false);
+  }
+}
+
+/** Sends the newest read round to the members that `startReads` skipped. */
+export function widenReads(core: RaftCore): void {
+  core.heldRound = undefined;
+  for (const progress of core.progress.values()) {
+    if (progress.id === core.id || progress.confirmsReads) continue;
+    sendHeartbeat(core, progress, true, false);
   }
 }
 

@@ -95,6 +95,21 @@ describe('reads', () => {
     expect(read(1)).toContainEqual([HEARTBEAT, 3]);
   });
 
+  it.each([3, 5])('of %i voters need no periodic heartbeat if that one hangs', (voters) => {
+    const { cluster, leader, read } = setUp({ voters });
+    read(1);
+    read(1);
+    expect(leader.heldRound).toBeUndefined();
+    cluster.isolate(2);
+    read(1);
+    expect(leader.heldRound).toBeDefined();
+    cluster.node(1).act((raft) => raft.sendHeldRound());
+    cluster.settle();
+    // This round is confirmed too, so it went to a quorum without member 2.
+    expect(read(1)).toHaveLength(voters - 1);
+    expect(leader.heldRound).toBeUndefined();
+  });
+
   it('on one of two followers need no heartbeats', () => {
     expect(setUp().read(3)).toEqual([
       [READ_INDEX, 1],

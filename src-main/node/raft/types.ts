@@ -35,7 +35,8 @@ export interface RaftConfig {
   maxUncommittedBytes: number;
   /**
    * Saves messages (thrift.ts). Entries and read rounds go only to a quorum, and a commit index waits for the next
-   * append. The driver must call `sendWithheld` soon after `heldSince` is set.
+   * append. The driver must call `sendWithheld` soon after `heldSince` is set, and `sendHeldRound` if `heldRound`
+   * stays the same for long.
    */
   thrifty?: boolean;
   /**

@@ -17,10 +17,10 @@ import type { HardState, ProposeResult, Ready, Role, SnapshotMeta } from '../../
 import type { StateStore } from '../../storage/types.ts';
 import type { WriteAheadLog } from '../../wal/types.ts';
 import { ApplyQueue } from './apply-queue.ts';
-import { CommitNotices } from './commit-notices.ts';
 import { decodeEntry } from './entry-codec.ts';
 import type { Proposals } from './proposals.ts';
 import { ReadBatcher } from './reads.ts';
+import { NOTICE_DELAY_MS, READ_ROUND_DELAY_MS, ReleaseTimer } from './release-timer.ts';
 import { Ticker } from './ticker.ts';
 import { type Persist, WalWriter } from './wal-writer.ts';
 
@@ -74,7 +74,7 @@ export class RaftDriver {
   readonly #o: DriverOptions;
   readonly #writer: WalWriter;
   readonly #queue = new ApplyQueue();
-  readonly #notices: CommitNotices;
+  readonly #releaseTimers: ReleaseTimer[];
   readonly #ticker: Ticker;
   #scheduled = false;
   #stopped = false;
@@ -95,7 +95,7 @@ export class RaftDriver {
       Math.max(50, options.electionTimeoutMs / 2),
       LEADERLESS_ELECTIONS * options.electionTimeoutMs,
     );
-    this.#notices = new CommitNotices(options.raft, options.clock, () => this.wake());
+    this.#releaseTimers = this.#makeReleaseTimers();
     this.#ticker = new Ticker({
       clock: options.clock,
       schedule: options.schedule,
@@ -111,6 +111,29 @@ export class RaftDriver {
       (done) => this.#durable(done),
       (error) => this.#fatal(error),
     );
+  }
+
+  #makeReleaseTimers(): ReleaseTimer[] {
+    const { raft, clock } = this.#o;
+    const timer = (delayMs: number, held: () => number | undefined, send: () => void) => {
+      const release = () => {
+        send();
+        this.wake();
+      };
+      return new ReleaseTimer({ clock, delayMs, held, release });
+    };
+    return [
+      timer(
+        NOTICE_DELAY_MS,
+        () => raft.heldSince,
+        () => raft.sendWithheld(),
+      ),
+      timer(
+        READ_ROUND_DELAY_MS,
+        () => raft.heldRound,
+        () => raft.sendHeldRound(),
+      ),
+    ];
   }
 
   /** Whether a snapshot is replacing the state, during which nothing else may write to it. */
@@ -236,7 +259,7 @@ export class RaftDriver {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#ticker.stop();
-    this.#notices.stop();
+    for (const timer of this.#releaseTimers) timer.stop();
     this.#o.proposals.failAll('Stopped');
     this.reads.failAll('Stopped');
     await this.#writer.drain();
@@ -253,7 +276,7 @@ export class RaftDriver {
     this.#writer.kick();
     if (!this.#installing) this.#apply();
     this.#noticeLeadership();
-    this.#notices.check();
+    for (const timer of this.#releaseTimers) timer.check();
     this.#ticker.plan();
     // More entries are waiting, but I/O runs first.
     if (!this.#queue.empty && !this.#throttled) this.wake();
@@ -441,7 +464,7 @@ export class RaftDriver {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#ticker.stop();
-    this.#notices.stop();
+    for (const timer of this.#releaseTimers) timer.stop();
     this.#o.proposals.failAll('Stopped');
     this.reads.failAll('Stopped');
     this.#o.onFatal(error);

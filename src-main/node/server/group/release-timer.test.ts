@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { FakeClock } from '../../../base/testing/fake-clock.ts';
-import { CommitNotices, NOTICE_DELAY_MS } from './commit-notices.ts';
+import { NOTICE_DELAY_MS, ReleaseTimer } from './release-timer.ts';
 
 function setUp() {
   const clock = new FakeClock();
@@ -9,7 +9,12 @@ function setUp() {
     told: 0,
     sendWithheld: () => void raft.told++,
   };
-  const notices = new CommitNotices(raft, clock, () => {});
+  const notices = new ReleaseTimer({
+    clock,
+    delayMs: NOTICE_DELAY_MS,
+    held: () => raft.heldSince,
+    release: raft.sendWithheld,
+  });
   return { clock, raft, notices };
 }
 

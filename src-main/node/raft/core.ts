@@ -91,6 +91,8 @@ export class RaftCore {
   heldSince: number | undefined;
   /** Leader: the newest read round, if it was sent to only one quorum. */
   heldRound: number | undefined;
+  /** Follower: its last report told the leader that clients observe this member. */
+  reportedWatched = false;
   /** Leader: the index of its first entry in this term. Earlier entries commit only through it (thesis 3.6.2). */
   termStart = 0;
   /** Leader: it won as the only voter, so its vote may not be durable yet. */

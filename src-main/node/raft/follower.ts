@@ -70,6 +70,7 @@ function handleAppend(core: RaftCore, message: Message): void {
  */
 function acknowledge(core: RaftCore, to: bigint, index: number): void {
   const watched = core.config.isWatched?.() === true;
+  core.reportedWatched = watched;
   core.send({ type: MessageType.APPEND_RESPONSE, to, index, watched });
 }
 

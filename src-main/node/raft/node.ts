@@ -206,6 +206,8 @@ export class RaftNode {
         return true;
       case MessageType.READ_INDEX: {
         const read = { context: message.readContext, from: message.from };
+        const progress = message.watched ? core.progress.get(read.from) : undefined;
+        if (progress !== undefined) progress.watched = true;
         if (confirmsOwnRead(core, read.from, message.logTerm)) {
           core.respondToRead(read.from, read.context, core.log.commit);
           return true;
@@ -305,8 +307,22 @@ export class RaftNode {
     const wire = core.forwarded.add(context, core.config.electionTicks);
     if (wire === undefined) return false;
     const logTerm = core.config.thrifty === true ? core.term : 0;
-    core.send({ type: MessageType.READ_INDEX, to: core.leader, readContext: wire, logTerm });
+    const watched = core.reportedWatched || core.config.isWatched?.() === true;
+    core.reportedWatched = watched;
+    core.send({
+      type: MessageType.READ_INDEX,
+      to: core.leader,
+      readContext: wire,
+      logTerm,
+      watched,
+    });
     return true;
+  }
+
+  /** True if this follower's leader may withhold committed entries from it, because it knows of no client here. */
+  get isUnwatchedFollower(): boolean {
+    const core = this.#core;
+    return core.leader !== NONE && !this.isLeader && !core.reportedWatched;
   }
 
   /** The index of a snapshot that has been accepted but not installed yet. */

@@ -56,6 +56,18 @@ describe('entries', () => {
     expect(behind('commit')).toEqual([0, 0]);
   });
 
+  it('are not withheld once a forwarded read has reported watchers', () => {
+    let isWatched = false;
+    const { cluster, leader, read, behind } = setUp({ config: { isWatched: () => isWatched } });
+    const follower = cluster.node(3).up;
+    expect([leader.isUnwatchedFollower, follower.isUnwatchedFollower]).toEqual([false, true]);
+    isWatched = true;
+    read(3);
+    expect(follower.isUnwatchedFollower).toBe(false);
+    cluster.proposeAndSettle(1);
+    expect(behind('commit')[1]).toBe(0);
+  });
+
   it('are withheld only up to a limit', () => {
     const { cluster, behind } = setUp();
     cluster.proposeAndSettle(1, MAX_HELD_ENTRIES);

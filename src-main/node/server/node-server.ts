@@ -146,6 +146,10 @@ export class NodeServer implements Backend, InspectBackend {
     }>;
   }
 
+  get mayLag(): boolean {
+    return this.#group.raft.isUnwatchedFollower;
+  }
+
   linearizableRead(): Promise<void> {
     return this.#group.linearizableRead();
   }

@@ -124,7 +124,7 @@ export interface Message {
    * supports that.
    */
   calm: boolean;
-  /** APPEND_RESPONSE: clients are observing the follower's state, so it wants commit updates immediately. */
+  /** APPEND_RESPONSE, READ_INDEX: clients are observing the follower's state, so it wants commit updates immediately. */
   watched: boolean;
 }
 

@@ -8,14 +8,21 @@ import { runRealCluster } from './run.ts';
 const ROUND_SECONDS = 60;
 const USAGE = `usage: npm run robustness -- [--minutes M] [--seed S] [--engine raftdeck|etcd|database] | --judge FILE`;
 
-const { values } = parseArgs({
-  options: {
-    minutes: { type: 'string', default: '5' },
-    seed: { type: 'string' },
-    engine: { type: 'string', default: 'raftdeck' },
-    judge: { type: 'string' },
-  },
-});
+const OPTIONS = {
+  minutes: { type: 'string', default: '5' },
+  seed: { type: 'string' },
+  engine: { type: 'string', default: 'raftdeck' },
+  judge: { type: 'string' },
+} as const;
+
+/** Returns undefined for an unknown option, including --help. */
+function parseOptions() {
+  try {
+    return parseArgs({ options: OPTIONS }).values;
+  } catch {
+    return undefined;
+  }
+}
 
 async function rounds(minutes: number, firstSeed: number, engine: Engine) {
   const until = performance.now() + minutes * 60_000;
@@ -37,6 +44,11 @@ async function rounds(minutes: number, firstSeed: number, engine: Engine) {
 }
 
 async function main(): Promise<number> {
+  const values = parseOptions();
+  if (values === undefined) {
+    console.error(USAGE);
+    return 2;
+  }
   if (values.judge !== undefined) {
     const report = judge(loadHistory(values.judge));
     console.log(describeReport(report));

@@ -1,8 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { IdTable } from './id-table.ts';
+import { homeSlot, IdTable } from './id-table.ts';
 import { seededRandom } from './prng.ts';
 
 describe('a table of ids', () => {
+  it.each([1, 2 ** 31 - 500, 2 ** 40])('leaves gaps between consecutive IDs from %i', (first) => {
+    const slots = 2048;
+    const taken = new Array(slots).fill(' ');
+    for (let id = first; id < first + slots / 2; id++) taken[homeSlot(id, slots)] = 'x';
+    expect(taken).toHaveLength(slots);
+    expect(taken.filter((slot) => slot === 'x').length).toBeGreaterThan(0.45 * slots);
+    expect(taken.join('')).not.toContain('x'.repeat(8));
+  });
+
   it.each([1, 2, 3, 4])('does what a map does, seed %i', (seed) => {
     const random = seededRandom(seed);
     const table = new IdTable<{ of: number }>();
@@ -12,7 +21,7 @@ describe('a table of ids', () => {
     const same = (found: unknown, expected: unknown, what: string) => {
       if (found !== expected) wrong.push(`${what}: ${found}, not ${expected}`);
     };
-    // Mixes a few IDs that often collide with many sequential IDs, some of them reused.
+    // Mixes a few recurring IDs with many sequential IDs, some of them reused.
     for (let i = 0; i < 20_000; i++) {
       const id =
         random.below(4) === 0 ? random.below(64) * 16 : Math.floor(i / 2) + random.below(99);
@@ -26,7 +35,7 @@ describe('a table of ids', () => {
       same(table.size, model.size, `step ${i}, size`);
     }
     expect(wrong).toEqual([]);
-    expect(new Set(table.values())).toEqual(new Set(model.values()));
+    expect(table.values()).toEqual([...model].sort(([a], [b]) => a - b).map(([, value]) => value));
     expect([...model].filter(([id, value]) => table.get(id) !== value)).toEqual([]);
     table.clear();
     expect(table.values()).toEqual([]);

@@ -1,6 +1,17 @@
 import { assert } from './assert.ts';
 
+/** The number of slots is always a power of two. */
 const FIRST_SLOTS = 16;
+/** 2^32 divided by the golden ratio. */
+const SCATTER = 0x9e3779b1;
+
+/**
+ * Returns the slot at which the search for an ID starts. It scatters consecutive IDs, which would otherwise fill one run
+ * of slots that every deletion has to scan.
+ */
+export function homeSlot(id: number, slots: number): number {
+  return Math.imul(id, SCATTER) >>> (Math.clz32(slots) + 1);
+}
 
 /**
  * A hash table with integer keys, for entries that are added and removed with each request.
@@ -43,7 +54,7 @@ export class IdTable<Value extends object> {
     this.#size--;
     // Shift later entries of the probe sequence into the gap, or lookups would stop before reaching them.
     for (let slot = (gap + 1) % slots; values[slot] !== undefined; slot = (slot + 1) % slots) {
-      const home = (this.#ids[slot] as number) % slots;
+      const home = homeSlot(this.#ids[slot] as number, slots);
       if ((slot - home + slots) % slots < (slot - gap + slots) % slots) continue;
       values[gap] = values[slot];
       this.#ids[gap] = this.#ids[slot] as number;
@@ -58,15 +69,16 @@ export class IdTable<Value extends object> {
     this.#size = 0;
   }
 
-  /** Returns a copy of all values, roughly in order of their IDs. */
+  /** Returns a copy of all values, in order of their IDs. */
   values(): Value[] {
-    return this.#values.filter((value) => value !== undefined);
+    const ids = this.#ids.filter((_, slot) => this.#values[slot] !== undefined);
+    return ids.sort((a, b) => a - b).map((id) => this.get(id) as Value);
   }
 
-  /** Returns the slot that has this ID, or the slot where it belongs. Consecutive IDs get consecutive slots. */
+  /** Returns the slot that has this ID, or the slot where it belongs. */
   #slotOf(id: number): number {
     const slots = this.#values.length;
-    let slot = id % slots;
+    let slot = homeSlot(id, slots);
     while (this.#values[slot] !== undefined && this.#ids[slot] !== id) slot = (slot + 1) % slots;
     return slot;
   }

@@ -1,4 +1,3 @@
-import type { BulkScope } from '../../contract/keys/bulk.ts';
 import { LeaseTimeToLiveResponse, type RequestOp } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
@@ -9,7 +8,7 @@ export type KeyReader = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive'
 /** An etcd cluster, or a store whose keys are served in the same form. */
 export type KeySource =
   | { monitor: ClusterMonitor; etcd: EtcdConnection }
-  | { storeKeys: { reader(): KeyReader; hidesKeysIn(scope: BulkScope): boolean } };
+  | { storeKeys: { reader(): KeyReader; readonly unreadableKeys: Buffer[] } };
 
 /**
  * Returns a reader that falls back to serializable, possibly stale reads while the cluster has no quorum. Other reads

@@ -2,7 +2,6 @@ import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { prefixEnd } from '../../base/bytes.ts';
 import type { UnreadableKeys } from '../../contract/clusters/summary.ts';
-import type { BulkScope } from '../../contract/keys/bulk.ts';
 import type { KeyMetadata } from '../../contract/keys/metadata.ts';
 import type { KeyDetail } from '../../contract/keys/rows.ts';
 import { storesMessage } from '../../messages/stores.ts';
@@ -16,7 +15,6 @@ import {
 } from '../../proto/etcd/rpc.ts';
 import type { KeyStore } from '../../remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
-import { scopeTest } from './bulk/bulk-plan.ts';
 import { KeyIndex, positionOf } from './key-index.ts';
 import { nameOf } from './key-lookup.ts';
 import { isBefore } from './key-seek.ts';
@@ -66,13 +64,9 @@ export class StoreKeys {
     return this.#unreadable.some((name) => name.startsWith(wanted) || wanted.startsWith(name));
   }
 
-  /** Returns whether the latest reads had no permission for a key of the scope, or for a subtree that contains it. */
-  hidesKeysIn(scope: BulkScope): boolean {
-    const covers = scopeTest(scope);
-    const prefix = scope.kind === 'prefix' ? nameOf(scope.prefix) : '';
-    return this.#unreadable.some(
-      (name) => covers(keyOf(name)) || prefix.startsWith(name.endsWith('/') ? name : `${name}/`),
-    );
+  /** All the keys and subtrees that `unreadable` counts. */
+  get unreadableKeys(): Buffer[] {
+    return this.#unreadable.map(keyOf);
   }
 
   /** Returns the first of these keys that exists or may not be read. Unlike a listing, a read reveals a denial. */

@@ -281,9 +281,13 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
     });
 
     test('notice that a failover has lost what was committed', inFull, async () => {
+      const value = putRequest({ key: 'rolled back' });
+      for (let i = 0; i < 3; i++) await node(0).propose({ $case: 'put', value });
+      expect(losses).toEqual([]);
       database.sql('UPDATE head SET turn = turn - 3, revision = revision - 3');
       await until('the loss', () => losses.length > 0 || undefined);
-      expect(losses[0]).toMatch(/^the database went back from commit \d+ to commit \d+$/);
+      // A node or a new connection that last saw the state before these commits finds a different commit there.
+      expect(losses[0]).toMatch(/^the database (went back from commit|has a different commit at)/);
     });
 
     function endConnections() {

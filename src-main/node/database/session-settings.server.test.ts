@@ -37,8 +37,13 @@ const SETTINGS: readonly (readonly [name: string, hostile: string, required?: st
   ['exit_on_error', 'on', 'off'],
 ];
 
-/** The last value of each setting. */
-const HOSTILE = [...new Map(SETTINGS.map(([name, value]) => [name, value]))];
+/**
+ * The last value of each setting. `exit_on_error` is tested only alone: with a timeout of 1 ms, it can close the
+ * connection during its first statement on a busy machine.
+ */
+const HOSTILE = [...new Map(SETTINGS.map(([name, value]) => [name, value]))].filter(
+  ([name]) => name !== 'exit_on_error',
+);
 const OPTIONS = HOSTILE.map(([name, value]) => `-c ${name}=${value}`).join(' ');
 const KEY = "\\x41'\0\xff";
 const LEASE = { ID: 7n, TTL: 123_456_789 };

@@ -2,7 +2,7 @@
 <script lang="ts">
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import { storePrefixOf, touchedPrefix } from '../../src-main/contract/kubernetes/store.ts';
-import type { KeyPlace } from '../lib/access.ts';
+import type { KeyPlace } from '../../src-main/contract/users/spans.ts';
 import { displayText } from '../lib/bytes.ts';
 import { useApp, useMessages } from '../lib/context.ts';
 import { kubernetesMessages } from './kubernetes-messages.ts';

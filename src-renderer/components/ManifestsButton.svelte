@@ -3,8 +3,8 @@
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import type { ManifestScope } from '../../src-main/contract/kubernetes/kubernetes-store.ts';
 import { touchedPrefix } from '../../src-main/contract/kubernetes/store.ts';
+import type { KeyPlace } from '../../src-main/contract/users/spans.ts';
 import { type ContractClient, errorText } from '../api/client.ts';
-import type { KeyPlace } from '../lib/access.ts';
 import { useApp, useMessages } from '../lib/context.ts';
 import Button from './Button.svelte';
 import { kubernetesMessages } from './kubernetes-messages.ts';

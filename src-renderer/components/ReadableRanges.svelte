@@ -28,7 +28,7 @@ onMount(async () => {
   <div>
     <p class="sm faint">{t('common.readable')}</p>
     <ul data-testid="keys-readable">
-      {#each ranges as { key, isPrefix } (displayBytes(key) + isPrefix)}
+      {#each ranges as { key, isPrefix }}
         {@const name = displayBytes(key)}
         <li><Button onclick={() => onchoose(name, isPrefix)}><span class="mono">{name}</span></Button></li>
       {/each}

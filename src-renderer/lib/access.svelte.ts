@@ -1,14 +1,15 @@
 import { getContext, setContext } from 'svelte';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { CurrentUser } from '../../src-main/contract/users/users.ts';
 import {
   contains,
   intersect,
+  overlaps,
   type ReadablePlace,
   readablePlaces,
   spanOf,
   spansWith,
-} from './access.ts';
+} from '../../src-main/contract/users/spans.ts';
+import type { CurrentUser } from '../../src-main/contract/users/users.ts';
 import type { ViewProps } from './view.ts';
 
 /** An administrator can change a role at any time, and etcd has no way to watch that. */
@@ -60,7 +61,7 @@ export class UserAccess {
   /** At least one key with this prefix can be written; without a prefix, at least one key anywhere. */
   canWriteSome(key: Uint8Array = ALL_KEYS): boolean {
     if (!this.isRestricted) return true;
-    return intersect(this.#write, [spanOf({ key, isPrefix: true })]).length > 0;
+    return overlaps(this.#write, spanOf({ key, isPrefix: true }));
   }
 }
 

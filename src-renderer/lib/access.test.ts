@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Right } from '../../src-main/contract/users/rights.ts';
+import { CASE_PREFIX, SPAN_CASES } from '../../src-main/contract/users/testing/span-cases.ts';
 import { UserAccess } from './access.svelte.ts';
 import { utf8Encode as bytes, displayBytes } from './bytes.ts';
-import { permissionFor, type RangeKind } from './permissions.ts';
+import { allow, coverOf, permissionFor, type RangeKind } from './permissions.ts';
 
 function accessWith(...rules: [Right, RangeKind, string, string?][]): UserAccess {
   const permissions = rules.map(([right, kind, key, end = '']) =>
@@ -36,12 +37,16 @@ test('a write needs read permission too, because it compares the key first', () 
   expect(accessWith(['read', 'all', '']).canWriteSome()).toBe(false);
 });
 
-test('adjacent ranges add up, and a gap does not', () => {
-  const covers = (start: string) =>
-    accessWith(['read', 'range', '/a/', '/a/m'], ['read', 'from', start]).canReadPrefix(
-      bytes('/a/'),
-    );
-  expect([covers('/a/m'), covers('/a/n')]).toEqual([true, false]);
+test.each(SPAN_CASES)('the Keys and Users views agree on $title', ({ permissions, readable }) => {
+  const prefix = bytes(CASE_PREFIX);
+  const access = new UserAccess();
+  access.user = { name: 'mia', roles: ['r'], isRoot: false, permissions };
+  expect(access.canReadPrefix(prefix)).toBe(readable === 'all');
+  expect(allow(permissions, permissionFor('prefix', prefix, prefix, 'read'))).toBe(
+    readable === 'all',
+  );
+  const granted = permissions.map((permission) => ({ permission, role: 'r' }));
+  expect(coverOf(prefix, granted)).toBe({ all: 'read', part: 'part_read', none: 'none' }[readable]);
 });
 
 test('readable places list prefixes first, without nested ones', () => {

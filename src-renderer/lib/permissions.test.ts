@@ -73,8 +73,8 @@ describe('permissions', () => {
       readableBy(name, table).map(({ key, isPrefix }) => [utf8Decode(key), isPrefix]);
     expect(begins('billing')).toEqual([
       ['/billing/', true],
-      ['/config/limits', false],
       ['/config/shared/', true],
+      ['/config/limits', false],
     ]);
     expect(begins('root')).toEqual([]);
   });

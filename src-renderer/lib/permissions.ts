@@ -1,5 +1,14 @@
 // Interprets etcd's permissions: their ranges, and the access that they give to users.
 import { type Right, ROOT } from '../../src-main/contract/users/rights.ts';
+import {
+  contains,
+  overlaps,
+  type ReadablePlace,
+  readablePlaces,
+  spanOf,
+  spansWith,
+  toSpan,
+} from '../../src-main/contract/users/spans.ts';
 import type { Permission, UserTable } from '../../src-main/contract/users/users.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from './bytes.ts';
 
@@ -17,7 +26,7 @@ export function rangeKindOf({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEn
   return equalBytes(rangeEnd, prefixRangeEnd(key)) ? 'prefix' : 'range';
 }
 
-/** Builds a permission from the form's values. This is the inverse of `reachOf`. */
+/** Builds a permission from the form's values. This is the inverse of `rangeKindOf`. */
 export function permissionFor(
   reach: RangeKind,
   key: Uint8Array,
@@ -47,20 +56,10 @@ export function grantedTo(name: string, { users, roles }: UserTable): Granted[] 
     .sort((a, b) => compareBytes(a.permission.key, b.permission.key));
 }
 
-/** Returns the distinct starts of the ranges that a user can read. The list is empty if the user can read every key. */
-export function readableBy(
-  name: string,
-  table: UserTable,
-): { key: Uint8Array; isPrefix: boolean }[] {
-  const granted = grantedTo(name, table).flatMap(({ permission }) =>
-    permission.right === 'write' ? [] : [permission],
-  );
-  if (isRoot(name, table) || granted.some((one) => rangeKindOf(one) === 'all')) return [];
-  const ranges = granted.map((one) => ({ key: one.key, isPrefix: rangeKindOf(one) !== 'one' }));
-  return ranges.filter(
-    ({ key, isPrefix }, i) =>
-      ranges.findIndex((one) => equalBytes(one.key, key) && one.isPrefix === isPrefix) === i,
-  );
+/** Returns the places that a user can read. The list is empty if the user can read every key. */
+export function readableBy(name: string, table: UserTable): ReadablePlace[] {
+  if (isRoot(name, table)) return [];
+  return readablePlaces(grantedTo(name, table).map(({ permission }) => permission));
 }
 
 /** Returns whether a user has the root role. */
@@ -76,15 +75,6 @@ export function canWrite(name: string, table: UserTable): boolean {
   );
 }
 
-/** Returns whether a permission covers [start, end). An empty `end` means the single key `start`. */
-export function covers({ key, rangeEnd }: Permission, start: Uint8Array, end: Uint8Array): boolean {
-  if (rangeEnd.length === 0) return end.length === 0 && equalBytes(key, start);
-  if (compareBytes(key, start) > 0) return false;
-  if (isOpenEnd(rangeEnd)) return true;
-  if (end.length === 0) return compareBytes(start, rangeEnd) < 0;
-  return !isOpenEnd(end) && compareBytes(end, rangeEnd) <= 0;
-}
-
 export interface UserAccess {
   user: string;
   right: Right | 'all';
@@ -96,11 +86,11 @@ export interface UserAccess {
 export function usersWithAccess(key: Uint8Array, table: UserTable): UserAccess[] {
   const answers = table.users.flatMap(({ name }): UserAccess[] => {
     if (isRoot(name, table)) return [{ user: name, right: 'all', by: null }];
-    const granted = grantedTo(name, table).filter(({ permission }) =>
-      covers(permission, key, new Uint8Array()),
-    );
+    const granted = grantedTo(name, table);
     const may = (right: Right) =>
-      granted.find(({ permission }) => permission.right === right || permission.right === 'both');
+      granted.find(({ permission }) =>
+        allow([permission], { right, key, rangeEnd: new Uint8Array() }),
+      );
     const [read, write] = [may('read'), may('write')];
     const by = write ?? read;
     if (by === undefined) return [];
@@ -110,15 +100,11 @@ export function usersWithAccess(key: Uint8Array, table: UserTable): UserAccess[]
   return answers.sort((a, b) => order.indexOf(a.right) - order.indexOf(b.right));
 }
 
-/** Returns whether a single permission covers `wanted`. Read and write access are checked separately. */
+/** Returns whether the permissions together cover `wanted`. Read and write access are checked separately. */
 export function allow(permissions: readonly Permission[], wanted: Permission): boolean {
-  const rights: Right[] = wanted.right === 'both' ? ['read', 'write'] : [wanted.right];
-  return rights.every((right) =>
-    permissions.some(
-      (one) =>
-        (one.right === right || one.right === 'both') && covers(one, wanted.key, wanted.rangeEnd),
-    ),
-  );
+  const rights = wanted.right === 'both' ? (['read', 'write'] as const) : [wanted.right];
+  const span = toSpan(wanted.key, wanted.rangeEnd);
+  return rights.every((right) => contains(spansWith(permissions, right), span));
 }
 
 /** The access to a prefix. `part_…` applies to only some of its keys. */
@@ -126,18 +112,13 @@ export type Cover = Right | `part_${Right}` | 'none';
 
 /** Returns the access that the permissions give to a prefix. */
 export function coverOf(prefix: Uint8Array, granted: readonly Granted[]): Cover {
-  const end = prefixRangeEnd(prefix);
+  const span = spanOf({ key: prefix, isPrefix: true });
   const permissions = granted.map(({ permission }) => permission);
-  const whole = (right: Right) => allow(permissions, { right, key: prefix, rangeEnd: end });
-  const [read, write] = [whole('read'), whole('write')];
-  if (read || write) return read && write ? 'both' : write ? 'write' : 'read';
-  const touches = ({ permission: { key, rangeEnd } }: Granted) =>
-    (isOpenEnd(end) || compareBytes(key, end) < 0) &&
-    (isOpenEnd(rangeEnd) ||
-      compareBytes(rangeEnd.length === 0 ? key : rangeEnd, prefix) >=
-        (rangeEnd.length === 0 ? 0 : 1));
-  const rights = granted.filter(touches).map(({ permission }) => permission.right);
-  const [first] = rights;
-  if (first === undefined) return 'none';
-  return `part_${rights.every((right) => right === first) ? first : 'both'}`;
+  const rightWhere = (test: typeof contains): Right | null => {
+    const canRead = test(spansWith(permissions, 'read'), span);
+    if (test(spansWith(permissions, 'write'), span)) return canRead ? 'both' : 'write';
+    return canRead ? 'read' : null;
+  };
+  const partial = rightWhere(overlaps);
+  return rightWhere(contains) ?? (partial === null ? 'none' : `part_${partial}`);
 }

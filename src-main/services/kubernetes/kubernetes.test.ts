@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { inFull } from '../../../test/support/full.ts';
 import { touchedPrefix } from '../../contract/kubernetes/store.ts';
+import { CASE_PREFIX, SPAN_CASES } from '../../contract/users/testing/span-cases.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import { cleanObject } from './clean-object.ts';
 import { HistoryClock } from './history-clock.ts';
 import { InventoryTally } from './inventory-tally.ts';
 import { BUILT_IN_KINDS, parsePath } from './object-keys.ts';
+import { below, permittedParts } from './readable-ranges.ts';
 
 describe('object keys', () => {
   it('give the kind, namespace and name that the API server reports', () => {
@@ -51,6 +53,15 @@ it.each([
     );
   },
 );
+
+it.each(SPAN_CASES)('limits a scan to $title', ({ permissions, readable }) => {
+  const range = below(CASE_PREFIX);
+  const parts = permittedParts(range, permissions);
+  if (readable === 'part') {
+    expect([[], [range]]).not.toContainEqual(parts);
+    for (const { end } of parts) expect(end.toString()).toMatch(/^\/app/);
+  } else expect(parts).toEqual(readable === 'all' ? [range] : []);
+});
 
 describe('cleanObject', () => {
   const clean = (apiVersion: string, kind: string, fields: JsonObject, owners: string[] = []) => {

@@ -1,8 +1,10 @@
-import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
+/** Applies the permission rules of contract/users/spans.ts to ranges in the form of etcd's requests. */
+import { prefixEnd, successor } from '../../base/bytes.ts';
 import { CodedError } from '../../base/errors.ts';
+import * as spans from '../../contract/users/spans.ts';
+import type { Permission } from '../../contract/users/users.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
-import { isBefore } from '../keys/key-seek.ts';
-import { findRole, findUser } from '../users/users.ts';
+import { currentUser } from '../users/users.ts';
 
 export interface KeyRange {
   key: Buffer;
@@ -17,9 +19,22 @@ export function below(prefix: string | Uint8Array): KeyRange {
 
 /** Returns the keys that two ranges share, as a list of at most one range. */
 export function intersect(a: KeyRange, b: KeyRange): KeyRange[] {
-  const key = compareBytes(a.key, b.key) < 0 ? b.key : a.key;
-  const end = isBefore(a.end, b.end) ? a.end : b.end;
-  return compareBytes(key, end) < 0 || end.equals(Buffer.of(0)) ? [{ key, end }] : [];
+  return within(a, [spans.toSpan(b.key, b.end)]);
+}
+
+export function only(key: Buffer): KeyRange {
+  return { key, end: successor(key) };
+}
+
+/** Returns the parts of a range that the permissions allow to read. */
+export function permittedParts(range: KeyRange, permissions: readonly Permission[]): KeyRange[] {
+  return within(range, spans.spansWith(permissions, 'read'));
+}
+
+function within(range: KeyRange, others: readonly spans.Span[]): KeyRange[] {
+  return spans
+    .intersect(others, [spans.toSpan(range.key, range.end)])
+    .map(({ start, end }) => ({ key: Buffer.from(start), end: Buffer.from(end ?? [0]) }));
 }
 
 export function hasCode(error: unknown, code: 'PermissionDenied' | 'Compacted'): boolean {
@@ -42,32 +57,10 @@ export async function readableRanges(
     await etcd.range({ ...probe, serializable: true }, { signal, requireLeader: false });
   } catch (error) {
     if (hasCode(error, 'PermissionDenied') && user !== null) {
-      const granted = await grantedRanges(etcd, user);
-      return { ranges: merge(granted.flatMap((one) => intersect(one, range))), isRestricted: true };
+      const permissions = (await currentUser(etcd, user))?.permissions ?? [];
+      return { ranges: permittedParts(range, permissions), isRestricted: true };
     }
     if (!hasCode(error, 'Compacted')) throw error;
   }
   return { ranges: [range], isRestricted: false };
-}
-
-async function grantedRanges(etcd: EtcdConnection, user: string): Promise<KeyRange[]> {
-  const names = (await findUser(etcd, user))?.roles ?? [];
-  const roles = await Promise.all(names.map((name) => findRole(etcd, name)));
-  return roles
-    .flatMap((role) => role?.permissions ?? [])
-    .filter(({ right }) => right !== 'write')
-    .map(({ key, rangeEnd }) => ({
-      key: Buffer.from(key),
-      end: rangeEnd.length === 0 ? successor(key) : Buffer.from(rangeEnd),
-    }));
-}
-
-function merge(ranges: readonly KeyRange[]): KeyRange[] {
-  const merged: KeyRange[] = [];
-  for (const range of ranges.toSorted((a, b) => compareBytes(a.key, b.key))) {
-    const last = merged.at(-1);
-    if (last === undefined || isBefore(last.end, range.key)) merged.push({ ...range });
-    else if (isBefore(last.end, range.end)) last.end = range.end;
-  }
-  return merged;
 }

@@ -1,9 +1,9 @@
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import type { KeyDetail, KeyRow } from '../../../src-main/contract/keys/rows.ts';
+import { spansWith } from '../../../src-main/contract/users/spans.ts';
 import { asCallError, type ContractClient } from '../../api/client.ts';
 import { UserAccess } from '../../lib/access.svelte.ts';
-import { spansWith } from '../../lib/access.ts';
 import { displayBytes, typedBytes } from '../../lib/bytes.ts';
 import type { ViewParams, ViewProps } from '../../lib/view.ts';
 import { type BulkKind, BulkModel } from './bulk/bulk-model.svelte.ts';

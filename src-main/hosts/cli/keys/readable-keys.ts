@@ -1,7 +1,7 @@
 /** Lists the readable keys for a user whose scan was denied. */
-import { equalBytes, prefixEnd } from '../../../base/bytes.ts';
+import { equalBytes, prefixEnd, successor } from '../../../base/bytes.ts';
 import { CodedError } from '../../../base/errors.ts';
-import type { Permission } from '../../../contract/users/users.ts';
+import { type Span, spansWith } from '../../../contract/users/spans.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { formatBytes } from './spelling.ts';
 
@@ -18,8 +18,7 @@ export async function withReadableKeys(
   if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') return error;
   const user = await client.call('users.current', { clusterId }).catch(() => null);
   if (user === null || user.isRoot) return error;
-  const readable = user.permissions.filter(({ right }) => right !== 'write');
-  const places = [...new Set(readable.map(describe))];
+  const places = spansWith(user.permissions, 'read').map(describe);
   const more = places.length > MAX_LISTED ? ` and ${places.length - MAX_LISTED} more` : '';
   const name = formatBytes(Buffer.from(user.name), {});
   const hint =
@@ -29,10 +28,10 @@ export async function withReadableKeys(
   return new DeniedScan(error.code, error.message, { cause: error, hint });
 }
 
-function describe({ key, rangeEnd }: Permission): string {
-  const start = formatBytes(key, {});
-  if (rangeEnd.length === 0) return `the key ${start}`;
-  if (equalBytes(rangeEnd, prefixEnd(key))) return `the prefix ${start}`;
-  if (rangeEnd.length === 1 && rangeEnd[0] === 0) return `the keys from ${start}`;
-  return `the keys from ${start} to before ${formatBytes(rangeEnd, {})}`;
+function describe({ start, end }: Span): string {
+  const first = formatBytes(start, {});
+  if (end === null) return `the keys from ${first}`;
+  if (equalBytes(end, successor(start))) return `the key ${first}`;
+  if (equalBytes(end, prefixEnd(start))) return `the prefix ${first}`;
+  return `the keys from ${first} to before ${formatBytes(end, {})}`;
 }

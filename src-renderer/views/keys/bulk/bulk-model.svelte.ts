@@ -1,6 +1,6 @@
 import type { BulkAction, BulkCheck, BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
+import type { KeyPlace } from '../../../../src-main/contract/users/spans.ts';
 import type { ContractClient, StreamHandle, StreamHandlers } from '../../../api/client.ts';
-import type { KeyPlace } from '../../../lib/access.ts';
 import { typedBytes } from '../../../lib/bytes.ts';
 import { ChangeRun } from './change-run.svelte.ts';
 

@@ -1,6 +1,7 @@
 // Decides which keys a set of permissions covers, the way etcd does: adjacent and overlapping ranges add up.
-import type { Permission } from '../../src-main/contract/users/users.ts';
-import { compareBytes, equalBytes, prefixRangeEnd } from './bytes.ts';
+
+import { compareBytes, equalBytes, prefixRangeEnd } from '../bytes.ts';
+import type { Permission } from './users.ts';
 
 /** A single key, or all keys that start with `key`. */
 export interface KeyPlace {
@@ -21,7 +22,8 @@ export interface Span {
 
 const FIRST_KEY = Uint8Array.of(0);
 
-function toSpan(key: Uint8Array, rangeEnd: Uint8Array): Span {
+/** Converts a range in etcd's notation: an empty end means one key, and a zero byte means no end. */
+export function toSpan(key: Uint8Array, rangeEnd: Uint8Array): Span {
   const start = key.length === 0 ? FIRST_KEY : key;
   if (rangeEnd.length === 1 && rangeEnd[0] === 0) return { start, end: null };
   if (rangeEnd.length > 0) return { start, end: rangeEnd };
@@ -43,6 +45,8 @@ export function spansWith(permissions: readonly Permission[], right: 'read' | 'w
   const sorted = permissions
     .filter((one) => one.right === right || one.right === 'both')
     .map(({ key, rangeEnd }) => toSpan(key, rangeEnd))
+    // etcd 3.4 accepts a permission that ends before it starts.
+    .filter(({ start, end }) => endsBefore(start, end))
     .sort((a, b) => compareBytes(a.start, b.start));
   const merged: Span[] = [];
   for (const span of sorted) {
@@ -72,9 +76,15 @@ export function contains(spans: readonly Span[], wanted: Span): boolean {
   );
 }
 
-/** Returns places that can be read in full: one for each permission, prefixes first, without nested ones. */
+/** Returns whether the spans cover at least one key of `wanted`. */
+export function overlaps(spans: readonly Span[], wanted: Span): boolean {
+  return intersect(spans, [wanted]).length > 0;
+}
+
+/** Returns places that can be read in full: one for each permission, prefixes first, without nested ones. Empty if all keys can be read. */
 export function readablePlaces(permissions: readonly Permission[]): ReadablePlace[] {
   const spans = spansWith(permissions, 'read');
+  if (contains(spans, { start: FIRST_KEY, end: null })) return [];
   const places = permissions
     .filter(({ right }) => right !== 'write')
     .map(({ key, rangeEnd }): ReadablePlace => {

@@ -9,17 +9,32 @@ const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const secret = (rest: JsonObject): JsonObject => ({ apiVersion: 'v1', kind: 'Secret', ...rest });
 
 it('masks the data of a Secret and its copy in an annotation, without modifying the object', () => {
-  const metadata = { name: 'db', annotations: { [LAST_APPLIED]: '{"a":"b"}', team: 'shop' } };
+  const metadata = {
+    name: 'db',
+    annotations: { [LAST_APPLIED]: '{"a":"b"}', 'meta.helm.sh/release-name': 'shop' },
+  };
   const object = secret({ metadata, type: 'Opaque', data: { a: 'Yg==' }, stringData: { c: 'd' } });
   const before = toJson(object);
   expect(mask(object)).toEqual({
     isMasked: true,
     object: secret({
-      metadata: { name: 'db', annotations: { [LAST_APPLIED]: MASKED, team: 'shop' } },
+      metadata: {
+        name: 'db',
+        annotations: { [LAST_APPLIED]: MASKED, 'meta.helm.sh/release-name': 'shop' },
+      },
       ...{ type: 'Opaque', data: { a: MASKED }, stringData: { c: MASKED } },
     }),
   });
   expect(toJson(object)).toBe(before);
+});
+
+it.each<JsonObject>([
+  { annotations: { 'openshift.io/token-secret.value': 'TOKEN' } },
+  { annotations: { 'example.com/note': 'TOKEN' } },
+  { annotations: ['TOKEN'] },
+  { backup: 'TOKEN' },
+])('masks the metadata %j of a Secret', (metadata) => {
+  expect(toJson(mask(secret({ metadata })).object)).not.toContain('TOKEN');
 });
 
 it('changes the mask of only the entry that changed', () => {

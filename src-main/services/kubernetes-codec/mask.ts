@@ -6,9 +6,30 @@ import { isUndecodedName } from './problems.ts';
 /** The key never leaves the process, so a mask cannot be used to test guesses of a password. */
 const MASK_KEY = randomBytes(32);
 
-const PUBLIC_SECRET_FIELDS = new Set(['apiVersion', 'kind', 'metadata', 'type', 'immutable']);
-/** The annotations in which kubectl, kapp, Rancher and some operators keep a copy of the entire object. */
-const COPY_ANNOTATION = /last-applied|\/(applied|original)$/;
+const PUBLIC_SECRET_FIELDS = new Set(['apiVersion', 'kind', 'type', 'immutable']);
+/** Any other annotation may hold a copy of the data, as those of kubectl, kapp and OpenShift do, or a hash of it. */
+const PUBLIC_ANNOTATIONS = new Set([
+  'kubernetes.io/service-account.name',
+  'kubernetes.io/service-account.uid',
+  'meta.helm.sh/release-name',
+  'meta.helm.sh/release-namespace',
+  'helm.sh/hook',
+  'helm.sh/resource-policy',
+  'cert-manager.io/certificate-name',
+  'cert-manager.io/common-name',
+  'cert-manager.io/alt-names',
+  'cert-manager.io/issuer-group',
+  'cert-manager.io/issuer-kind',
+  'cert-manager.io/issuer-name',
+  'argocd.argoproj.io/tracking-id',
+  'openshift.io/token-secret.name',
+]);
+const PUBLIC_METADATA = new Set(
+  `name generateName namespace selfLink uid resourceVersion generation creationTimestamp deletionTimestamp
+  deletionGracePeriodSeconds labels ownerReferences finalizers clusterName managedFields`.split(
+    /\s+/,
+  ),
+);
 
 /**
  * Replaces each secret entry with `<masked 1a2b3c4d>`. Within one process, equal entries get equal masks, so a diff of
@@ -21,13 +42,13 @@ export function mask(object: JsonObject): { object: JsonObject; isMasked: boolea
     const hash = createHmac('sha256', MASK_KEY).update(toJson([name, value]));
     return `<masked ${hash.digest('hex').slice(0, 8)}>`;
   };
-  const hideCopies = (name: string, value: Json): Json => {
-    if (isUndecodedName(name)) return hide(name, value);
-    if (name !== 'annotations' || !isObject(value)) return value;
-    return mapValues(value, (key, text) => (COPY_ANNOTATION.test(key) ? hide(key, text) : text));
+  const hideMetadata = (name: string, value: Json): Json => {
+    if (PUBLIC_METADATA.has(name) || value === null) return value;
+    if (name !== 'annotations' || !isObject(value)) return hide(name, value);
+    return mapValues(value, (key, text) => (PUBLIC_ANNOTATIONS.has(key) ? text : hide(key, text)));
   };
   const hideField = (name: string, value: Json): Json => {
-    if (name === 'metadata' && isObject(value)) return mapValues(value, hideCopies);
+    if (name === 'metadata' && isObject(value)) return mapValues(value, hideMetadata);
     if (PUBLIC_SECRET_FIELDS.has(name) || value === null) return value;
     return isObject(value) && !isUndecodedName(name) ? mapValues(value, hide) : hide(name, value);
   };

@@ -31,6 +31,15 @@ it.each([
   expect(describeEncryption(Buffer.from(text))).toEqual(expected);
 });
 
+it.each(['aescbckey-2026-03-09T09:46:54+01:00', 'aescbckey-2026-03-09T09:46:54Z'])(
+  'reads the k3s key name %s',
+  (keyName) => {
+    expect(describeEncryption(Buffer.from(`k8s:enc:aescbc:v1:${keyName}:12:`))).toMatchObject({
+      keyName,
+    });
+  },
+);
+
 it('tries every secret of the same name, and exposes none', () => {
   const keys = keysOf('aescbc', secretOf(1), secretOf(2));
   expect(keys.decrypt(ETCD_KEY, encryptCbc(secretOf(2)))).toEqual(PLAIN);

@@ -22,6 +22,8 @@ export interface Encryption extends KeyName {
   version: string;
 }
 
+/** A colon ends the key name, except in the timestamp that k3s and RKE2 append to it. */
+const HEADER = /^k8s:enc:(\w+):(v\d+):([^:]*T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)|[^:]*):/;
 const MAX_HEADER_BYTES = 512;
 const MAX_CONFIGURATION_CHARS = 1024 * 1024;
 
@@ -29,7 +31,7 @@ const MAX_CONFIGURATION_CHARS = 1024 * 1024;
 export function describeEncryption(value: Uint8Array): Encryption | null {
   if (value[3] !== 0x3a) return null;
   const header = bufferOf(value).toString('utf8', 0, MAX_HEADER_BYTES);
-  const [, provider, version, keyName] = /^k8s:enc:(\w+):(v\d+):([^:]*):/.exec(header) ?? [];
+  const [, provider, version, keyName] = HEADER.exec(header) ?? [];
   return provider && version && keyName !== undefined ? { provider, version, keyName } : null;
 }
 

@@ -1,5 +1,6 @@
 /** All that a release says of its data when it opens it again, as answers.json has it. */
 import { join } from 'node:path';
+import { readLaterData } from './later-data.ts';
 import { type Answer, AppProgram, startUp } from './program.ts';
 import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from './questions.ts';
 import { keyCommandShapes, PASSPHRASE, SECURED, SECURED_QUESTIONS } from './secured.ts';
@@ -17,6 +18,8 @@ export interface Answers {
   /** The first release had neither secured clusters and a passphrase, nor `raftdeck keys`. */
   secured?: Record<string, Answer>;
   keyCommands?: Record<string, Shape>;
+  /** Since the third release. */
+  later?: Answer;
 }
 
 const TRIED_PORT = 9_780;
@@ -32,6 +35,7 @@ export async function answersOf(checkout: string, home: string): Promise<Answers
     for (const [name, ask] of Object.entries(CLUSTER_QUESTIONS)) told[name] = await ask(app, id);
     answers.clusters[id] = told;
   }
+  answers.later = await readLaterData(app);
   await started(app, SECURED.clusterId);
   answers.secured = {};
   for (const [name, ask] of Object.entries(SECURED_QUESTIONS)) {

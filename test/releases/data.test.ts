@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
@@ -14,6 +14,7 @@ import { ROOT } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { type Answers, keysOfUp } from './answers.ts';
 import { unpack, withPlace } from './data-folder.ts';
+import { backupCommand, backupFolder, readLaterData } from './later-data.ts';
 import { type Answer, AppProgram, command, startUp } from './program.ts';
 import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from './questions.ts';
 import {
@@ -43,7 +44,7 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
 
   beforeAll(async () => {
     unpack(join(HERE, release, 'data'), home);
-    for (const id of isFirst ? [] : ['b1', 'b3']) asWrittenByElectron(home, id);
+    for (const id of release === '2' ? ['b1', 'b3'] : []) asWrittenByElectron(home, id);
     app = await AppProgram.start(ROOT, join(home, 'app'));
     if (!isFirst) await app.call('secrets.unlock', { passphrase: PASSPHRASE });
   });
@@ -106,9 +107,35 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
       expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
     });
 
+    it.each(
+      then.later === undefined
+        ? []
+        : [
+            ['an edit', 'b5', '/edited/'],
+            ['a copy from another cluster', 'b6', '/orders/'],
+          ],
+    )('undoes %s', async (_, id, prefix) => {
+      expect(await keysBelow(app, prefix)).not.toEqual({});
+      await app.follow('keys.bulkUndo', { clusterId, id });
+      expect(await keysBelow(app, prefix)).toEqual({});
+    });
+
     it('accepts the password of a user', async () => {
       await app.call('users.logIn', { clusterId, name: 'ann', password: 'änn' });
       expect(await app.call('users.table', { clusterId })).toMatchObject({ me: 'ann' });
+    });
+  });
+
+  describe.each(then.later === undefined ? [] : [then.later])('backups and schemas', (later) => {
+    it('are read as before', async () => {
+      expect(await readLaterData(app)).toMatchObject(later);
+    });
+
+    it('counts the old backups for --keep', async () => {
+      const { file, deleted } = await command(ROOT, backupCommand(home, 2));
+      const kept = readdirSync(backupFolder(home)).filter((name) => name.endsWith('.db'));
+      expect(deleted).toHaveLength(1);
+      expect(kept.sort()).toEqual([basename(later.backups.last.file), basename(file)]);
     });
   });
 

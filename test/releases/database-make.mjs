@@ -1,21 +1,31 @@
-// Records what a release writes into PostgreSQL: node test/releases/database-make.mjs <built checkout> <release name>
+// Records what a release writes into PostgreSQL: node test/releases/database-make.mjs <built checkout> <release name> [sharded]
 // It writes database.sql (a dump) and database.json (etcdctl commands, each with the release's response) to
 // test/releases/<name>/. src-main/node/database/releases.server.test.ts replays both on the current node.
+// With "sharded", the tables are spread over postgres_fdw, and the files are named database-sharded.
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { runnerImport } from 'vite';
 
-const [checkout, name] = process.argv.slice(2);
+const [checkout, name, layout] = process.argv.slice(2);
 if (name === undefined) {
-  console.error('usage: node test/releases/database-make.mjs <built checkout of a release> <name>');
+  console.error(
+    'usage: node test/releases/database-make.mjs <built checkout of a release> <name> [sharded]',
+  );
   process.exit(2);
 }
 const here = import.meta.dirname;
-const load = async (file) => (await runnerImport(join(here, file), { configFile: false })).module;
+const load = async (file) =>
+  (await runnerImport(resolve(here, file), { configFile: false })).module;
 const { TestPostgres } = await load('../support/postgres.ts');
 const { TestCluster } = await load('../support/cluster.ts');
+const { spreadOverForeignTables } = await load(
+  resolve(checkout, 'test/support/database-engines.ts'),
+);
 const { responseTo } = await load('database-responses.ts');
+
+const isSharded = layout === 'sharded';
+const stem = join(here, name, isSharded ? 'database-sharded' : 'database');
 
 const ROOT = '--user root:secret';
 const READER = '--user reader:pässword';
@@ -24,7 +34,7 @@ const LONG_TTL = 900_000_000;
 const postgres = await TestPostgres.start();
 const main = resolve(checkout, 'dist/main/node/main.js');
 const flags = ['--bcrypt-cost', '4'];
-const cluster = await TestCluster.start({ engine: 'database', postgres, main, flags });
+const cluster = await TestCluster.prepare({ engine: 'database', postgres, main, flags });
 const { endpoints } = cluster;
 
 function run(command, input = '') {
@@ -33,6 +43,8 @@ function run(command, input = '') {
 }
 
 try {
+  if (isSharded) await spreadOverForeignTables(postgres.url('cluster1'));
+  await cluster.at(0).start(...(isSharded ? ['--shard-database'] : []));
   run('put /orders/1 tea');
   run('put /orders/1 more-tea');
   run('put /orders/2 coffee');
@@ -81,8 +93,10 @@ try {
     JSON.stringify([command, responseTo(endpoints, command)]),
   );
   await cluster.at(0).process.kill('SIGTERM');
-  writeFileSync(join(here, name, 'database.json'), `[\n${lines.join(',\n')}\n]\n`);
-  writeFileSync(join(here, name, 'database.sql'), postgres.dump());
+  writeFileSync(`${stem}.json`, `[\n${lines.join(',\n')}\n]\n`);
+  // The foreign servers lead back to the same database, so the test fills in its own.
+  const dump = postgres.dump().replace(/\b(port|dbname) '\w+'/g, "$1 '<$1>'");
+  writeFileSync(`${stem}.sql`, dump);
 } finally {
   await cluster.dispose();
   await postgres.dispose();

@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { writeLaterData } from './later-data.ts';
 import { type Answer, AppProgram, command, startUp } from './program.ts';
 import { until } from './questions.ts';
 import { PASSPHRASE, PROXY_PORT } from './secured.ts';
@@ -43,6 +44,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   await writeUpFolder(checkout, app, join(home, 'up'));
   await writeSecured(checkout, app, home);
   await addProfiles(app, files);
+  await writeLaterData(checkout, app, home);
   await writeFile(join(files, 'profiles.json'), (await app.call('profiles.export')).text);
   await keepAll(app);
 

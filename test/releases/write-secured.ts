@@ -5,6 +5,7 @@ import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { makeCertificate } from '../../src-main/certificates/certificate.ts';
+import { writeLaterOperations } from './later-data.ts';
 import { type Answer, type AppProgram, command } from './program.ts';
 import { started } from './questions.ts';
 import { addressFlags, MANY, numberedKeys, SECURED, tlsFolder } from './secured.ts';
@@ -25,6 +26,7 @@ export async function writeSecured(checkout: string, app: AppProgram, home: stri
   await putKeys(app, { ...numberedKeys('/deleted/', 3), ...numberedKeys('/cli-deleted/', 3) });
   await putKeys(app, { ...numberedKeys('/moved/', MANY), ...numberedKeys('/cli-killed/', MANY) });
   await writeOperations(app);
+  await writeLaterOperations(checkout, app, home);
   await writeCommandOperations(checkout, home);
   await app.call('clusters.stop', { clusterId });
 }

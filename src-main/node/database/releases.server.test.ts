@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { responseTo } from '../../../test/releases/database-responses.ts';
 import { etcdctl, onPath, ROOT, TestCluster } from '../../../test/support/cluster.ts';
 import {
+  ENGINE_URL,
   spreadOverForeignTables,
   type TestDatabase,
 } from '../../../test/support/database-engines.ts';
@@ -16,26 +17,31 @@ const RELEASES = readdirSync(FOLDER).filter((name) =>
 );
 
 const CASES = RELEASES.flatMap((release) => [
-  [release, 'as it is'],
-  [release, 'sharded'],
+  [release, 'as it is', 'database'],
+  existsSync(join(FOLDER, release, 'database-sharded.sql')) && ENGINE_URL === undefined
+    ? [release, 'with the shards that it wrote', 'database-sharded']
+    : [release, 'sharded', 'database'],
 ]);
 
 test.skipIf(!hasPostgres || !onPath('etcdctl')).each(CASES)(
   'the database of release %s opens %s with its keys, history, leases and users',
-  async (release, how) => {
+  async (release, how, stem) => {
     const read = (file: string) => readFileSync(join(FOLDER, release, file), 'utf8');
     const cluster = await TestCluster.prepare({ engine: 'database' });
     onTestFinished(() => cluster.dispose());
     const database = cluster.database as TestDatabase;
-    database.sql(read('database.sql'));
+    const { port, pathname } = new URL(database.url);
+    database.sql(
+      read(`${stem}.sql`).replaceAll('<port>', port).replaceAll('<dbname>', pathname.slice(1)),
+    );
     if (how === 'sharded' && !database.isSharded) await spreadOverForeignTables(database.url);
     await cluster.at(0).start(...(how === 'sharded' ? ['--shard-database'] : []));
 
     const { endpoints } = cluster;
-    for (const [command, response] of JSON.parse(read('database.json')) as [string, unknown][]) {
+    for (const [command, response] of JSON.parse(read(`${stem}.json`)) as [string, unknown][]) {
       expect(responseTo(endpoints, command), command).toEqual(response);
     }
     expect(etcdctl(endpoints, '--user', 'root:secret', 'put', '/today', 'new').stdout).toBe('OK\n');
-    expect(database.sql('SELECT format FROM head')).toEqual([how === 'sharded' ? '3' : '2']);
+    expect(database.sql('SELECT format FROM head')).toEqual([how === 'as it is' ? '2' : '3']);
   },
 );

@@ -292,6 +292,21 @@ describe('WatchSubscription', () => {
     expect(again?.$case === 'createRequest' && again.value.startRevision).toBe(6);
   });
 
+  it('requests fragments only after an oversized response, and fails if they do not help', async () => {
+    const oversized = (call: ServerDuplexStream<WatchRequest, WatchResponse>) => {
+      call.write(response({ created: true }, 4));
+      const error = new Error('trying to send message larger than max');
+      setImmediate(() => call.emit('error', Object.assign(error, { code: 8 })));
+    };
+    const { endpoint, requests } = await scriptedServer(oversized, oversized);
+    const { reports } = watch(connect(endpoint), { startRevision: 2 });
+    await until('the watch failed', () => kinds(reports).includes('failed'));
+    expect(requests.map(({ requestUnion }) => requestUnion?.value)).toMatchObject([
+      { fragment: false, startRevision: 2 },
+      { fragment: true, startRevision: 2 },
+    ]);
+  });
+
   it('resumes after the last progress notice', async () => {
     const { endpoint, requests } = await scriptedServer(
       (call) => {

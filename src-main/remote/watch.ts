@@ -15,6 +15,7 @@ import { isStaleToken, mayBeStaleToken } from './auth-token.ts';
 import type { EndpointChannel } from './channel.ts';
 import type { EtcdConnection } from './connection.ts';
 import { type RemoteError, toRemoteError } from './errors.ts';
+import { readInFragments } from './watch-responses.ts';
 
 export interface WatchOptions {
   key: Buffer;
@@ -43,6 +44,13 @@ export type WatchReport =
   /** The watch has ended. */
   | { kind: 'failed'; error: string };
 
+const PERMANENT_ERRORS = [
+  'Unsupported',
+  'PermissionDenied',
+  'Unauthenticated',
+  'InvalidArgument',
+  'TooLarge',
+];
 const FIRST_RETRY_MS = 50;
 const MAX_RETRY_MS = 2_000;
 /** If the create request takes this long, the endpoint is considered hung and another is tried. */
@@ -72,6 +80,8 @@ export class WatchSubscription implements Disposable {
   #clusterId = 0n;
   /** Whether a token was rejected since the last successful open. */
   #wasDenied = false;
+  /** Whether the server must split its responses, which is expensive; see watch-responses.ts. */
+  #needsFragments = false;
   #paused = false;
   #closed = false;
   #cancelTimer: (() => void) | null = null;
@@ -124,7 +134,7 @@ export class WatchSubscription implements Disposable {
     const broken = (error: unknown) => {
       if (this.#stream === stream) this.#onBroken(used, error);
     };
-    stream.on('data', (response: WatchResponse) => {
+    readInFragments(stream, (response) => {
       if (this.#stream === stream) this.#onResponse(used, response);
     });
     stream.on('error', broken);
@@ -135,7 +145,7 @@ export class WatchSubscription implements Disposable {
     create.startRevision = this.#nextRevision;
     create.prevKv = this.#options.prevKv;
     create.progressNotify = true;
-    create.fragment = true;
+    create.fragment = this.#needsFragments;
     create.filters = filtersFor(this.#options.only);
     stream.write({ requestUnion: { $case: 'createRequest', value: create } });
     // The create response is awaited even while the watch is paused.
@@ -261,9 +271,13 @@ export class WatchSubscription implements Disposable {
     const error = toRemoteError(cause, { endpoint: channel.endpoint.address, method: 'Watch' });
     this.#dropStream();
     if (this.#closed) return;
+    if (error.code === 'TooLarge' && !this.#needsFragments) {
+      this.#needsFragments = true;
+      this.#open();
+      return;
+    }
     this.#connection.report(channel, false);
-    const permanent = ['Unsupported', 'PermissionDenied', 'Unauthenticated', 'InvalidArgument'];
-    if (permanent.includes(error.code)) {
+    if (PERMANENT_ERRORS.includes(error.code)) {
       this.#fail(error.message);
       return;
     }

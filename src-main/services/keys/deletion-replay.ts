@@ -61,7 +61,8 @@ export async function replayDeletions(
   return { compactedAt, since: newest + 1, isComplete: false };
 }
 
-async function replayAnywhere(
+/** Runs a replay on the first member that serves it. */
+export async function replayAnywhere(
   etcd: Pick<EtcdConnection, 'candidates' | 'report'>,
   plan: Plan,
 ): Promise<ReplayEnd> {
@@ -70,6 +71,8 @@ async function replayAnywhere(
     try {
       return await new DeletionWatch(channel, plan).run();
     } catch (error) {
+      const isTooLarge = error instanceof RemoteError && error.code === 'TooLarge';
+      if (isTooLarge && !plan.fragment) return replayAnywhere(etcd, { ...plan, fragment: true });
       const isLast = i === channels.length - 1;
       if (!(error instanceof RemoteError) || !error.elsewhere || isLast) throw error;
       etcd.report(channel, false);

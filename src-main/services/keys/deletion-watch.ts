@@ -35,6 +35,8 @@ export interface Plan {
   /** May receive a deletion twice, if a member fails and the next one repeats the replay. */
   onDeletion: (kv: KeyValue) => void;
   signal: AbortSignal | undefined;
+  /** Makes the server split its responses, which is expensive; see remote/watch-responses.ts. */
+  fragment?: boolean;
 }
 
 /** `quiet`: a proxy stopped sending, which does not prove that the replay is complete. */
@@ -190,8 +192,8 @@ export class DeletionWatch {
   }
 
   #requests(): WatchRequest[] {
-    const { range, from } = this.#plan;
-    const replay = { ...WatchCreateRequest.create(), ...range, fragment: true };
+    const { range, from, fragment = false } = this.#plan;
+    const replay = { ...WatchCreateRequest.create(), ...range, fragment };
     const fence = { ...WatchCreateRequest.create(), key: range.key };
     return [
       createRequest({

@@ -12,7 +12,7 @@ import { failure } from '../shared/errors.ts';
 
 const MIN_REVISIONS_PER_WATCH = 4_000;
 const MAX_WATCHES = 16;
-const STALL_TIMEOUT_MS = 60_000;
+export const STALL_TIMEOUT_MS = 60_000;
 
 export interface Replay {
   key: Buffer;
@@ -105,13 +105,16 @@ function segmentsOf({ first, last }: Replay): Segment[] {
 
 function throwIfBroken(report: WatchReport): void {
   if (report.kind === 'replaced') throw clusterReplaced();
-  if (report.kind === 'compacted')
-    throw failure('Compacted', storageMessage('scanCompacted', { n: 1 }));
+  if (report.kind === 'compacted') throw compacted();
   if (report.kind === 'failed')
     throw failure('Unavailable', storageMessage('replayFailed', { reason: report.error }));
 }
 
-function stalled(): Error {
+export function compacted(): Error {
+  return failure('Compacted', storageMessage('scanCompacted', { n: 1 }));
+}
+
+export function stalled(): Error {
   const text = storageMessage('scanStalled', { seconds: STALL_TIMEOUT_MS / 1_000 });
   return failure('Timeout', text, storageMessage('scanSnapshot'));
 }

@@ -8,13 +8,13 @@ import type { ScanProgress } from '../../contract/storage/usage.ts';
 import { storageMessage } from '../../messages/storage.ts';
 import { Event_EventType, type KeyValue } from '../../proto/etcd/kv.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
-import { replayDeletions } from '../keys/deletion-replay.ts';
+import { replayAnywhere } from '../keys/deletion-replay.ts';
 import { historyBounds } from '../keys/history-bounds.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { failure } from '../shared/errors.ts';
 import { CurrentRevisions } from './current-revisions.ts';
-import { replayHistory } from './history-replay.ts';
+import { compacted, replayHistory, STALL_TIMEOUT_MS, stalled } from './history-replay.ts';
 
 /** The read rate of a paced scan. */
 export const PACE_BYTES_PER_SECOND = 32 * 1024 * 1024;
@@ -23,6 +23,8 @@ const ROW_COST_BYTES = 256;
 /** Shorter pauses are deferred, because timers are too coarse for them. */
 const MIN_PAUSE_MS = 10;
 const MAX_ATTEMPTS = 3;
+/** Extends the deadline of a search for deletions. etcd replays at most ten revisions per millisecond. */
+const MAX_MS_PER_REVISION = 1;
 /** The revision of an empty store, which has no event. */
 const EMPTY_REVISION = 1;
 
@@ -149,7 +151,12 @@ class VersionScan {
     const { key, end: rangeEnd } = listedRange({ prefix });
     const last = await this.#lastChange(key, rangeEnd, first);
     await replayHistory(this.#etcd, {
-      ...{ key, rangeEnd, first, last, clock, signal },
+      key,
+      rangeEnd,
+      first,
+      last,
+      clock,
+      signal,
       onEvents: (events, revisionsDone) => {
         const rows: KeyValue[] = [];
         for (const { kv, type } of events) {
@@ -172,8 +179,17 @@ class VersionScan {
     const onDeletion = ({ modRevision }: KeyValue) => {
       if (modRevision <= revision) last = Math.max(last, modRevision);
     };
-    const range = { key, rangeEnd, after: last };
-    await replayDeletions(this.#etcd, range, onDeletion, { signal }, clock);
+    const end = await replayAnywhere(this.#etcd, {
+      range: { key, rangeEnd },
+      from: last + 1,
+      newest: revision,
+      deadline: clock.nowMs() + STALL_TIMEOUT_MS + (revision - last) * MAX_MS_PER_REVISION,
+      clock,
+      onDeletion,
+      signal,
+    });
+    if (end.kind === 'compacted') throw compacted();
+    if (end.kind === 'late') throw stalled();
     return last;
   }
 

@@ -24,12 +24,12 @@ export const databaseMessage = defineMessages('database', {
     zh: '请启动数据库，或更正其地址',
   },
   useCertificateName: {
-    en: "use a host name that is in the server's certificate",
-    zh: '请使用服务器证书中包含的主机名',
+    en: "use a host name that is in the server's certificate, or put sslmode=verify-ca and sslrootcert in the URL",
+    zh: '请使用服务器证书中包含的主机名，或在 URL 中设置 sslmode=verify-ca 和 sslrootcert',
   },
   addRootCert: {
-    en: 'add sslrootcert=FILE to the URL, where FILE is the CA certificate',
-    zh: '请在 URL 中添加 sslrootcert=FILE，其中 FILE 为 CA 证书',
+    en: 'name its CA certificate with sslrootcert=FILE in the URL, or use sslmode=require without a root certificate to skip verification',
+    zh: '请在 URL 中用 sslrootcert=FILE 指定其 CA 证书，或使用 sslmode=require 且不提供根证书以跳过验证',
   },
   protectPassfile: {
     en: 'the password file is ignored until you run chmod 600 {file}',
@@ -43,6 +43,8 @@ export const databaseMessage = defineMessages('database', {
     en: 'the root certificate {file} does not exist',
     zh: '根证书 {file} 不存在',
   },
+  noTlsFile: { en: '{name} names {file}, which does not exist', zh: '{name} 指定的 {file} 不存在' },
+  correctPath: { en: 'correct the path, or remove the setting', zh: '请更正路径，或删除该设置' },
   correctTlsFiles: {
     en: 'correct sslrootcert, sslcrl, sslcert, sslkey or sslpassword',
     zh: '请更正 sslrootcert、sslcrl、sslcert、sslkey 或 sslpassword',
@@ -52,8 +54,8 @@ export const databaseMessage = defineMessages('database', {
     zh: '服务器不支持 TLS',
   },
   enableTls: {
-    en: 'turn ssl on in the server, or use sslmode=prefer',
-    zh: '请在服务器上开启 ssl，或使用 sslmode=prefer',
+    en: 'turn ssl on in the server, or use sslmode=disable',
+    zh: '请在服务器上开启 ssl，或使用 sslmode=disable',
   },
   useTls: {
     en: 'use sslmode=require, or allow the connection in pg_hba.conf',

@@ -4,7 +4,6 @@ import { sharedTokens } from './auth/jwt.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ListenerDeps, listenForClients } from './client-listener.ts';
 import type { Handover } from './database/admission.ts';
-import { weakTlsWarning } from './database/connect/settings.ts';
 import type { OnReset, ResetCause } from './database/head-tracker.ts';
 import { DatabaseNode } from './database/node.ts';
 import { NodeCounters } from './metrics/node-counters.ts';
@@ -36,8 +35,6 @@ export async function serveDatabase(url: string, deps: ServeDeps): Promise<void>
   // Requests wait for the database, so V8 treats some of their objects as long-lived and allocates them in the old
   // generation. There they retain everything that they reference, which causes a full collection every second.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  const warning = weakTlsWarning(url);
-  if (warning !== undefined) logger.warn(warning);
   const stopped = stopSignal(logger).then(() => 'stopped' as const);
   let end = await serveOnce(url, deps, stopped, undefined);
   while (end !== 'stopped') {

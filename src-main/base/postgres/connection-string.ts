@@ -12,6 +12,8 @@ type Entry = readonly [name: string, value: string];
 
 export interface ConnectionString {
   parameters: ConnectionParameters;
+  /** The query of a URL, in which aliases such as `ssl` are not resolved. Keyword/value pairs have none. */
+  query?: Readonly<Record<string, string>>;
   /** An equivalent string without `password` and `sslpassword`. */
   withoutSecrets: string;
 }
@@ -68,7 +70,9 @@ function parseUrl(text: string): ConnectionString {
   if (password !== undefined && /@.*[/:]/s.test(path)) throw malformedUrl();
   const addresses = hosts.split(',').map(splitAddress);
   const parts = Object.entries({
-    ...{ user, password, dbname: path.slice(1) },
+    user,
+    password,
+    dbname: path.slice(1),
     host: addresses.map(({ host }) => host).join(),
     port: addresses.map(({ port }) => port).join(),
   }).flatMap(([name, value]): Entry[] => (value ? [[name, decode(value)]] : []));
@@ -76,7 +80,8 @@ function parseUrl(text: string): ConnectionString {
   const shown = entries.filter(([name]) => !isSecret(name));
   const search = shown.length === entries.length ? query : formatQuery(shown);
   return {
-    parameters: checkParameters([...parts, ...entries]),
+    parameters: checkParameters([...parts, ...entries.map(resolveAlias)]),
+    query: Object.fromEntries(entries),
     withoutSecrets:
       scheme.toLowerCase() + (user ? `${user}@` : '') + hosts + path + (search && `?${search}`),
   };
@@ -108,7 +113,7 @@ function splitAddress(address: string): { host: string; port: string } {
 }
 
 /** `ssl=true` is JDBC's spelling, which libpq accepts. Released versions accepted the others. */
-const SSL_MODES = new Map([
+const SSL_ALIASES = new Map([
   ['true', 'require'],
   ['1', 'require'],
   ['no-verify', 'require'],
@@ -123,9 +128,12 @@ function parseQueryEntry(entry: string): Entry {
   const encoded = [raw, ...others].join('=');
   // Released versions read + as a space, and stored URLs in that form. No server accepts "-c+".
   const hasPlus = name === 'options' && /^-c\+|\+-[c-]/.test(encoded);
-  const value = decode(hasPlus ? encoded.replaceAll('+', ' ') : encoded);
+  return [name, decode(hasPlus ? encoded.replaceAll('+', ' ') : encoded)];
+}
+
+function resolveAlias([name, value]: Entry): Entry {
   const isAlias = name === 'ssl' || (name === 'sslmode' && value === 'no-verify');
-  const mode = isAlias ? SSL_MODES.get(value) : undefined;
+  const mode = isAlias ? SSL_ALIASES.get(value) : undefined;
   return mode === undefined ? [name, value] : ['sslmode', mode];
 }
 

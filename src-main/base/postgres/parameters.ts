@@ -37,6 +37,16 @@ const unsupported: Check = (value, name) => {
     throw new ConnectionStringError(message('unsupported', { name }), message('removeHint'));
 };
 
+/** From the weakest to the strongest. */
+export const SSL_MODES: readonly string[] = [
+  'disable',
+  'allow',
+  'prefer',
+  'require',
+  'verify-ca',
+  'verify-full',
+];
+
 export const TLS_VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'] as const;
 
 const tlsVersion: Check = (value, name) => {
@@ -76,10 +86,7 @@ const PARAMETERS = {
   load_balance_hosts: [oneOf('disable', 'random'), 'PGLOADBALANCEHOSTS'],
   require_auth: [authMethods, 'PGREQUIREAUTH'],
   channel_binding: [oneOf('disable', 'prefer', 'require'), 'PGCHANNELBINDING'],
-  sslmode: [
-    oneOf('disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'),
-    'PGSSLMODE',
-  ],
+  sslmode: [oneOf(...SSL_MODES), 'PGSSLMODE'],
   sslnegotiation: [oneOf('postgres', 'direct'), 'PGSSLNEGOTIATION'],
   sslrootcert: [anything, 'PGSSLROOTCERT'],
   sslcert: [anything, 'PGSSLCERT'],

@@ -14,6 +14,14 @@ const GROUP_AND_OTHERS = 0o077;
 /** Where Debian and other systems keep pg_service.conf. */
 const SYSTEM_FOLDERS = ['/etc/postgresql-common', '/etc/sysconfig/pgsql', '/etc'];
 
+/** The TLS parameters whose value is a path. */
+export const TLS_FILES = ['sslrootcert', 'sslcert', 'sslkey', 'sslcrl', 'sslcrldir'] as const;
+
+/** Reads + as a space if only that file exists, because version 0.2.0 read and stored URLs in that form. */
+export function pathInUrl(path: string): string {
+  return [path, path.replaceAll('+', ' ')].find(existsSync) ?? path;
+}
+
 /** Returns the path of one of the user's files, given its path below the home folder on Unix. */
 export function userFile(env: NodeJS.ProcessEnv, path: string): string {
   if (!IS_WINDOWS) return join(env.HOME || homedir(), path);

@@ -9,7 +9,7 @@ import { isUnreachable, Misconfigured, RefusedConnection } from '../errors.ts';
 import { Client } from './client.ts';
 import { isExposed, readPassword } from './files.ts';
 import type { ConnectionSettings } from './settings.ts';
-import { tlsOptions } from './tls.ts';
+import { requireTlsFiles, tlsOptions } from './tls.ts';
 
 /** Applies to each address unless `connect_timeout` is set. libpq would wait indefinitely, and never try the next host. */
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -33,6 +33,7 @@ const ATTEMPTS: Readonly<Record<string, readonly Encryption[]>> = {
 
 export async function logIn(settings: ConnectionSettings, endpoint: Endpoint): Promise<Client> {
   const mode = 'path' in endpoint.address ? 'disable' : settings.sslmode;
+  if (mode !== 'disable') requireTlsFiles(settings);
   const errors: unknown[] = [];
   for (const encryption of ATTEMPTS[mode] ?? ['required']) {
     const attempt = new Attempt(settings, endpoint);
@@ -90,7 +91,11 @@ class Attempt {
   /** Returns true if the handshake failed or the server rejected the login, so that the other kind of connection may work. */
   mayDependOnEncryption(encryption: Encryption, error: unknown): boolean {
     if (encryption === 'offered' && !this.#usesTls) return false;
-    if (this.#client === undefined) return this.#usesTls && systemErrorCode(error) !== 'ETIMEDOUT';
+    if (this.#client === undefined) {
+      // A server that could not be verified must not get the password in plain text.
+      if (this.#settings.sslrootcert) return false;
+      return this.#usesTls && systemErrorCode(error) !== 'ETIMEDOUT';
+    }
     if (isUnreachable(error)) return false;
     return !this.#client.isAuthenticated && error instanceof pg.DatabaseError;
   }

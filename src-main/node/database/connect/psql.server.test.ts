@@ -1,6 +1,6 @@
 /* Gives each connection string to psql and to a node's connections, and compares where and how they connect. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { hasPostgres, TestPostgres } from '../../../../test/support/postgres.ts';
@@ -89,14 +89,15 @@ const CASES: readonly Case[] = [
   [`${AT}?load_balance_hosts=random`, TLS, { since: 16 }],
 
   [`${AT}?sslmode=disable`, PLAIN],
+  [`${AT}?sslmode=disable&sslrootcert={files}/missing`, PLAIN],
   [`${AT}?sslmode=allow`, PLAIN],
+  [`${AT}?sslmode=allow&sslrootcert={ca}`, PLAIN],
   [`${AT}?sslmode=allow&user=tls`, 'tls postgres tls'],
   [`${AT}?sslmode=prefer&user=plain`, 'plain postgres plain'],
   [`${AT}?sslmode=disable&user=tls`, /use sslmode=require/],
   [`${AT}?sslmode=require`, TLS],
-  [`${AT}?ssl=true&user=plain`, /pg_hba/],
+  [`${AT}?ssl=true&sslrootcert={ca}&user=plain`, /pg_hba/],
   [`${AT}?sslmode=require&port={standby}`, /does not support TLS/],
-  [`${AT}?sslrootcert={files}/other.crt`, PLAIN],
   [`${AT}?sslmode=require&sslrootcert={files}/other.crt`, /sslrootcert=FILE/],
   [`${AT}?sslmode=require`, /sslrootcert=FILE/, { home: { '.postgresql/root.crt': '{other}' } }],
   [`${AT}?sslmode=verify-ca`, /root.crt does not exist/],
@@ -150,7 +151,7 @@ const CASES: readonly Case[] = [
       },
     },
   ],
-  [AT, TLS, { env: { PGSSLMODE: 'require' } }],
+  [`${TO} user=test`, TLS, { env: { PGSSLMODE: 'require' } }],
   [AT, TLS, { env: { PGSSLMODE: 'verify-full', PGSSLROOTCERT: '{ca}' } }],
   [`${AT}?sslmode=disable`, PLAIN, { env: { PGSSLMODE: 'require', PGPORT: '{closed}' } }],
   [AT, /PGSSLMODE must be one of/, { env: { PGSSLMODE: 'on' } }],
@@ -173,6 +174,43 @@ const CASES: readonly Case[] = [
     { home: { '.pg_service.conf': SERVICES }, env: { PGSERVICE: 'keys' } },
   ],
   ['service=none', /service none is not defined/, { home: { '.pg_service.conf': SERVICES } }],
+];
+
+const [UNTRUSTED, NO_TLS] = [/self-signed certificate/, /does not support TLS/];
+const MISSING = /missing, which does not exist/;
+const OTHER_CA = 'sslrootcert={files}/other.crt';
+
+/** A node is stricter than psql about TLS. The standby has no TLS, and the user `plain` may not use it. */
+const STRICTER_CASES: readonly Case[] = [
+  [`${AT}?${OTHER_CA}`, UNTRUSTED],
+  [`${AT}?${OTHER_CA}&sslmode=prefer`, UNTRUSTED],
+  [`${AT}?${OTHER_CA}`, UNTRUSTED, { env: { PGSSLMODE: 'disable' } }],
+  [`${TO} user=test ${OTHER_CA}`, UNTRUSTED],
+  ['service=keys', UNTRUSTED, { home: { '.pg_service.conf': SERVICES + OTHER_CA } }],
+  [AT, UNTRUSTED, { env: { PGSSLROOTCERT: '{files}/other.crt' } }],
+  [AT, TLS, { home: { '.postgresql/root.crt': '{other}' } }],
+  [`${AT}?ssl=true`, UNTRUSTED],
+  [`${AT}?ssl=true`, UNTRUSTED, { env: { PGSSLMODE: 'verify-full' } }],
+  [`${AT}?sslmode=verify-full&ssl=true`, UNTRUSTED],
+  [AT, UNTRUSTED, { env: { PGSSLMODE: 'require' } }],
+  [AT, UNTRUSTED, { env: { PGSSLMODE: 'prefer' } }],
+  [`${AT}?sslcert={files}/client.crt&sslkey={files}/client.key`, UNTRUSTED],
+  [`${AT}?sslrootcert={ca}&host=db.invalid&hostaddr=127.0.0.1`, /not valid for db.invalid/],
+
+  [`${AT}?sslrootcert={ca}&port={standby}`, NO_TLS],
+  [`${AT}?sslmode=prefer&sslsni=0&port={standby}`, NO_TLS],
+  [`${TO} user=test ssl_min_protocol_version=TLSv1.3 port={standby}`, NO_TLS],
+  [`${AT}?sslmode=prefer&sslrootcert={ca}&user=plain`, /pg_hba/],
+
+  [`${AT}?sslmode=require&sslrootcert={files}/missing`, MISSING],
+  [`${AT}?sslmode=require&sslcert={files}/missing`, MISSING],
+  [`${AT}?sslmode=require&sslkey={files}/missing`, MISSING],
+  [`${AT}?sslrootcert={ca}&sslcrl={files}/missing`, MISSING],
+  [`${AT}?sslrootcert={ca}&sslcrldir={files}/missing`, MISSING],
+  [AT, MISSING, { env: { PGSSLROOTCERT: '{files}/missing' } }],
+  [`${AT}?sslmode=require&sslrootcert={home}/a+b`, UNTRUSTED, { home: { 'a b': '{other}' } }],
+  [`${AT}?sslrootcert={home}/a+b`, TLS, { home: { 'a b': '{root}' } }],
+  [`${AT}?sslrootcert={home}/a+b`, TLS, { home: { 'a+b': '{root}', 'a b': '{other}' } }],
 ];
 
 describe.skipIf(!hasPostgres)('a connection string', () => {
@@ -250,19 +288,31 @@ describe.skipIf(!hasPostgres)('a connection string', () => {
     }
   }
 
-  for (const [i, [text, outcome, { env = {}, home = {}, since = 0 } = {}]] of CASES.entries()) {
-    test(`means what it means to psql: ${text} ${Object.keys({ ...env, ...home })}`, async () => {
-      const HOME = join(files, `home${i}`);
-      for (const [name, content] of Object.entries(home)) write(join(HOME, name), fill(content));
-      onTestFinished(() => void vi.unstubAllEnvs());
-      for (const [name, value] of Object.entries({ ...env, HOME })) vi.stubEnv(name, fill(value));
+  /** Sets up the case's environment for the rest of the test, and checks the node's outcome. */
+  async function expectOutcome([text, outcome, { env = {}, home = {} } = {}]: Case): Promise<void> {
+    const HOME = mkdtempSync(join(files, 'home'));
+    names.home = HOME;
+    for (const [name, content] of Object.entries(home)) write(join(HOME, name), fill(content));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const [name, value] of Object.entries({ ...env, HOME })) vi.stubEnv(name, fill(value));
+    const expected = typeof outcome === 'string' ? outcome : expect.stringMatching(outcome);
+    expect(await report(fill(text))).toEqual(expected);
+  }
 
-      const isError = typeof outcome !== 'string';
-      expect(await report(fill(text))).toEqual(isError ? expect.stringMatching(outcome) : outcome);
+  const titleOf = ([text, , { env = {}, home = {} } = {}]: Case) =>
+    [text, ...Object.entries(env).map((entry) => entry.join('=')), ...Object.keys(home)].join(' ');
+
+  for (const one of STRICTER_CASES)
+    test(`is not downgraded: ${titleOf(one)}`, () => expectOutcome(one));
+
+  for (const one of CASES) {
+    const [text, outcome, { since = 0 } = {}] = one;
+    test(`means what it means to psql: ${titleOf(one)}`, async () => {
+      await expectOutcome(one);
       if (version < since) return;
       const psql = spawnSync(PSQL, ['-XAtw', '-d', fill(text), '-c', REPORT], { encoding: 'utf8' });
       expect([psql.status, psql.stdout.trim()], psql.stderr).toEqual(
-        isError ? [2, ''] : [0, outcome],
+        typeof outcome === 'string' ? [0, outcome] : [2, ''],
       );
     });
   }
@@ -270,7 +320,7 @@ describe.skipIf(!hasPostgres)('a connection string', () => {
   test.each([
     '?options=-c+work_mem%3D5MB&uselibpqcompat=true',
     '?options=-cwork_mem=5MB&sslmode=no-verify',
-    '?options=-cwork_mem=5MB&ssl=1&statement_timeout=1',
+    '?options=-cwork_mem=5MB&ssl=1&sslrootcert={ca}&statement_timeout=1',
   ])('that only released versions accepted still works: %s', async (query) => {
     expect(await report(fill(AT + query))).toBe(`${TLS} 5MB`);
   });

@@ -10,7 +10,8 @@ import {
   withEnvironment,
 } from '../../../base/postgres/parameters.ts';
 import { connectionStringMessage as message } from '../../../messages/connection-string.ts';
-import { readService, userFile } from './files.ts';
+import { pathInUrl, readService, TLS_FILES, userFile } from './files.ts';
+import { sslModeOf } from './ssl-mode.ts';
 
 const DEFAULT_PORT = 5432;
 
@@ -38,51 +39,25 @@ export function resolveSettings(
   applicationName: string,
   env: NodeJS.ProcessEnv = process.env,
 ): ConnectionSettings {
-  const { parameters: given } = parseConnectionString(text);
-  const service = given.service ?? env.PGSERVICE;
-  const all = withEnvironment({ ...(service && readService(service, env)), ...given }, env);
+  const { parameters, query } = parseConnectionString(text);
+  const service = parameters.service ?? env.PGSERVICE;
+  const given = { ...(service && readService(service, env)), ...parameters };
+  const all = withEnvironment(given, env);
+  for (const name of TLS_FILES) {
+    if (query?.[name]) all[name] = pathInUrl(query[name]);
+  }
   const user = all.user || userInfo().username;
   return {
     ...all,
     user,
     dbname: all.dbname || user,
     passfile: all.passfile || userFile(env, '.pgpass'),
-    sslmode: sslModeOf(all),
+    sslmode: sslModeOf({ query, given, all, env }),
     application_name: all.application_name || all.fallback_application_name || applicationName,
     hosts: hostsOf(all),
     tlsVersions: tlsVersionsOf(all),
     env,
   };
-}
-
-/** Returns a warning for the spellings with which released versions verified the server completely, but libpq does not. */
-export function weakTlsWarning(
-  text: string,
-  env: NodeJS.ProcessEnv = process.env,
-): string | undefined {
-  const { sslmode } = resolveSettings(text, '', env);
-  if (sslmode === 'verify-full' || sslmode === 'disable') return undefined;
-  const { parameters: given } = parseConnectionString(text);
-  const wasVerified =
-    given.sslmode === undefined
-      ? Boolean(given.sslrootcert || given.sslcert) || env.PGSSLMODE === sslmode
-      : /[?&]ssl=(?:true|1)(?:&|$)/.test(text) && !/[?&]sslmode=/.test(text);
-  if (!wasVerified) return undefined;
-  return (
-    `the database connection uses sslmode=${sslmode}, which does not fully verify the server; ` +
-    `add sslmode=verify-full to the connection string, or sslmode=${sslmode} to accept that`
-  );
-}
-
-function sslModeOf({ sslmode, sslrootcert, sslnegotiation }: ConnectionParameters): string {
-  const mode = sslmode ?? (sslrootcert === 'system' ? 'verify-full' : 'prefer');
-  const tooWeakFor = (name: string) =>
-    new ConnectionStringError(message('weakMode', { name, mode }), message('weakModeHint'));
-  // Anybody can get a certificate from a public authority, so only the host name proves anything.
-  if (sslrootcert === 'system' && mode !== 'verify-full') throw tooWeakFor('sslrootcert=system');
-  if (sslnegotiation === 'direct' && ['disable', 'allow', 'prefer'].includes(mode))
-    throw tooWeakFor('sslnegotiation=direct');
-  return mode;
 }
 
 function hostsOf({ host, hostaddr, port }: ConnectionParameters): Host[] {

@@ -7,7 +7,7 @@ import tls from 'node:tls';
 import { errorMessage } from '../../../base/errors.ts';
 import { databaseMessage } from '../../../messages/database.ts';
 import { Misconfigured } from '../errors.ts';
-import { userFile } from './files.ts';
+import { TLS_FILES, userFile } from './files.ts';
 import type { ConnectionSettings } from './settings.ts';
 
 /** The authorities of Debian, Red Hat, SUSE, and Alpine or macOS. */
@@ -17,6 +17,18 @@ const SYSTEM_BUNDLES = [
   '/etc/ssl/ca-bundle.pem',
   '/etc/ssl/cert.pem',
 ];
+
+/** Throws Misconfigured if a named file is missing. libpq would connect without the check that the file is for. */
+export function requireTlsFiles(settings: ConnectionSettings): void {
+  for (const name of TLS_FILES) {
+    const file = settings[name];
+    if (!file || (name === 'sslrootcert' && file === 'system') || existsSync(file)) continue;
+    throw new Misconfigured(
+      databaseMessage('noTlsFile', { name, file }),
+      databaseMessage('correctPath'),
+    );
+  }
+}
 
 /** Returns the options for a connection to the host with this name. Throws Misconfigured. */
 export function tlsOptions(settings: ConnectionSettings, host: string): tls.ConnectionOptions {
@@ -41,12 +53,14 @@ export function tlsOptions(settings: ConnectionSettings, host: string): tls.Conn
   }
 }
 
-/** Returns undefined if the server is not verified. As in libpq, an existing root certificate is used in every mode. */
+/** Returns undefined if the server is not verified. As in libpq, `require` also uses an existing root certificate. */
 function trustOf(settings: ConnectionSettings): tls.SecureContextOptions | undefined {
   const { sslmode, sslrootcert, sslcrl, sslcrldir, env } = settings;
   if (sslrootcert === 'system') return systemTrust(env);
+  // The default file may be meant for another server. libpq then uses plain text, which is worse than unverified TLS.
+  if (sslmode === 'prefer' && !sslrootcert) return undefined;
   const file = sslrootcert || userFile(env, '.postgresql/root.crt');
-  if (existsSync(file)) {
+  if (sslrootcert || existsSync(file)) {
     const list = sslcrl || (sslcrldir ? '' : userFile(env, '.postgresql/root.crl'));
     const lists = readExisting([list, ...hashedFiles(sslcrldir, /\.r\d+$/)]);
     // Node.js reads only the first revocation list of each string.
@@ -55,7 +69,7 @@ function trustOf(settings: ConnectionSettings): tls.SecureContextOptions | undef
   }
   if (!sslmode.startsWith('verify')) return undefined;
   // libpq fails here, but released versions used the authorities of Node.js.
-  if (sslmode === 'verify-full' && !sslrootcert) return {};
+  if (sslmode === 'verify-full') return {};
   throw new Misconfigured(databaseMessage('noRootCert', { file }), databaseMessage('addRootCert'));
 }
 

@@ -10,6 +10,7 @@ export interface BenchArguments {
   abuse: boolean;
   idle: boolean;
   ways: boolean;
+  serverCost: boolean;
   scale: Scale;
   growthScale: GrowthScale;
   abuseScale: AbuseScale;
@@ -44,13 +45,14 @@ export const HELP = `npm run bench -- [options]
                     etcd's Go client, whose durations are fixed
   --rounds N        number of rounds per workload and server
   --seconds S       measured duration of each run
-  --keys N          number of keys for the restart, app (--growth --only app) or database benchmark
+  --keys N          number of keys for the restart, app (--growth --only app), database or server cost benchmark
   --json FILE       write the results and a description of the machine to FILE
   --growth          plot speed against the number of keys, revisions and clients, in test-output/
   --abuse           measure a well-behaved client while another attacks the node; --only selects attacks
   --idle            measure the cost of an idle cluster, the time to replace a lost leader, and the app's cost
                     with each view open (--only window)
   --ways            measure the time from adding a cluster to listing its first keys, per connection method
+  --server-cost     measure the CPU time and memory that each scan and each open view costs etcd
   --before FILE     compare with another build of the node, given its main.js
   --database [URL]  compare the node on PostgreSQL with kine and with a node on its own storage; creates its own
                     databases, and starts a server if URL is omitted. With --keys N, compares N keys with 10,000
@@ -108,6 +110,7 @@ export function parseArguments(args: string[]): BenchArguments {
       abuse: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
       ways: { type: 'boolean', default: false },
+      'server-cost': { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       rounds: { type: 'string' },
       seconds: { type: 'string' },
@@ -137,6 +140,7 @@ export function parseArguments(args: string[]): BenchArguments {
     abuse: values.abuse,
     idle: values.idle,
     ways: values.ways,
+    serverCost: values['server-cost'],
     scale: {
       ...base,
       rounds: rounds ?? base.rounds,

@@ -49,11 +49,22 @@ async function main(args: string[]): Promise<void> {
   const wants = (id: string) => only.length === 0 || only.some((part) => id.includes(part));
   const say = (line: string) => console.log(line);
   const names = engines.map(({ name }) => name);
+  if (wanted.serverCost) {
+    if (etcd === undefined) throw new Error('--server-cost needs etcd');
+    const { runServerCost } = await import('./server-cost/run.ts');
+    return runServerCost({
+      etcd,
+      keys: wanted.keys,
+      openMs: wanted.windowScale.durationMs,
+      wants,
+      say,
+    });
+  }
   if (wanted.idle) {
     const results = new Results();
     await runIdle({ engines, scale: wanted.idleScale, results, wants, say });
     if (results.measurements.size > 0) console.log(`\n${markdownTable(results, names)}`);
-    // Imported lazily, because only this benchmark needs a browser.
+    // Imported lazily, because most benchmarks need no browser.
     const { runWindow, windowTable } = await import('./window.ts');
     const windows = await runWindow({ scale: wanted.windowScale, wants, say });
     if (windows.size > 0) console.log(`\n${windowTable(windows)}`);

@@ -18,7 +18,6 @@ export default defineConfig({
         diff: 'test/bench/diff.ts',
         'null-server': 'test/bench/null-server.ts',
         snapshot: 'test/bench/snapshot.mjs',
-        usage: 'test/bench/usage.ts',
       },
       // Workers and child processes are loaded from files next to the module that starts them.
       output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },

@@ -126,8 +126,6 @@ export interface Backend {
    * first.
    */
   readonly isStateless?: boolean;
-  /** True if this member may learn of acknowledged writes a few milliseconds late, because no client observes it. */
-  readonly mayLag?: boolean;
   /** Undefined for a node that reads the current state before it listens for clients. */
   readonly catchUp?: CatchUpState;
   readonly reads: StateReads;

@@ -60,6 +60,7 @@ export class LocalReads implements StateReads {
   ): Promise<TxnResponse> {
     const node = this.#node;
     if (!isSerializable(request)) await node.linearizableRead();
+    else if (readsAfter(request, node.state.revision)) await this.#catchUp();
     const read = () => {
       const { state } = node;
       state.checkPermissions(principal(), { $case: 'txn', value: request });
@@ -119,6 +120,13 @@ export class LocalReads implements StateReads {
     const response = state.range(request);
     return { ...response, header: this.#node.header() };
   }
+}
+
+/** Returns true if the transaction has a read at a later revision than the given one. */
+function readsAfter({ success, failure }: TxnRequest, revision: number): boolean {
+  return [...success, ...failure].some(
+    ({ request }) => request?.$case === 'requestRange' && request.value.revision > revision,
+  );
 }
 
 function costOfRange(answer: RangeResponse | EncodedRange): number {

@@ -8,7 +8,6 @@ import {
 import { GRPC_OVERHEAD_BYTES } from '../rpc/server.ts';
 import { batchOf, TestBackend, type TestWatcher } from './testing/backend.ts';
 import { TestCaller, type TestStream } from './testing/call.ts';
-import { CATCH_UP_TIMEOUT_MS } from './watch-stream.ts';
 
 const key = Buffer.from('a');
 const INTERVAL_MS = 1_000;
@@ -68,29 +67,6 @@ describe('creating', () => {
     ]);
     expect(received[0]?.header).toMatchObject({ memberId: 22n, revision: 10 });
   });
-
-  it.each(['catches up', 'has no quorum'])(
-    'waits briefly for a lagging member that %s',
-    async (outcome) => {
-      const { backend, caller, stream, received } = setUp(
-        Object.assign(new TestBackend(), { mayLag: true }),
-      );
-      let catchUp = () => {};
-      backend.linearizableRead = () =>
-        new Promise((resolve) => {
-          catchUp = resolve;
-        });
-      stream.send(create({ startRevision: 4 }));
-      stream.send(create());
-      expect(received).toHaveLength(1);
-      backend.revision = 11;
-      if (outcome === 'catches up') catchUp();
-      else caller.clock.advance(CATCH_UP_TIMEOUT_MS);
-      await expect
-        .poll(() => received[1])
-        .toMatchObject({ created: true, header: { revision: 11 } });
-    },
-  );
 
   it('gives ids that are free', () => {
     const { stream, received } = setUp();

@@ -1,5 +1,4 @@
 import { compareBytes } from '../../base/bytes.ts';
-import { settlesWithin } from '../../base/clock.ts';
 import {
   WatchCreateRequest_FilterType as FilterType,
   type ResponseHeader,
@@ -28,8 +27,6 @@ const MAX_WATCHERS_PER_STREAM = 100_000;
 /** The retry interval of a progress request while a watcher is catching up. */
 const PROGRESS_RETRY_MS = 100;
 const BARRIER_RETRY_MS = 100;
-/** How long a new watcher waits for a lagging member to catch up. A watch must also work without a quorum. */
-export const CATCH_UP_TIMEOUT_MS = 100;
 
 /** etcd's messages (server/storage/mvcc/watcher.go). A rejected watcher is created and cancelled in one response. */
 const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
@@ -156,8 +153,6 @@ export class WatchStream implements EntryOwner {
     switch (requestUnion?.$case) {
       case 'createRequest':
         if (this.#needsBarrier) this.#createAfterRead(requestUnion.value);
-        else if (requestUnion.value.startRevision === 0 && this.#backend.mayLag === true)
-          this.#createAfterCatchUp(requestUnion.value);
         else this.#create(requestUnion.value);
         break;
       case 'cancelRequest':
@@ -188,17 +183,6 @@ export class WatchStream implements EntryOwner {
     };
     this.#pause();
     this.#backend.linearizableRead().then(() => this.#createAndResume(request), tryAgain);
-  }
-
-  /** Otherwise the watcher's first event could be a write that another member acknowledged before the watch began. */
-  #createAfterCatchUp(request: WatchCreateRequest): void {
-    this.#pause();
-    const read = settlesWithin(
-      CATCH_UP_TIMEOUT_MS,
-      this.#backend.linearizableRead(),
-      this.#deps.clock,
-    );
-    void read.then(() => this.#createAndResume(request));
   }
 
   /** Pauses the request stream during a barrier, because the next request may refer to the new watcher. */

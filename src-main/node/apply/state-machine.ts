@@ -55,8 +55,6 @@ export interface BatchingStateMachine extends StateMachine {
    */
   beginBatch(): void;
   endBatch(): void;
-  /** The number of serializable reads since startup. Their clients observe this member's applied state. */
-  readonly localReads: number;
 }
 
 export interface StateMachineExtras {
@@ -78,7 +76,6 @@ const NOTHING_APPLIED: AppliedMeta = { index: 0, term: 0, revision: 1, keyCount:
 
 class StoredStateMachine implements BatchingStateMachine {
   readonly hub: ReplayingWatchHub;
-  localReads = 0;
   readonly users: AccessTable;
   readonly access: Access;
   readonly #store: StateStore;
@@ -213,17 +210,14 @@ class StoredStateMachine implements BatchingStateMachine {
   }
 
   range(request: RangeRequest): RangeResponse {
-    if (request.serializable) this.localReads++;
     return rangeKeys(this.#kv, request);
   }
 
   walkKeys(request: RangeRequest, sink: PairSink): Walked | undefined {
-    if (request.serializable) this.localReads++;
     return walkKeys(this.#kv, request, sink);
   }
 
   listKeys(request: RangeRequest, encoder: PairEncoder): Listed | undefined {
-    if (request.serializable) this.localReads++;
     return listKeys(this.#kv, request, encoder);
   }
 

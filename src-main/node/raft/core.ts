@@ -85,14 +85,8 @@ export class RaftCore {
   progress = new Map<RaftId, Progress>();
   /** Leader: the next flush may have something to send. */
   unsent = false;
-  /** Leader: the next flush must withhold nothing. */
-  releaseAll = false;
-  /** Leader: the lowest `sentCommit` of the members from which the last flush withheld entries or the commit index. */
-  heldSince: number | undefined;
   /** Leader: the newest read round, if it was sent to only one quorum. */
   heldRound: number | undefined;
-  /** Follower: its last report told the leader that clients observe this member. */
-  reportedWatched = false;
   /** Leader: the index of its first entry in this term. Earlier entries commit only through it (thesis 3.6.2). */
   termStart = 0;
   /** Leader: it won as the only voter, so its vote may not be durable yet. */
@@ -192,8 +186,6 @@ export class RaftCore {
     this.votes = new Map();
     this.progress = new Map();
     this.unsent = false;
-    this.releaseAll = false;
-    this.heldSince = undefined;
     this.heldRound = undefined;
     this.termStart = 0;
     this.electedAlone = false;
@@ -219,11 +211,6 @@ export class RaftCore {
     if (from === NONE) {
       this.readStates.push({ context, index });
       return;
-    }
-    const progress = this.progress.get(from);
-    if (progress !== undefined && index > progress.sentCommit) {
-      progress.awaited = Math.max(progress.awaited, index);
-      this.unsent = true;
     }
     this.send({
       type: MessageType.READ_INDEX_RESPONSE,

@@ -69,9 +69,7 @@ function handleAppend(core: RaftCore, message: Message): void {
  * Acknowledges the entries up to `index`. The message is sent after the writes of this and earlier Readies are durable.
  */
 function acknowledge(core: RaftCore, to: bigint, index: number): void {
-  const watched = core.config.isWatched?.() === true;
-  core.reportedWatched = watched;
-  core.send({ type: MessageType.APPEND_RESPONSE, to, index, watched });
+  core.send({ type: MessageType.APPEND_RESPONSE, to, index, watched: true });
 }
 
 function handleHeartbeat(core: RaftCore, message: Message): void {

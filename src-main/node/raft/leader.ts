@@ -32,7 +32,6 @@ export function stepLeader(core: RaftCore, message: Message): void {
   switch (message.type) {
     case MessageType.APPEND_RESPONSE:
       progress.recentActive = true;
-      progress.watched = message.watched;
       if (message.reject) handleRefusal(core, progress, message);
       else handleAcknowledgement(core, progress, message.index);
       return;
@@ -231,11 +230,7 @@ export function releaseHeld(core: RaftCore): void {
   if (core.held.isEmpty) return;
   if (core.role === 'leader') {
     if (core.transferee !== NONE) return;
-    for (const { from, entries } of core.held.take()) {
-      proposeForwarded(core, entries);
-      const progress = core.progress.get(from);
-      if (progress !== undefined) progress.awaited = core.log.lastIndex;
-    }
+    for (const { entries } of core.held.take()) proposeForwarded(core, entries);
   } else if (core.leader !== NONE) {
     // This node was the leader until now. The new leader has the same or a later term, so forwarding cannot loop.
     for (const { entries } of core.held.take()) {

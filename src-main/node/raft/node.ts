@@ -206,8 +206,6 @@ export class RaftNode {
         return true;
       case MessageType.READ_INDEX: {
         const read = { context: message.readContext, from: message.from };
-        const progress = message.watched ? core.progress.get(read.from) : undefined;
-        if (progress !== undefined) progress.watched = true;
         if (confirmsOwnRead(core, read.from, message.logTerm)) {
           core.respondToRead(read.from, read.context, core.log.commit);
           return true;
@@ -307,22 +305,8 @@ export class RaftNode {
     const wire = core.forwarded.add(context, core.config.electionTicks);
     if (wire === undefined) return false;
     const logTerm = core.config.thrifty === true ? core.term : 0;
-    const watched = core.reportedWatched || core.config.isWatched?.() === true;
-    core.reportedWatched = watched;
-    core.send({
-      type: MessageType.READ_INDEX,
-      to: core.leader,
-      readContext: wire,
-      logTerm,
-      watched,
-    });
+    core.send({ type: MessageType.READ_INDEX, to: core.leader, readContext: wire, logTerm });
     return true;
-  }
-
-  /** True if this follower's leader may withhold committed entries from it, because it knows of no client here. */
-  get isUnwatchedFollower(): boolean {
-    const core = this.#core;
-    return core.leader !== NONE && !this.isLeader && !core.reportedWatched;
   }
 
   /** The index of a snapshot that has been accepted but not installed yet. */
@@ -343,22 +327,6 @@ export class RaftNode {
       canStartReads(core) ||
       this.#changedHardState() !== undefined
     );
-  }
-
-  /**
-   * Defined while entries or the commit index are withheld from a member (see `thrifty`). The value changes when the
-   * member that lags most is sent a newer commit index.
-   */
-  get heldSince(): number | undefined {
-    return this.#core.heldSince;
-  }
-
-  /** Makes the next Ready send all entries and the commit index to every member. */
-  sendWithheld(): void {
-    const core = this.#core;
-    if (core.heldSince === undefined) return;
-    core.releaseAll = true;
-    core.unsent = true;
   }
 
   /** The number of the newest read round, while it is unconfirmed and only one quorum has been sent it. */

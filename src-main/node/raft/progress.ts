@@ -41,10 +41,6 @@ export class Progress {
   nudge = false;
   /** The highest commit index sent in an append; <= next - 1. Heartbeats repeat it in case it was lost. */
   sentCommit = 0;
-  /** A client of the member waits until the member learns that this index is committed, for a proposal or a read. */
-  awaited = 0;
-  /** The member has watchers, and wants commit notifications immediately. */
-  watched = false;
   /** The highest read round that the member has confirmed. Never decreases in a term. */
   readAck = 0;
   /** The member was in the quorum that confirmed the last read round. */

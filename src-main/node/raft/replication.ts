@@ -5,7 +5,7 @@ import type { RaftCore } from './core.ts';
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 import type { Progress } from './progress.ts';
 import { jointCommitted } from './quorum.ts';
-import { hasReadQuorum, isAwaited, spareVoters } from './thrift.ts';
+import { hasReadQuorum } from './thrift.ts';
 
 /** Appends entries to the leader's log. The next flush sends them. */
 export function appendEntries(core: RaftCore, type: EntryType, data: readonly Buffer[]): void {
@@ -21,22 +21,11 @@ export function appendEntries(core: RaftCore, type: EntryType, data: readonly Bu
  */
 export function flushAppends(core: RaftCore): void {
   core.unsent = false;
-  core.heldSince = undefined;
-  const spare = spareVoters(core);
   for (const progress of core.progress.values()) {
     if (progress.id === core.id) continue;
-    if (progress.next <= core.log.lastIndex && spare.includes(progress)) {
-      withhold(core, progress);
-      continue;
-    }
     // The loop is bounded: each iteration fills a slot of the window or pauses the member.
     while (sendAppend(core, progress)) {}
   }
-  core.releaseAll = false;
-}
-
-function withhold(core: RaftCore, { sentCommit }: Progress): void {
-  core.heldSince = Math.min(core.heldSince ?? sentCommit, sentCommit);
 }
 
 /** Sends one append or starts a snapshot, if there is anything to send. Returns true if more may follow. */
@@ -52,7 +41,7 @@ function sendAppend(core: RaftCore, progress: Progress): boolean {
   // With a full window, an empty append still detects lost messages.
   const entries = progress.paused ? [] : log.slice(progress.next, core.config.maxBytesPerAppend);
   const isNotice = entries.length === 0 && !progress.nudge && progress.state !== 'probe';
-  if (isNotice && !mustSendCommit(core, progress)) return false;
+  if (isNotice && progress.sentCommit >= Math.min(log.commit, prevIndex)) return false;
   const sent = core.send({
     type: MessageType.APPEND,
     to: progress.id,
@@ -65,13 +54,6 @@ function sendAppend(core: RaftCore, progress: Progress): boolean {
   if (!sent) return false;
   progress.sent(prevIndex + entries.length, log.commit);
   return entries.length > 0;
-}
-
-function mustSendCommit(core: RaftCore, progress: Progress): boolean {
-  if (progress.sentCommit >= Math.min(core.log.commit, progress.next - 1)) return false;
-  if (core.config.thrifty !== true || core.releaseAll || isAwaited(progress)) return true;
-  withhold(core, progress);
-  return false;
 }
 
 function sendSnapshot(core: RaftCore, progress: Progress): void {

@@ -1,17 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
 import { Cluster, type ClusterOptions } from './testing/cluster.ts';
-import { MAX_HELD_ENTRIES } from './thrift.ts';
 
 /** Returns a settled cluster that member 1 leads, and the messages that it delivers from now on. */
-function setUp({ config, ...options }: ClusterOptions = {}) {
-  const cluster = new Cluster({ ...options, config: { thrifty: true, ...config } });
+function setUp(options: ClusterOptions = {}) {
+  const cluster = new Cluster({ ...options, config: { thrifty: true } });
   const leader = cluster.elect(1).up;
-  const sendWithheld = () => {
-    cluster.node(1).act((raft) => raft.sendWithheld());
-    cluster.settle();
-  };
-  sendWithheld();
   const sent: Message[] = [];
   cluster.filter = (message) => sent.push(message) < 0;
   /** Starts a read, and returns the messages that it causes. */
@@ -23,65 +17,21 @@ function setUp({ config, ...options }: ClusterOptions = {}) {
   };
   const behind = (field: 'commit' | 'lastIndex') =>
     cluster.nodes.slice(1).map(({ up }) => leader[field] - up[field]);
-  return { cluster, leader, sent, sendWithheld, read, behind };
+  return { cluster, leader, sent, read, behind };
 }
 
 describe('entries', () => {
-  it.each([
-    [3, [0, 2]],
-    [4, [0, 0, 2]],
-    [5, [0, 0, 2, 2]],
-  ])('commit through one quorum of %i voters, and reach the others later', (voters, lag) => {
-    const { cluster, leader, sendWithheld, behind } = setUp({ voters });
-    cluster.proposeAndSettle(1, 2);
-    expect(leader.commit).toBe(leader.lastIndex);
-    expect(behind('lastIndex')).toEqual(lag);
-    expect(leader.heldSince).toBeDefined();
-    sendWithheld();
-    expect(behind('commit')).toEqual(lag.map(() => 0));
-    expect(leader.heldSince).toBeUndefined();
-  });
-
-  it('go to the follower that proposed them, in four messages', () => {
-    const { cluster, sent, behind } = setUp();
-    expect(cluster.propose(3)).toBe('forwarded');
-    cluster.settle();
-    expect(behind('commit')).toEqual([1, 0]);
-    expect(sent.map(({ to }) => to)).toEqual([1n, 3n, 1n, 3n]);
-  });
-
-  it('are not withheld from a follower with watchers', () => {
-    const { cluster, behind } = setUp({ config: { isWatched: () => true } });
+  it.each([3, 5])('are committed on all of %i voters and a learner without a timer', (voters) => {
+    const { cluster, behind } = setUp({ voters, learners: 1 });
     cluster.proposeAndSettle(1);
-    expect(behind('commit')).toEqual([0, 0]);
+    expect(behind('lastIndex')).toEqual(Array(voters).fill(0));
+    expect(behind('commit')).toEqual(Array(voters).fill(0));
   });
 
-  it('are not withheld once a forwarded read has reported watchers', () => {
-    let isWatched = false;
-    const { cluster, leader, read, behind } = setUp({ config: { isWatched: () => isWatched } });
-    const follower = cluster.node(3).up;
-    expect([leader.isUnwatchedFollower, follower.isUnwatchedFollower]).toEqual([false, true]);
-    isWatched = true;
-    read(3);
-    expect(follower.isUnwatchedFollower).toBe(false);
+  it('get one response per follower, which stops a leader of version 0.3 from delaying them', () => {
+    const { cluster, sent } = setUp();
     cluster.proposeAndSettle(1);
-    expect(behind('commit')[1]).toBe(0);
-  });
-
-  it('are withheld only up to a limit', () => {
-    const { cluster, behind } = setUp();
-    cluster.proposeAndSettle(1, MAX_HELD_ENTRIES);
-    expect(behind('lastIndex')[1]).toBe(0);
-  });
-
-  it('wait only once for a follower that hangs', () => {
-    const { cluster, leader, sendWithheld } = setUp();
-    cluster.isolate(2);
-    cluster.proposeAndSettle(1);
-    expect(leader.commit).toBe(leader.lastIndex - 1);
-    sendWithheld();
-    cluster.proposeAndSettle(1, 2);
-    expect(leader.commit).toBe(leader.lastIndex);
+    expect(sent.filter(({ to }) => to === 1n).map(({ watched }) => watched)).toEqual([true, true]);
   });
 });
 
@@ -142,12 +92,5 @@ describe('reads', () => {
     for (const { message } of cluster.packets) message.logTerm = logTerm;
     cluster.settle();
     expect(sent.map(({ type }) => type)).toContain(HEARTBEAT);
-  });
-
-  it('on a follower release the entries that it waits for', () => {
-    const { cluster, read, behind } = setUp();
-    cluster.proposeAndSettle(1);
-    read(3);
-    expect(behind('commit')[1]).toBe(0);
   });
 });

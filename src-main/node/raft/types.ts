@@ -34,15 +34,10 @@ export interface RaftConfig {
   /** Proposals are rejected while the uncommitted entries exceed this size. */
   maxUncommittedBytes: number;
   /**
-   * Saves messages (thrift.ts). Entries and read rounds go only to a quorum, and a commit index waits for the next
-   * append. The driver must call `sendWithheld` soon after `heldSince` is set, and `sendHeldRound` if `heldRound`
-   * stays the same for long.
+   * Saves messages (thrift.ts). Read rounds go only to a quorum, and an append that carries only a commit index gets no
+   * response. The driver must call `sendHeldRound` if `heldRound` stays the same for long.
    */
   thrifty?: boolean;
-  /**
-   * Whether clients are watching this member's state, in which case the leader must not delay its entries and commits.
-   */
-  isWatched?: () => boolean;
   random: Random;
 }
 

@@ -146,10 +146,6 @@ export class NodeServer implements Backend, InspectBackend {
     }>;
   }
 
-  get mayLag(): boolean {
-    return this.#group.raft.isUnwatchedFollower;
-  }
-
   linearizableRead(): Promise<void> {
     return this.#group.linearizableRead();
   }

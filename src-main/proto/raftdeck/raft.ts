@@ -124,7 +124,7 @@ export interface Message {
    * supports that.
    */
   calm: boolean;
-  /** APPEND_RESPONSE, READ_INDEX: clients are observing the follower's state, so it wants commit updates immediately. */
+  /** APPEND_RESPONSE: always set, because a leader of version 0.3 otherwise delays this follower's entries and commits. */
   watched: boolean;
 }
 

@@ -20,7 +20,7 @@ import { ApplyQueue } from './apply-queue.ts';
 import { decodeEntry } from './entry-codec.ts';
 import type { Proposals } from './proposals.ts';
 import { ReadBatcher } from './reads.ts';
-import { NOTICE_DELAY_MS, READ_ROUND_DELAY_MS, ReleaseTimer } from './release-timer.ts';
+import { ReleaseTimer } from './release-timer.ts';
 import { Ticker } from './ticker.ts';
 import { type Persist, WalWriter } from './wal-writer.ts';
 
@@ -74,7 +74,7 @@ export class RaftDriver {
   readonly #o: DriverOptions;
   readonly #writer: WalWriter;
   readonly #queue = new ApplyQueue();
-  readonly #releaseTimers: ReleaseTimer[];
+  readonly #releaseTimer: ReleaseTimer;
   readonly #ticker: Ticker;
   #scheduled = false;
   #stopped = false;
@@ -95,7 +95,14 @@ export class RaftDriver {
       Math.max(50, options.electionTimeoutMs / 2),
       LEADERLESS_ELECTIONS * options.electionTimeoutMs,
     );
-    this.#releaseTimers = this.#makeReleaseTimers();
+    this.#releaseTimer = new ReleaseTimer({
+      clock: options.clock,
+      held: () => options.raft.heldRound,
+      release: () => {
+        options.raft.sendHeldRound();
+        this.wake();
+      },
+    });
     this.#ticker = new Ticker({
       clock: options.clock,
       schedule: options.schedule,
@@ -111,29 +118,6 @@ export class RaftDriver {
       (done) => this.#durable(done),
       (error) => this.#fatal(error),
     );
-  }
-
-  #makeReleaseTimers(): ReleaseTimer[] {
-    const { raft, clock } = this.#o;
-    const timer = (delayMs: number, held: () => number | undefined, send: () => void) => {
-      const release = () => {
-        send();
-        this.wake();
-      };
-      return new ReleaseTimer({ clock, delayMs, held, release });
-    };
-    return [
-      timer(
-        NOTICE_DELAY_MS,
-        () => raft.heldSince,
-        () => raft.sendWithheld(),
-      ),
-      timer(
-        READ_ROUND_DELAY_MS,
-        () => raft.heldRound,
-        () => raft.sendHeldRound(),
-      ),
-    ];
   }
 
   /** Whether a snapshot is replacing the state, during which nothing else may write to it. */
@@ -259,7 +243,7 @@ export class RaftDriver {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#ticker.stop();
-    for (const timer of this.#releaseTimers) timer.stop();
+    this.#releaseTimer.stop();
     this.#o.proposals.failAll('Stopped');
     this.reads.failAll('Stopped');
     await this.#writer.drain();
@@ -276,7 +260,7 @@ export class RaftDriver {
     this.#writer.kick();
     if (!this.#installing) this.#apply();
     this.#noticeLeadership();
-    for (const timer of this.#releaseTimers) timer.check();
+    this.#releaseTimer.check();
     this.#ticker.plan();
     // More entries are waiting, but I/O runs first.
     if (!this.#queue.empty && !this.#throttled) this.wake();
@@ -464,7 +448,7 @@ export class RaftDriver {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#ticker.stop();
-    for (const timer of this.#releaseTimers) timer.stop();
+    this.#releaseTimer.stop();
     this.#o.proposals.failAll('Stopped');
     this.reads.failAll('Stopped');
     this.#o.onFatal(error);

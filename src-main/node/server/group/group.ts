@@ -48,8 +48,6 @@ export class RaftGroup {
   readonly #deps: RaftGroupDeps;
   readonly #logCompactor: LogCompactor;
   #stopping = false;
-  #seenLocalReads = 0;
-  #compactRevision = 0;
 
   constructor(deps: RaftGroupDeps) {
     const { config, opened, logger } = deps;
@@ -68,7 +66,6 @@ export class RaftGroup {
         maxInflightAppends: MAX_INFLIGHT_APPENDS,
         maxUncommittedBytes: MAX_UNCOMMITTED_BYTES,
         thrifty: true,
-        isWatched: () => this.#isWatched(),
         random: deps.random,
       },
       opened.restore,
@@ -190,23 +187,9 @@ export class RaftGroup {
   }
 
   #afterApply(index: number): void {
-    const { compactRevision } = this.state;
-    if (compactRevision !== this.#compactRevision) {
-      this.#compactRevision = compactRevision;
-      // Otherwise a follower could briefly accept a watch that starts in compacted history.
-      this.raft.sendWithheld();
-    }
     this.#deps.onApplied();
     this.#logCompactor.applied(index).catch((error: unknown) => this.#deps.onFatal(error));
     this.history.kick();
-  }
-
-  /** Returns true if clients observe this member's state: through watches, or through reads since the last call. */
-  #isWatched(): boolean {
-    const { hub, localReads } = this.state;
-    const hasRead = localReads !== this.#seenLocalReads;
-    this.#seenLocalReads = localReads;
-    return hasRead || hub.watcherCount > 0;
   }
 
   #deadlineMs(): number {

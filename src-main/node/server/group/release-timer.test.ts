@@ -1,52 +1,51 @@
 import { expect, test } from 'vitest';
 import { FakeClock } from '../../../base/testing/fake-clock.ts';
-import { NOTICE_DELAY_MS, ReleaseTimer } from './release-timer.ts';
+import { READ_ROUND_DELAY_MS, ReleaseTimer } from './release-timer.ts';
 
 function setUp() {
   const clock = new FakeClock();
   const raft = {
-    heldSince: undefined as number | undefined,
-    told: 0,
-    sendWithheld: () => void raft.told++,
+    heldRound: undefined as number | undefined,
+    released: 0,
+    sendHeldRound: () => void raft.released++,
   };
-  const notices = new ReleaseTimer({
+  const timer = new ReleaseTimer({
     clock,
-    delayMs: NOTICE_DELAY_MS,
-    held: () => raft.heldSince,
-    release: raft.sendWithheld,
+    held: () => raft.heldRound,
+    release: raft.sendHeldRound,
   });
-  return { clock, raft, notices };
+  return { clock, raft, timer };
 }
 
-test('followers learn of a commit when no append has taken it along', () => {
-  const { clock, raft, notices } = setUp();
-  notices.check();
+test('releases a round that stays unconfirmed', () => {
+  const { clock, raft, timer } = setUp();
+  timer.check();
   expect(clock.pendingTimers).toBe(0);
-  raft.heldSince = 1;
-  notices.check();
-  clock.advance(NOTICE_DELAY_MS - 1);
-  expect(raft.told).toBe(0);
+  raft.heldRound = 1;
+  timer.check();
+  clock.advance(READ_ROUND_DELAY_MS - 1);
+  expect(raft.released).toBe(0);
   clock.advance(1);
-  expect(raft.told).toBe(1);
+  expect(raft.released).toBe(1);
 });
 
-test('while appends follow each other they need no notices, and the last one gets its own', () => {
-  const { clock, raft, notices } = setUp();
+test('releases no round while rounds are confirmed in time', () => {
+  const { clock, raft, timer } = setUp();
   for (let i = 0; i < 10; i++) {
-    raft.heldSince = i;
-    notices.check();
-    clock.advance(NOTICE_DELAY_MS / 2);
+    raft.heldRound = i;
+    timer.check();
+    clock.advance(READ_ROUND_DELAY_MS / 2);
   }
-  expect(raft.told).toBe(0);
-  clock.advance(2 * NOTICE_DELAY_MS);
-  expect(raft.told).toBe(1);
+  expect(raft.released).toBe(0);
+  clock.advance(2 * READ_ROUND_DELAY_MS);
+  expect(raft.released).toBe(1);
 });
 
-test('nothing is told once the node has stopped', () => {
-  const { clock, raft, notices } = setUp();
-  raft.heldSince = 1;
-  notices.check();
-  notices.stop();
-  clock.advance(10 * NOTICE_DELAY_MS);
-  expect(raft.told).toBe(0);
+test('releases nothing once the node has stopped', () => {
+  const { clock, raft, timer } = setUp();
+  raft.heldRound = 1;
+  timer.check();
+  timer.stop();
+  clock.advance(10 * READ_ROUND_DELAY_MS);
+  expect(raft.released).toBe(0);
 });

@@ -1,23 +1,16 @@
 import type { Clock } from '../../../base/clock.ts';
 
-/**
- * How long withheld entries and commit indexes wait for an append that is sent anyway. A client that puts keys
- * sequentially causes the next append sooner. A separate message would wake a follower while the other members are
- * working on the next put.
- */
-export const NOTICE_DELAY_MS = 4;
 /** How long a read round waits for its quorum before the other members get it. A busy follower responds sooner. */
 export const READ_ROUND_DELAY_MS = 10;
 
 export interface ReleaseTimerOptions {
   clock: Clock;
-  delayMs: number;
-  /** Identifies what is being withheld, or returns undefined if nothing is. */
+  /** Returns the unconfirmed read round that only one quorum was sent, if there is one. */
   held(): number | undefined;
   release(): void;
 }
 
-/** Releases what a thrifty leader withholds from its followers, once it has stayed the same for one or two delays. */
+/** Releases a read round to all members once it has stayed unconfirmed for one or two delays. */
 export class ReleaseTimer {
   readonly #o: ReleaseTimerOptions;
   #cancelTimer: (() => void) | undefined;
@@ -31,7 +24,7 @@ export class ReleaseTimer {
     if (this.#cancelTimer !== undefined) return;
     const held = this.#o.held();
     if (held === undefined) return;
-    this.#cancelTimer = this.#o.clock.setTimer(this.#o.delayMs, () => {
+    this.#cancelTimer = this.#o.clock.setTimer(READ_ROUND_DELAY_MS, () => {
       this.#cancelTimer = undefined;
       if (this.#o.held() === held) this.#o.release();
       else this.check();

@@ -105,11 +105,14 @@ export const supervisorMessage = defineMessages('supervisor', {
     zh: '数据目录已达到 {count} 个集群目录的上限',
   },
   folderExists: { en: 'the folder {dir} already exists', zh: '目录 {dir} 已存在' },
-  stillRunning: {
-    en: 'node {node} of {cluster} is still running (pid {pid})',
-    zh: '{cluster} 的节点 {node} 仍在运行（pid {pid}）',
+  mayBeRunning: {
+    en: 'node {node} may still be running (pid {pid}), so its files were kept',
+    zh: '节点 {node} 可能仍在运行（pid {pid}），因此保留了它的文件',
   },
-  stillRunningHint: { en: 'Stop the cluster first.', zh: '请先停止集群。' },
+  mayBeRunningHint: {
+    en: 'Check process {pid}, and try again after it has exited.',
+    zh: '请检查进程 {pid}，并在它退出后重试。',
+  },
   restartedMeanwhile: {
     en: 'node {node} was restarted during this change',
     zh: '节点 {node} 在此变更期间被重新启动',

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type Duplex, pipeline } from 'node:stream';
 import type { Disposable } from '../base/disposable.ts';
 import { CodedError } from '../base/errors.ts';
+import { cleanUpSync } from '../base/fs/clean-up.ts';
 import { makeSocketFolder } from '../base/fs/socket-folder.ts';
 import { hostAndPort } from './endpoint.ts';
 import type { Tunnel } from './tunnel.ts';
@@ -54,7 +54,7 @@ export class PortForwarder implements Disposable {
     for (const { server } of this.#listeners.values()) server.close();
     for (const socket of this.#sockets) socket.destroy();
     this.#listeners.clear();
-    if (this.#dir !== null) rmSync(this.#dir, { recursive: true, force: true });
+    if (this.#dir !== null) cleanUpSync(this.#dir);
     this.#dir = null;
     this.#tunnel.dispose();
   }

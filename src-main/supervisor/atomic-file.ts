@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { open, rename, rm } from 'node:fs/promises';
+import { open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { cleanUp } from '../base/fs/clean-up.ts';
 import { syncFolder } from '../base/fs/sync-folder.ts';
 import { retryWhileHeld } from '../base/held-file.ts';
 
@@ -14,7 +15,7 @@ export async function writeFileAtomic(file: string, data: string): Promise<void>
     await writeSynced(temporary, data);
     await retryWhileHeld(() => rename(temporary, file));
   } catch (error) {
-    await rm(temporary, { force: true });
+    await cleanUp(temporary);
     throw error;
   }
   await syncFolder(dirname(file));

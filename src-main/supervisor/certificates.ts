@@ -1,7 +1,8 @@
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemErrorCode } from '../base/errors.ts';
+import { discard } from '../base/fs/clean-up.ts';
 import type { CertificateOptions } from '../certificates/certificate.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import type { ClusterDefinition } from './definition.ts';
@@ -125,7 +126,7 @@ export async function rootPassword(clusterDir: string): Promise<string> {
 }
 
 export function removeCertificates(clusterDir: string): Promise<void> {
-  return rm(join(clusterDir, FOLDER), { recursive: true, force: true });
+  return discard(join(clusterDir, FOLDER));
 }
 
 async function isUsable(pem: string | null, authority: X509Certificate): Promise<boolean> {

@@ -2,9 +2,10 @@
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import { cleanUp } from '../base/fs/clean-up.ts';
 import { sizeOf } from '../base/fs/log-rotation.ts';
 import { syncFolder } from '../base/fs/sync-folder.ts';
 import { retryWhileHeld } from '../base/held-file.ts';
@@ -54,7 +55,7 @@ export async function restoreWithEtcd(
     await mkdir(dirname(dataDir), { recursive: true, mode: 0o700 });
     await retryWhileHeld(() => rename(from, dataDir));
   }
-  await rm(staged, { recursive: true });
+  await cleanUp(staged);
 }
 
 async function stageData(
@@ -70,7 +71,7 @@ async function stageData(
   }
   for (const name of await readdir(clusterDir)) {
     // A killed process left this folder, and its etcdutl may still be writing there.
-    if (name.startsWith(PART)) await rm(join(clusterDir, name), { recursive: true, force: true });
+    if (name.startsWith(PART)) await cleanUp(join(clusterDir, name));
   }
   const part = await mkdtemp(join(clusterDir, PART));
   const folder = dirname(engine.path);

@@ -9,14 +9,14 @@
  */
 import { readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError } from '../base/errors.ts';
+import { CodedError, systemErrorCode } from '../base/errors.ts';
+import { cleanUp, warnOfLeftover } from '../base/fs/clean-up.ts';
 import {
   createLock,
   isHolder,
   LockCandidate,
   type LockHolder,
   readLock,
-  removeLock,
 } from '../base/fs/file-lock.ts';
 import { isAlive } from '../base/fs/process-stat.ts';
 import { retryWhileHeld } from '../base/held-file.ts';
@@ -73,8 +73,13 @@ export class InstanceLock {
   /** Marks the lock as released. The file stays, so that generations only increase. */
   async release(): Promise<void> {
     const temporary = temporaryName(this.#file);
-    await writeSynced(temporary, JSON.stringify({ ...this.#holder, released: true }));
-    await retryWhileHeld(() => rename(temporary, this.#file));
+    try {
+      await writeSynced(temporary, JSON.stringify({ ...this.#holder, released: true }));
+      await retryWhileHeld(() => rename(temporary, this.#file));
+    } catch (error) {
+      // A deleted folder has no lock. Any other lock becomes stale when this process exits.
+      if (systemErrorCode(error) !== 'ENOENT') warnOfLeftover(this.#file, error);
+    }
     this.#candidate.close();
   }
 }
@@ -99,7 +104,7 @@ async function createNextGeneration(
     const found = await generations(dir);
     const isHighest = found.every((generation) => generation <= own);
     const obsolete = isHighest ? found.filter((generation) => generation < own) : [own];
-    for (const generation of obsolete) removeLock(lockFile(dir, generation));
+    for (const generation of obsolete) await cleanUp(lockFile(dir, generation));
     if (isHighest) return file;
   }
   throw inUse(dir, undefined);

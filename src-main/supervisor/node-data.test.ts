@@ -1,9 +1,13 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { sweepDiscarded } from '../base/fs/clean-up.ts';
+import { allowDeletion, blockDeletion, captureWarnings } from '../base/testing/undeletable.ts';
 import { composeDefinition, type NodeDefinition, writeDefinition } from './definition.ts';
-import { nodePaths } from './layout.ts';
+import { type NodePaths, nodePaths } from './layout.ts';
 import { nodeArgs } from './node-args.ts';
 import { discardNode, freeNodeName, portsOfSiblings } from './node-data.ts';
 
@@ -66,4 +70,61 @@ it('starts a joining node into the cluster that exists, and never from a snapsho
   const old = nodeArgs(grown, n1, nodePaths(dir, n1));
   expect(old[old.indexOf('--initial-cluster') + 1]).not.toContain('n9=');
   expect(old).toContain('--experimental-restore-from');
+});
+
+async function nodeWithData(): Promise<NodePaths & { node: NodeDefinition }> {
+  const [node] = cluster('a', 20_000).nodes as [NodeDefinition];
+  const paths = nodePaths(dir, node);
+  await mkdir(join(paths.dataDir, 'member', 'state'), { recursive: true });
+  return { ...paths, node };
+}
+
+const recorded = (startTime: string | null): string =>
+  JSON.stringify({ version: 1, pid: process.pid, startTime, command: [], launchedAtMs: 0 });
+
+it.each<[string, (paths: NodePaths) => Promise<unknown>]>([
+  ['its start time is unknown', ({ pidFile }) => writeFile(pidFile, recorded(null))],
+  [
+    'only its lock names it',
+    ({ dataDir }) => writeFile(join(dataDir, 'member', 'state', 'LOCK'), recorded(null)),
+  ],
+  [
+    'only its command line names the folder',
+    ({ dataDir }) => {
+      const child = spawn(process.execPath, ['-', `--data-dir=${dataDir}`]);
+      onTestFinished(() => void child.kill('SIGKILL'));
+      return once(child, 'spawn');
+    },
+  ],
+])('keeps the files of a running node if %s', async (_, arrange) => {
+  const paths = await nodeWithData();
+  await writeFile(paths.pidFile, '{"trunc');
+  await arrange(paths);
+  for (const deleteData of [true, false]) {
+    await expect(discardNode(dir, paths.node, deleteData)).rejects.toMatchObject({
+      code: 'ClusterRunning',
+    });
+  }
+  expect(await readdir(paths.dataDir)).toEqual(['member']);
+});
+
+it('deletes the files of a node whose pid now belongs to another process', async () => {
+  const { node, pidFile } = await nodeWithData();
+  await writeFile(pidFile, recorded('earlier'));
+  await discardNode(dir, node, true);
+  expect(await readdir(join(dir, 'nodes'))).toEqual([]);
+});
+
+it('moves undeletable files aside, where a later sweep deletes them', async () => {
+  const warnings = captureWarnings();
+  const { node, nodeDir } = await nodeWithData();
+  const nodes = join(dir, 'nodes');
+  blockDeletion(nodeDir);
+  await discardNode(dir, node, true);
+  expect(warnings()).toContain(nodeDir);
+  const [aside = ''] = await readdir(nodes);
+  allowDeletion(join(nodes, aside));
+  await mkdir(nodeDir);
+  await sweepDiscarded(nodes);
+  expect(await readdir(nodes)).toEqual(['n1']);
 });

@@ -1,26 +1,28 @@
-import { access, readdir, rename, rm } from 'node:fs/promises';
+import { access, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { systemErrorCode } from '../base/errors.ts';
+import { discard } from '../base/fs/clean-up.ts';
 import { retryWhileHeld } from '../base/held-file.ts';
 import { isSecure } from './certificates.ts';
 import { type ClusterDefinition, type NodeDefinition, readDefinition } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { APP_BASE_PORT, findFreeBlock } from './ports.ts';
+import { requireStopped } from './require-stopped.ts';
 
 /**
  * Deletes the folder of a removed node, or renames it so that no later node reuses it. It is safe to repeat after a
- * crash.
+ * crash. Throws ClusterRunning.
  */
 export async function discardNode(
   clusterDir: string,
   node: NodeDefinition,
   deleteData: boolean,
 ): Promise<void> {
-  const { nodeDir, logFile } = nodePaths(clusterDir, node);
+  const paths = nodePaths(clusterDir, node);
+  const { nodeDir, dataDir, logFile } = paths;
+  await requireStopped(node.name, paths);
   if (deleteData) {
-    await rm(join(clusterDir, node.dataDir), { recursive: true, force: true });
-    await rm(nodeDir, { recursive: true, force: true });
-    await rm(logFile, { force: true });
+    for (const path of [nodeDir, dataDir, logFile]) await discard(path);
     return;
   }
   try {

@@ -66,7 +66,7 @@ export async function findOrphan(file: string): Promise<Orphan | null> {
   return { ...known, pid, startTime: info.startTime, paused: info.paused };
 }
 
-async function readPidFile(file: string): Promise<PidFile | null> {
+export async function readPidFile(file: string): Promise<PidFile | null> {
   try {
     const parsed = pidFileSchema.safeParse(JSON.parse(await readFile(file, 'utf8')));
     return parsed.success ? parsed.data : null;

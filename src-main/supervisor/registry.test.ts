@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { allowDeletion, blockDeletion, captureWarnings } from '../base/testing/undeletable.ts';
 import { TIMINGS, type Timing } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { writePidFile } from './pid-file.ts';
@@ -105,6 +106,30 @@ describe('cluster registry', () => {
     expect((await readdir(join(first.dataDir, 'clusters'))).sort()).toEqual(['dev', 'kept']);
     expect((await third.list()).clusters.map(({ id }) => id)).toEqual(['dev']);
     await third.close();
+  });
+
+  it('opens despite files of a removed cluster that cannot be deleted, and retries them', async () => {
+    const warnings = captureWarnings();
+    const first = await openRegistry();
+    await first.create({ name: 'shop', nodes: 1 });
+    const dir = first.clusterDir('shop');
+    blockDeletion(dir);
+    await first.delete('shop', { deleteData: true });
+    expect(await first.finishDeletion('shop')).toBe(dir);
+    await first.close();
+    const second = await ClusterRegistry.open(first.dataDir);
+    expect(await second.list()).toEqual({ clusters: [], broken: [] });
+    expect(warnings()).toContain(`cannot clean up ${dir}`);
+    await second.close();
+    allowDeletion(dir);
+    await (await ClusterRegistry.open(first.dataDir)).close();
+    expect(existsSync(dir)).toBe(false);
+  });
+
+  it('closes without an error after its folder was deleted', async () => {
+    const registry = await openRegistry();
+    await rm(registry.dataDir, { recursive: true });
+    await expect(registry.close()).resolves.toBeUndefined();
   });
 
   it('deletes no cluster of which a node lives', async () => {

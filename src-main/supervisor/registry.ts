@@ -1,6 +1,8 @@
-import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rename, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
+import { cleanUp, sweepDiscarded } from '../base/fs/clean-up.ts';
 import { retryWhileHeld } from '../base/held-file.ts';
 import { Sequencer } from '../base/sequencer.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
@@ -18,8 +20,8 @@ import type { SupervisorErrorCode } from './errors.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { nodePaths } from './layout.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { findOrphan } from './pid-file.ts';
 import { APP_BASE_PORT, checkPorts, findFreeBlock } from './ports.ts';
+import { requireStopped } from './require-stopped.ts';
 
 const CLUSTERS_FOLDER = 'clusters';
 /** The definition's name after a cluster was removed without its data. */
@@ -137,43 +139,41 @@ export class ClusterRegistry {
   }
 
   /**
-   * Removes a cluster from the list, and deletes its folder if requested. Throws ClusterRunning if a node is still
-   * running.
+   * Removes a cluster from the list, and deletes its folder if requested. Throws ClusterRunning if a node may still
+   * be running. Files that cannot be deleted are retried the next time that the data folder is opened.
    */
   async delete(id: string, options: { deleteData: boolean }): Promise<void> {
     const definition = await this.get(id);
     const dir = this.clusterDir(id);
-    for (const node of definition.nodes) {
-      const orphan = await findOrphan(nodePaths(dir, node).pidFile);
-      if (orphan === null) continue;
-      throw new CodedError<SupervisorErrorCode>(
-        'ClusterRunning',
-        supervisorMessage('stillRunning', {
-          node: node.name,
-          cluster: definition.name,
-          pid: orphan.pid,
-        }),
-        { hint: supervisorMessage('stillRunningHint') },
-      );
-    }
+    for (const node of definition.nodes) await requireStopped(node.name, nodePaths(dir, node));
     // The rename comes first, so that an interrupted deletion leaves no partial cluster in the list.
     const name = options.deleteData ? DELETED_FILE : REMOVED_FILE;
     await retryWhileHeld(() => rename(join(dir, DEFINITION_FILE), join(dir, name)));
     if (options.deleteData) await deleteFolder(dir);
   }
 
+  /** Retries the deletion of a removed cluster's data. Returns its folder if files remain. */
+  async finishDeletion(id: string): Promise<string | undefined> {
+    const dir = this.clusterDir(id);
+    const marker = join(dir, DELETED_FILE);
+    if (existsSync(marker)) await deleteFolder(dir);
+    return existsSync(marker) ? dir : undefined;
+  }
+
   /** Removes the folders of clusters that were being created or deleted when the app was killed. */
   async #clearLeftovers(): Promise<void> {
     for (const id of (await foldersIn(this.dataDir)) ?? []) {
       const dir = this.clusterDir(id);
-      const names = await readdir(dir);
+      // `list` reports an unreadable folder.
+      const names = await readdir(dir).catch(() => null);
+      if (names === null) continue;
       if (names.includes(DELETED_FILE)) await deleteFolder(dir);
       // The folder has at most the temporary file of its definition.
       else if (names.every((name) => name.startsWith(`.${DEFINITION_FILE}.`))) {
-        await rm(dir, { recursive: true, force: true });
+        await cleanUp(dir);
         // If this was the only cluster, the next run counts as the first run again.
         await rmdir(dirname(dir)).catch(() => {});
-      }
+      } else for (const name of ['.', 'nodes', 'logs']) await sweepDiscarded(join(dir, name));
     }
   }
 
@@ -222,12 +222,11 @@ async function foldersIn(dataDir: string): Promise<string[] | null> {
   }
 }
 
-/** Deletes the marker file last, so that an interrupted deletion is resumed. */
+/** Deletes the marker file last, so that an interrupted or failed deletion is resumed. */
 async function deleteFolder(dir: string): Promise<void> {
-  for (const name of await readdir(dir)) {
-    if (name !== DELETED_FILE) await rm(join(dir, name), { recursive: true, force: true });
-  }
-  await rm(dir, { recursive: true, force: true });
+  const names = (await readdir(dir)).filter((name) => name !== DELETED_FILE);
+  const deleted = await Promise.all(names.map((name) => cleanUp(join(dir, name))));
+  if (deleted.every(Boolean)) await cleanUp(dir);
 }
 
 /** Derives a folder name from a display name ("My test" becomes "my-test"), adding a number if it is taken. */

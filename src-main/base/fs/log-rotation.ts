@@ -2,6 +2,7 @@ import { existsSync, renameSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { systemErrorCode } from '../errors.ts';
 import { retryWhileHeld } from '../held-file.ts';
+import { warnOfLeftover } from './clean-up.ts';
 
 /**
  * Renames `file` to `file.1`, `file.1` to `file.2` and so on, and drops the copy beyond `copies`. The renaming stops at
@@ -20,8 +21,10 @@ export async function rotateIfLarger(
   maxBytes: number,
   totalFiles: number,
 ): Promise<void> {
-  if ((await sizeOf(file)) > maxBytes)
-    await retryWhileHeld(async () => rotateLog(file, totalFiles - 1));
+  if ((await sizeOf(file)) <= maxBytes) return;
+  await retryWhileHeld(async () => rotateLog(file, totalFiles - 1)).catch((error: unknown) =>
+    warnOfLeftover(file, error),
+  );
 }
 
 /** Returns the size of a file, or 0 if it does not exist. */

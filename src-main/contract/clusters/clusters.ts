@@ -47,7 +47,7 @@ export const CLUSTER_CALLS = {
   /** Removes a remote connection, or stops and removes a local cluster. `deleteData` also deletes its data. */
   'clusters.remove': {
     input: inCluster({ deleteData: z.boolean() }),
-    output: gives<Record<string, never>>(),
+    output: gives<Removal>(),
     effect: 'destroy',
   },
   'clusters.start': {
@@ -114,3 +114,8 @@ export const CLUSTER_STREAMS = {
     effect: 'app',
   },
 } as const satisfies Calls;
+
+export interface Removal {
+  /** The cluster's folder, if some of its files could not be deleted. The next start retries them. */
+  leftover?: string;
+}

@@ -188,9 +188,15 @@ export async function removeCluster(
       throw new UsageError(message, hint);
     }
     // The local files of a cluster on a database are only logs.
-    await client.call('clusters.remove', { clusterId: id, deleteData: deleteData || isOnDatabase });
-    const summary = `Removed ${id}${deleteData ? ' and its data' : ' and kept its data'}\n`;
-    output.out(options.json ? jsonLine({ removed: id, dataDeleted: deleteData }) : summary);
+    const input = { clusterId: id, deleteData: deleteData || isOnDatabase };
+    const { leftover } = await client.call('clusters.remove', input);
+    let outcome = deleteData ? ' and its data' : ' and kept its data';
+    if (leftover !== undefined) {
+      outcome = ', but not all of its files';
+      output.err(`Warning: files remain in ${leftover}. Raftdeck retries at its next start.\n`);
+    }
+    const result = { removed: id, dataDeleted: deleteData && leftover === undefined, leftover };
+    output.out(options.json ? jsonLine(result) : `Removed ${id}${outcome}\n`);
     return EXIT_OK;
   });
 }

@@ -1,5 +1,6 @@
-import { type FileHandle, open, rm } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 
 /**
@@ -22,7 +23,7 @@ export async function withNewFile<T>(
     return result;
   } catch (error) {
     await file.close();
-    await rm(path, { force: true });
+    await cleanUp(path);
     throw error;
   }
 }

@@ -1,7 +1,8 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import { parseDatabaseUrl } from '../../contract/clusters/database-url.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { localCertificates } from '../../services/shared/local-access.ts';
@@ -48,7 +49,7 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
     }
   } finally {
     shutdown.dispose();
-    if (temporary !== null) await rm(temporary, { recursive: true, force: true });
+    if (temporary !== null) await cleanUp(temporary);
   }
 }
 

@@ -5,11 +5,12 @@
  *     {"version":1,"pid":4711,"path":"/home/…/raftdeck/control.sock","token":"q3…"}
  */
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { systemErrorCode } from '../../base/errors.ts';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import { writeFileAtomic } from '../../supervisor/atomic-file.ts';
 
 const FILE = 'control.json';
@@ -64,11 +65,11 @@ export async function readAddress(dataDir: string): Promise<ControlAddress | nul
 }
 
 export async function removeAddress(dataDir: string, address: ControlAddress): Promise<void> {
-  await rm(join(dataDir, FILE), { force: true });
+  await cleanUp(join(dataDir, FILE));
   if (address.path.startsWith('\\\\')) return;
-  await rm(address.path, { force: true });
+  await cleanUp(address.path);
   const folder = dirname(address.path);
-  if (folder !== dataDir) await rm(folder, { recursive: true, force: true });
+  if (folder !== dataDir) await cleanUp(folder);
 }
 
 async function socketPath(dataDir: string, platform: NodeJS.Platform): Promise<string> {
@@ -78,7 +79,7 @@ async function socketPath(dataDir: string, platform: NodeJS.Platform): Promise<s
   const path = join(dataDir, SOCKET);
   if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES) {
     // A leftover socket is stale, because this process holds the lock.
-    await rm(path, { force: true });
+    await cleanUp(path);
     return path;
   }
   return join(await mkdtemp(join(tmpdir(), 'raftdeck-')), SOCKET);

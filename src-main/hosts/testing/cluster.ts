@@ -1,10 +1,10 @@
 /** A cluster that exists for as long as the process that started it. */
 import { randomUUID } from 'node:crypto';
-import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { systemClock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { Guarded } from '../../base/temporary-node.ts';
 import { failuresMessage } from '../../messages/failures.ts';
@@ -104,8 +104,7 @@ export class TemporaryCluster implements Cluster {
   stop(): Promise<void> {
     this.#stopped ??= Promise.all(this.nodes.map((node) => node.stop())).then(() => {
       // The nodes have deleted it, unless all of them were down.
-      if (existsSync(this.#folder))
-        rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+      cleanUpSync(this.#folder);
     });
     return this.#stopped;
   }

@@ -57,7 +57,11 @@ export class ClientSnapshots {
   /** Removes the files that a crashed process left. Call it before the first snapshot. */
   async removeLeftovers(): Promise<void> {
     for (const name of await this.#files.list(this.#dir)) {
-      if (name.startsWith(PREFIX)) await this.#files.remove(join(this.#dir, name));
+      if (!name.startsWith(PREFIX)) continue;
+      const path = join(this.#dir, name);
+      await this.#files.remove(path).catch((error: unknown) => {
+        this.#logger.warn('snapshot file not removed', { path, reason: errorMessage(error) });
+      });
     }
   }
 

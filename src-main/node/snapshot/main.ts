@@ -1,8 +1,9 @@
 // The node's snapshot mode. The app starts it with the descriptors that base/snapshot-reports.ts describes.
 import { randomUUID } from 'node:crypto';
-import { fstatSync, rmSync } from 'node:fs';
+import { fstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
 import { silentLogger } from '../../base/logger.ts';
 import {
@@ -85,7 +86,7 @@ async function serve(copyFd: number | undefined): Promise<void> {
 function privateSocketPath(): string {
   if (process.platform === 'win32') return `\\\\.\\pipe\\raftdeck-${randomUUID()}`;
   const folder = makeSocketFolder('raftdeck-');
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  process.once('exit', () => cleanUpSync(folder));
   return join(folder, 'snapshot');
 }
 

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
 import { retryWhileHeld } from '../../base/held-file.ts';
 import { storageError } from './errors.ts';
@@ -68,7 +69,7 @@ export async function removeFile(path: string): Promise<void> {
 export async function removeOtherGenerations(dir: string, keep: number): Promise<void> {
   for (const name of await readdir(dir)) {
     const generation = generationOf(name);
-    if (generation !== undefined && generation !== keep) await rm(join(dir, name), { force: true });
+    if (generation !== undefined && generation !== keep) await cleanUp(join(dir, name));
   }
 }
 

@@ -2,10 +2,11 @@
  * A node of a temporary cluster. Its owner controls it over IPC. The system closes that channel however the owner
  * exits, and the node then deletes the cluster's folder and exits too.
  */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import { killTree, processStat, startedWith } from '../../base/fs/process-stat.ts';
 import { inheritListener } from '../../base/inherited-listeners.ts';
 import type {
@@ -37,7 +38,7 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
     if (process.connected && process.ppid === owner) return;
     if (typeof guarded === 'number') killTree(guarded);
     if (typeof guarded === 'string') startedWith(guarded, ownerGroup).forEach(killTree);
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 10 });
+    cleanUpSync(folder);
   });
   process.once('disconnect', () => process.exit(0));
   // Created here and not by the owner, so that the folder never exists without a process that would delete it.

@@ -3,10 +3,11 @@
  * which forwards each prompt to this process over a socket.
  */
 import { randomUUID } from 'node:crypto';
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Disposable } from '../../base/disposable.ts';
+import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
 import type { SshQuestion } from '../../contract/clusters/ssh.ts';
 
@@ -66,7 +67,7 @@ export class SshQuestions implements Disposable {
   dispose(): void {
     for (const { socket } of this.#open.values()) socket.destroy();
     this.#server?.server.close();
-    if (this.#server !== null) rmSync(this.#server.dir, { recursive: true, force: true });
+    if (this.#server !== null) cleanUpSync(this.#server.dir);
     this.#server = null;
   }
 

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Disposable } from '../../base/disposable.ts';
+import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
 import { SshQuestions } from './ssh-questions.ts';
 
@@ -51,8 +51,7 @@ export class Ssh implements Disposable {
     );
     this.#logins.clear();
     this.#dir = null;
-    if (dir !== null)
-      void Promise.all(ends).then(() => rmSync(dir, { recursive: true, force: true }));
+    if (dir !== null) void Promise.all(ends).then(() => cleanUpSync(dir));
   }
 
   #newPath(): string {

@@ -6,9 +6,10 @@
  *     .raftdeck-SERIES.HOST.PID.RANDOM.partial         a download in progress
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, readdir, rename, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import { isAlive } from '../../base/fs/process-stat.ts';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
 import { retryWhileHeld } from '../../base/held-file.ts';
@@ -46,7 +47,7 @@ export class BackupFolder {
       const path = join(this.#dir, name);
       const writtenMs = (await stat(path).catch(() => null))?.mtimeMs ?? nowMs;
       const isDead = host === this.#host && !isAlive(Number(pid));
-      if (isDead || nowMs - writtenMs > ABANDONED_MS) await rm(path, { force: true });
+      if (isDead || nowMs - writtenMs > ABANDONED_MS) await cleanUp(path);
     }
     const unique = `${this.#host}.${process.pid}.${randomBytes(4).toString('hex')}`;
     return join(this.#dir, `${prefix}${unique}.partial`);

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { isSecure } from '../../supervisor/certificates.ts';
 import type { ClusterDefinition } from '../../supervisor/definition.ts';
@@ -40,7 +41,7 @@ export async function deleteUnusedSnapshots(
 ): Promise<void> {
   for (const name of await readdir(dataDir)) {
     const file = join(dataDir, name);
-    if (COPY.test(name) && !needed.includes(file)) await rm(file, { force: true });
+    if (COPY.test(name) && !needed.includes(file)) await cleanUp(file);
   }
 }
 
@@ -59,7 +60,7 @@ export async function saveSnapshot(cluster: Cluster, file: string): Promise<void
     }
     await downloadSnapshot(cluster, file);
   } catch (error) {
-    await rm(file, { force: true });
+    await cleanUp(file);
     throw error;
   } finally {
     interest.dispose();

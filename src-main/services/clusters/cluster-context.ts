@@ -1,5 +1,5 @@
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cleanUp, discard, warnOfLeftover } from '../../base/fs/clean-up.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Sequencer } from '../../base/sequencer.ts';
 import type { Engine } from '../../supervisor/definition.ts';
@@ -38,7 +38,7 @@ export function operationsDir({ dataDir }: ClusterRegistry, id: string): string 
 
 /** Deletes the journals, which contain the cluster's values and must not pass to a new cluster with the same id. */
 export function deleteOperations(registry: ClusterRegistry, id: string): Promise<void> {
-  return rm(operationsDir(registry, id), { recursive: true, force: true });
+  return discard(operationsDir(registry, id));
 }
 
 /** Removes a cluster from the app. `deleteStored` deletes its definition or profile. Throws NotFound. */
@@ -55,8 +55,8 @@ export function removeCluster(
     clusters.delete(id);
     cluster.dispose();
     await deleteOperations(registry, id);
-    await rm(backupRecordFile(registry.dataDir, id), { force: true });
-    await cluster.values.setSchemas([], []);
+    await cleanUp(backupRecordFile(registry.dataDir, id));
+    await cluster.values.setSchemas([], []).catch((error: unknown) => warnOfLeftover(id, error));
     await preferences.forget(id);
   });
 }

@@ -1,4 +1,5 @@
-import { readFile, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import { ROOT } from '../../contract/users/rights.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
@@ -125,5 +126,5 @@ async function removeStalePasswordFile({ supervisor }: Cluster, login: Login): P
   if (supervisor === null || login.name !== ROOT) return;
   const file = certificateFiles(supervisor.clusterDir).password;
   const stored = await readFile(file, 'utf8').catch(() => '');
-  if (stored.trim() !== login.password) await rm(file, { force: true });
+  if (stored.trim() !== login.password) await cleanUp(file);
 }

@@ -1,6 +1,7 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { CallParsed } from '../../contract/calls.ts';
+import type { Removal } from '../../contract/clusters/clusters.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
 import { unsupported } from '../session/protection.ts';
@@ -121,11 +122,13 @@ export class ClustersService {
     return this[cluster.kind].rename(cluster, name);
   }
 
-  async remove(id: string, deleteData: boolean): Promise<void> {
+  async remove(id: string, deleteData: boolean): Promise<Removal> {
     const cluster = this.connection(id);
     if (cluster instanceof StoreConnection) await this.remote.remove(cluster);
     else if (cluster.kind === 'snapshot') await this.snapshots.close(id);
-    else await this[cluster.kind].remove(cluster, deleteData);
+    else if (cluster.kind === 'local') return this.local.remove(cluster, deleteData);
+    else await this.remote.remove(cluster);
+    return {};
   }
 
   /**

@@ -45,7 +45,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'clusters.dismissReplacement': (input) => remote.dismissReplacement(input.clusterId),
       'clusters.guard': (input) => preferences.mark(input.clusterId, 'guarded', true),
       'clusters.unguard': (input) => preferences.mark(input.clusterId, 'guarded', false),
-      'clusters.remove': (input) => done(clusters.remove(input.clusterId, input.deleteData)),
+      'clusters.remove': (input) => clusters.remove(input.clusterId, input.deleteData),
       'clusters.testEndpoints': (input) => remote.testEndpoints(input),
       'clusters.discover': async ({ domain, name }) => ({
         endpoints: await discover(domain, name),

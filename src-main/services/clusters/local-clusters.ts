@@ -1,6 +1,7 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
+import type { Removal } from '../../contract/clusters/clusters.ts';
 import { reachAs } from '../../contract/clusters/reach.ts';
 import type { ClusterSummary, ClusterTraits } from '../../contract/clusters/summary.ts';
 import { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
@@ -68,8 +69,7 @@ export class LocalClusters {
         logger.error('cannot open a local cluster', { id, error: errorMessage(error) });
       }
     }
-    // A cluster that cannot be opened may still need one of the snapshots.
-    if (broken.length === 0) await this.#clearCopies();
+    await this.#clearCopies();
   }
 
   async open(definition: ClusterDefinition): Promise<Cluster> {
@@ -164,14 +164,17 @@ export class LocalClusters {
     return cluster.monitor.summary();
   }
 
-  async remove(cluster: Cluster, deleteData: boolean): Promise<void> {
-    const { registry, profiles } = this.#context;
+  async remove(cluster: Cluster, deleteData: boolean): Promise<Removal> {
+    const { registry, profiles, idLock } = this.#context;
     await this.#stopNodes(cluster.id);
     await removeCluster(this.#context, cluster, async () => {
       await registry.delete(cluster.id, { deleteData });
       await profiles.secrets.forget(cluster.id);
     });
     await this.#clearCopies();
+    // The logs are closed only now, and Windows cannot delete open files.
+    const leftover = await idLock.take(() => registry.finishDeletion(cluster.id));
+    return leftover === undefined ? {} : { leftover };
   }
 
   /** Runs work that shutdown must wait for. Throws AbortError once shutdown has begun. */
@@ -280,9 +283,12 @@ export class LocalClusters {
   /** Deletes the snapshots that clones no longer need. It does nothing during a task, which may be writing one. */
   async #clearCopies(): Promise<void> {
     if (this.#tasks.size > 0) return;
-    const { clusters, registry, logger } = this.#context;
-    const needed = clusters.all().map(({ supervisor }) => supervisor?.definition.restoreFrom);
+    const { registry, logger } = this.#context;
     try {
+      const { clusters, broken } = await registry.list();
+      // A cluster with an unreadable definition may still need one of the snapshots.
+      if (broken.length > 0 || this.#tasks.size > 0) return;
+      const needed = clusters.map(({ restoreFrom }) => restoreFrom);
       await deleteUnusedSnapshots(registry.dataDir, needed);
     } catch (error) {
       logger.warn('cannot delete the snapshot of a cloned cluster', { error: errorMessage(error) });

@@ -1,8 +1,9 @@
 /** Temporary folders for user data. Their names include the owning process, so that they can be deleted after a crash. */
 import { randomUUID } from 'node:crypto';
-import { lstat, mkdir, readdir, rm } from 'node:fs/promises';
+import { lstat, mkdir, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { cleanUp } from '../../base/fs/clean-up.ts';
 import { isAlive } from '../../base/fs/process-stat.ts';
 
 const PREFIX = 'raftdeck-scratch-';
@@ -32,6 +33,6 @@ export async function sweepScratchFolders(): Promise<void> {
     if (!NAME.test(name) || isScratchInUse(name)) continue;
     const path = join(tmpdir(), name);
     const uid = (await lstat(path).catch(() => null))?.uid;
-    if (uid === (process.getuid?.() ?? uid)) await rm(path, { recursive: true, force: true });
+    if (uid === (process.getuid?.() ?? uid)) await cleanUp(path);
   }
 }

@@ -1,13 +1,8 @@
-import { randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { type FileHandle, open, rm, statfs } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { type FileHandle, statfs } from 'node:fs/promises';
+import { temporaryFile, temporaryFolder } from '../../base/fs/temporary-file.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { failure } from './errors.ts';
 
-/** /tmp is often in memory and too small for gigabytes. */
-const DISK_TMP = '/var/tmp';
 const READ_BYTES = 256 * 1024;
 const MIB = 1024 * 1024;
 
@@ -24,12 +19,8 @@ export class Spool {
     this.#folder = folder;
   }
 
-  /** The file is unlinked immediately, so the system frees it however the app exits. */
-  static async open(folder = defaultFolder()): Promise<Spool> {
-    const path = join(folder, `raftdeck-${randomUUID()}`);
-    const file = await open(path, 'wx+', 0o600);
-    await rm(path);
-    return new Spool(file, folder);
+  static async open(folder = temporaryFolder()): Promise<Spool> {
+    return new Spool(await temporaryFile(folder), folder);
   }
 
   /** Throws FailedPrecondition if the disk does not have this much free space. */
@@ -95,8 +86,4 @@ export class Spool {
       clustersMessage('diskFullHint'),
     );
   }
-}
-
-function defaultFolder(): string {
-  return process.env.TMPDIR === undefined && existsSync(DISK_TMP) ? DISK_TMP : tmpdir();
 }

@@ -1,9 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
-import { type FileHandle, open, unlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
+import { type FileHandle, open } from 'node:fs/promises';
+import { isAbsolute } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
+import { temporaryFolder } from '../../base/fs/temporary-file.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { snapshotsMessage } from '../../messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
@@ -38,22 +37,21 @@ export async function readAt(file: FileHandle, position: number, length: number)
   return buffer.subarray(0, bytesRead);
 }
 
-/** Creates a file without a name, which the system deletes when its last descriptor is closed, even after a crash. */
-export async function temporaryFile(): Promise<FileHandle> {
-  const path = join(tmpdir(), `raftdeck-${randomUUID()}`);
-  const file = await open(path, 'wx+', 0o600);
-  await unlink(path);
-  return file;
+/** Writes all bytes, without moving the file's own position. */
+export async function writeAt(file: FileHandle, bytes: Buffer, position: number): Promise<void> {
+  for (let at = 0; at < bytes.length; ) {
+    at += (await file.write(bytes, at, bytes.length - at, position + at)).bytesWritten;
+  }
 }
 
 /** Turns a full disk into an error with a next step, and returns any other error unchanged. */
-export function explainFullDisk(error: unknown, path: string, folder = tmpdir()): unknown {
+export function explainFullDisk(error: unknown, path: string, folder = temporaryFolder()): unknown {
   if (error instanceof CodedError || systemErrorCode(error) !== 'ENOSPC') return error;
   return noSpace(path, folder);
 }
 
-export function noSpace(path: string, folder = tmpdir()): Error {
-  const hint = folder === tmpdir() ? clustersMessage('diskFullHint') : undefined;
+export function noSpace(path: string, folder = temporaryFolder()): Error {
+  const hint = folder === temporaryFolder() ? clustersMessage('diskFullHint') : undefined;
   return failure('NoSpace', snapshotsMessage('noSpace', { path, folder }), hint);
 }
 

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { rmSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import {
   COPY_FLAG,
   SNAPSHOT_MODE,
@@ -93,7 +93,7 @@ export class ServerProcess {
   /** A child that was killed could not remove its socket. */
   #removeSocket(): void {
     if (this.#socketPath === undefined || process.platform === 'win32') return;
-    rmSync(dirname(this.#socketPath), { recursive: true, force: true });
+    cleanUpSync(dirname(this.#socketPath));
   }
 }
 

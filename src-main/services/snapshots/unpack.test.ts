@@ -4,7 +4,8 @@ import { gzipSync } from 'node:zlib';
 import { zipSync } from 'fflate';
 import { pack } from 'tar-stream';
 import { expect, test } from 'vitest';
-import { readAt, temporaryFile } from './files.ts';
+import { temporaryFile } from '../../base/fs/temporary-file.ts';
+import { readAt } from './files.ts';
 import { isArchive, type UnpackOptions, unpack } from './unpack.ts';
 
 const DATABASE = randomBytes(700_000);

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
+import { temporaryFile } from '../../base/fs/temporary-file.ts';
 import { MAX_UNPACKED_GIB } from '../../contract/snapshots/info.ts';
 import { snapshotsMessage } from '../../messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
-import { explainFullDisk, temporaryFile } from './files.ts';
+import { explainFullDisk } from './files.ts';
 
 /** A further upload discards the oldest one. */
 const MAX_UPLOADS = 4;

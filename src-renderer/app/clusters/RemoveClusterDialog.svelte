@@ -56,10 +56,11 @@ async function remove(): Promise<void> {
   failure = null;
   const { id } = cluster;
   try {
-    await app.client.call('clusters.remove', {
+    const { leftover } = await app.client.call('clusters.remove', {
       clusterId: id,
       deleteData: hasProcesses && (deleteData || isOnDatabase),
     });
+    if (leftover !== undefined) app.toasts.failed(w('filesRemain', { folder: leftover }));
     app.dialog = null;
     const { route } = app.router;
     if (route.kind !== 'cluster' || route.clusterId !== id) return;

@@ -16,6 +16,8 @@ const en = {
     other: '{n} nodes: each serves independently, so {spare} may fail.',
   },
   errDatabase: 'Enter a URL such as postgres://user:password@host:5432/database.',
+  filesRemain:
+    'The cluster was removed, but files remain in {folder}. Raftdeck retries at its next start.',
   databaseStays: 'stays in its database',
   changeDatabase: 'Change database…',
   changeDatabaseTitle: 'Change the database of {name}',
@@ -85,6 +87,7 @@ const zh: Translation<typeof en> = {
     other: '{n} 个节点：每个都能单独提供服务，最多允许 {spare} 个故障。',
   },
   errDatabase: '例如 postgres://user:password@host:5432/database。',
+  filesRemain: '集群已移除，但 {folder} 中仍有文件。Raftdeck 将在下次启动时重试。',
   databaseStays: '保留在数据库中',
   changeDatabase: '更换数据库…',
   changeDatabaseTitle: '更换 {name} 的数据库',

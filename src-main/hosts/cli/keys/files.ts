@@ -1,10 +1,7 @@
-/** Implements `raftdeck keys import`. */
-import { randomUUID } from 'node:crypto';
-import { type FileHandle, open, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { type FileHandle, open } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { CodedError, errorMessage } from '../../../base/errors.ts';
+import { temporaryFile } from '../../../base/fs/temporary-file.ts';
 import { shownName } from '../../../contract/escapes.ts';
 import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
 import {
@@ -12,6 +9,7 @@ import {
   type ImportedFile,
   MAX_IMPORT_CHUNK_BYTES,
 } from '../../../contract/keys/transfer.ts';
+import { explainFullDisk, writeAt } from '../../../services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
@@ -61,17 +59,20 @@ export async function importKeys(
   }
 }
 
-/**
- * Reads all input before the data folder is opened, because the command that writes it may be waiting for that folder.
- * The file is unlinked immediately, so that no copy remains if this process is killed.
- */
+/** Reads all input before the data folder is opened, because the command that writes it may be waiting for that folder. */
 async function spoolStandardInput(): Promise<FileHandle> {
-  const path = join(tmpdir(), `raftdeck-import-${randomUUID()}`);
-  const writer = await open(path, 'wx', 0o600);
-  const reader = await open(path);
-  await rm(path);
-  await pipeline(process.stdin, writer.createWriteStream());
-  return reader;
+  const file = await temporaryFile();
+  let size = 0;
+  try {
+    for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+      await writeAt(file, chunk, size);
+      size += chunk.length;
+    }
+  } catch (error) {
+    await file.close();
+    throw explainFullDisk(error, 'standard input');
+  }
+  return file;
 }
 
 async function importStaged(

@@ -3,11 +3,10 @@
  * credentials. The command runs a private app that has this one cluster and stores no secrets.
  */
 import { createHash } from 'node:crypto';
-import { rmSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '../../../base/errors.ts';
+import { cleanUp, cleanUpSync } from '../../../base/fs/clean-up.ts';
 import type { AccessInput } from '../../../contract/clusters/profiles.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
@@ -141,17 +140,13 @@ export async function inTemporaryFolder<T>(work: (dataDir: string) => Promise<T>
   const dataDir = await makeScratchFolder();
   const shutdown = new Shutdown();
   void shutdown.requested.then(() => {
-    try {
-      rmSync(dataDir, { recursive: true, force: true });
-    } finally {
-      // Windows cannot delete files that this process has open.
-      process.exit(EXIT_FAILURE);
-    }
+    cleanUpSync(dataDir);
+    process.exit(EXIT_FAILURE);
   });
   try {
     return await work(dataDir);
   } finally {
     shutdown.dispose();
-    await rm(dataDir, { recursive: true, force: true });
+    await cleanUp(dataDir);
   }
 }

@@ -7,9 +7,10 @@ import {
   renameSync,
   statSync,
 } from 'node:fs';
-import { readdir, rm, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../../../base/errors.ts';
+import { cleanUp } from '../../../base/fs/clean-up.ts';
 import { RESTORED_MEMBER, restoredCluster } from '../../config/etcd-folder.ts';
 import { type WalFiles, writeAll } from '../../wal/files.ts';
 
@@ -166,8 +167,7 @@ export async function removeLeftovers(dir: string, nowMs: number): Promise<strin
       const path = join(dir, folder, name);
       if (name.startsWith('LOCK.') && nowMs - (await stat(path)).mtimeMs < YOUNG_MS) continue;
       // On a file system without hard links, a lock is a folder.
-      await rm(path, { recursive: true, force: true });
-      removed.push(join(folder, name));
+      if (await cleanUp(path)) removed.push(join(folder, name));
     }
   }
   return removed;

@@ -1,8 +1,7 @@
-/** Holds the file that is being imported into a cluster, both as uploaded and as parsed. */
-import { rmSync } from 'node:fs';
-import { appendFile, mkdir, rm } from 'node:fs/promises';
+import { appendFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '../../../base/disposable.ts';
+import { cleanUp, cleanUpSync } from '../../../base/fs/clean-up.ts';
 import { Sequencer } from '../../../base/sequencer.ts';
 import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
 import { keysMessage } from '../../../messages/keys.ts';
@@ -96,7 +95,7 @@ export class ImportStaging implements Disposable {
     const { lifetime, sequencer, folder } = this.#staged;
     this.#staged = null;
     lifetime.abort();
-    await sequencer.take(() => rm(folder, { recursive: true, force: true, maxRetries: 3 }));
+    await sequencer.take(() => cleanUp(folder));
   }
 
   /** Closes the file if this operation has imported it. */
@@ -136,18 +135,14 @@ export class ImportStaging implements Disposable {
     try {
       return await work(path);
     } finally {
-      await rm(path, { force: true });
+      await cleanUp(path);
     }
   }
 
   dispose(): void {
     this.#closeLater(this.#staged?.id);
-    try {
-      // The process may exit before that has finished.
-      rmSync(this.#folder, { recursive: true, force: true });
-    } catch {
-      // Windows cannot delete open files. The next start deletes them.
-    }
+    // The process may exit before that has finished.
+    cleanUpSync(this.#folder);
   }
 
   #closeLater(id = ''): void {
@@ -179,7 +174,7 @@ async function readKeys(
   const to = join(staged.folder, `keys-${++staged.readings}`);
   const job = { from: join(staged.folder, 'file'), to, format, prefix, encoding, skipLeased };
   const file = await readInThread(job, signal, (bytes) => onRead(bytes / staged.size));
-  if (staged.read !== null) await rm(staged.read.keys.path, { force: true });
+  if (staged.read !== null) await cleanUp(staged.read.keys.path);
   staged.read = { as, keys: { ...file, path: to } };
   return staged.read.keys;
 }

@@ -1,7 +1,8 @@
 /** Deletes the copies of imported files that a crashed app or a killed command left behind. */
-import { readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '../../../base/errors.ts';
+import { cleanUp, sweepDiscarded } from '../../../base/fs/clean-up.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isScratchInUse, sweepScratchFolders } from '../../shared/scratch-folder.ts';
 import { STAGING_FOLDER } from './import-staging.ts';
@@ -12,6 +13,7 @@ export async function sweepLeftovers(dataDir: string, logger: Logger): Promise<v
     logger.warn('cannot delete a temporary copy of an import', { error: errorMessage(error) });
   };
   await sweepScratchFolders().catch(report);
+  await sweepDiscarded(join(dataDir, 'operations'));
   const own = await pathsIn(join(dataDir, 'operations'));
   for (const folder of own) await sweepOperations(folder, () => false).catch(report);
   // Commands with their own connection have data folders of their own, and may be using them now.
@@ -39,7 +41,7 @@ async function sweepOperations(folder: string, isInUse: (name: string) => boolea
     ...staged.map((name) => join(staging, name)),
     ...orphans.map((name) => join(folder, name)),
   ];
-  for (const path of paths) await rm(path, { recursive: true, force: true });
+  for (const path of paths) await cleanUp(path);
 }
 
 function namesIn(folder: string): Promise<string[]> {

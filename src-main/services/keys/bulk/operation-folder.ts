@@ -8,6 +8,7 @@
 import { copyFile, link, lstat, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CodedError, errorMessage } from '../../../base/errors.ts';
+import { cleanUp, warnOfLeftover } from '../../../base/fs/clean-up.ts';
 import { Sequencer } from '../../../base/sequencer.ts';
 import {
   MAX_EDIT_BYTES_KEPT,
@@ -132,7 +133,7 @@ export class OperationFolder {
         await journal.answered(now.revision, [], now);
       } catch (error) {
         await journal.close();
-        await rm(this.#journalPath(id), { force: true });
+        await cleanUp(this.#journalPath(id));
         throw error;
       }
       await journal.close();
@@ -181,7 +182,7 @@ export class OperationFolder {
   /** Deletes the keys of an import that will not be resumed. */
   async removeImport(id: string): Promise<void> {
     const path = this.importPath(id);
-    for (const file of [path, `${path}.lines`]) await rm(file, { force: true });
+    for (const file of [path, `${path}.lines`]) await cleanUp(file);
   }
 
   async setProgress(id: string, now: RunProgress): Promise<void> {
@@ -209,7 +210,10 @@ export class OperationFolder {
       all.filter(isOpen).flatMap(({ begun }) => (begun.work.kind === 'undo' ? begun.work.of : [])),
     );
     const old = beyondLimits(all).filter((one) => !isOpen(one) && !needed.has(one.id));
-    for (const { id } of old) await this.remove(id);
+    for (const { id } of old) {
+      // An operation that cannot be deleted stays listed, so the next call retries it.
+      await this.remove(id).catch((error: unknown) => warnOfLeftover(this.#journalPath(id), error));
+    }
   }
 
   /** Makes new operations get ids above this number. */
@@ -224,7 +228,7 @@ export class OperationFolder {
     if (names.some((name) => numberOf(name) > numberOf(id))) return;
     await writeFile(join(this.#path, `${id}.removed`), '', { mode: 0o600 });
     const older = names.filter((name) => name.endsWith('.removed') && name !== `${id}.removed`);
-    for (const name of older) await rm(join(this.#path, name));
+    for (const name of older) await cleanUp(join(this.#path, name));
   }
 
   #all(): Promise<Operations> {

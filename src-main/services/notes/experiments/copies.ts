@@ -1,9 +1,10 @@
 /** Experiments on copies of a cluster's data: on disk, in a snapshot, on a member and in another cluster. */
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { prefixEnd } from '../../../base/bytes.ts';
 import { errorMessage } from '../../../base/errors.ts';
+import { cleanUp } from '../../../base/fs/clean-up.ts';
 import { experimentsMessage } from '../../../messages/experiments.ts';
 import { nodePaths } from '../../../supervisor/layout.ts';
 import { downloadSnapshot } from '../../clusters/cluster-clone.ts';
@@ -100,7 +101,7 @@ export async function restore(experiment: ExperimentRun, own: OwnCluster): Promi
       { now, old },
     );
   } finally {
-    await rm(dir, { recursive: true, force: true });
+    await cleanUp(dir);
   }
 }
 

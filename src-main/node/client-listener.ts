@@ -78,6 +78,7 @@ export async function listenForClients(
     secureServer: (serve: Parameters<typeof createSecureServer>[1]) =>
       createSecureServer(secure, serve),
     maxStreamsPerConnection: config.maxConcurrentStreams,
+    minPingIntervalMs: config.minPingIntervalMs,
   };
   const calls = config.jsonGateway
     ? new JsonCalls({ ...forCalls, services, stopping: stopping.signal })

@@ -86,6 +86,8 @@ export interface NodeConfig {
   maxRequestBytes: number;
   /** The maximum number of concurrent calls per connection. */
   maxConcurrentStreams: number;
+  /** Undefined if the keepalive policy is not enforced. */
+  minPingIntervalMs: number | undefined;
   /** Compare the data with the other members before serving. */
   initialCorruptCheck: boolean;
   /** The interval between hash comparisons with the other members; 0 disables them. */
@@ -182,6 +184,7 @@ function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags' | 'unreco
     maxTxnOps: settings['max-txn-ops'],
     maxRequestBytes: settings['max-request-bytes'],
     maxConcurrentStreams: settings['max-concurrent-streams'],
+    minPingIntervalMs: settings['grpc-keepalive-min-time'],
     initialCorruptCheck:
       settings['experimental-initial-corrupt-check'] ||
       settings['feature-gates'].has('InitialCorruptCheck=true'),

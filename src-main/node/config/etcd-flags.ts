@@ -11,7 +11,7 @@ const IGNORED: ByReason = {
     'backend-batch-interval backend-batch-limit backend-bbolt-freelist-type memory-mlock' +
     ' bootstrap-defrag-threshold-megabytes txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag',
   'a dead client is detected within three minutes':
-    'grpc-keepalive-min-time grpc-keepalive-interval grpc-keepalive-timeout',
+    'grpc-keepalive-interval grpc-keepalive-timeout',
   'members use their own peer protocol':
     'raft-read-timeout raft-write-timeout set-member-localaddr',
   'a new cluster elects its leader immediately': 'initial-election-tick-advance',

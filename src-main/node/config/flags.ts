@@ -23,6 +23,12 @@ function logLevel(value: string): (typeof LEVELS)[number] {
   return choice(...LEVELS)(value.toLowerCase().replace(/^warning$/, 'warn') || 'info');
 }
 
+/** As in etcd, zero or a negative duration selects gRPC's default of five minutes. */
+function keepaliveMinTime(value: string): number {
+  const ms = duration(value.replace(/^-/, ''));
+  return ms === 0 || value.startsWith('-') ? 5 * 60_000 : ms;
+}
+
 /** Every setting of a node. Names and meanings are etcd's, unless marked "Raftdeck only". */
 export const FLAGS = {
   name: flag('<name>', nonEmpty, 'default', 'human-readable name of this member'),
@@ -139,6 +145,11 @@ export const FLAGS = {
     orDefault(100_000, 2 ** 32 - 1),
     '100000',
     'maximum concurrent calls per connection; the client queues further calls',
+  ),
+  'grpc-keepalive-min-time': optional(
+    '<duration>',
+    unlessEmpty(keepaliveMinTime),
+    "disconnect clients that ping more often (default: only log those that exceed etcd's 5s)",
   ),
   'experimental-max-learners': flag('<n>', integer(0), '1', 'maximum learners in the cluster'),
   'feature-gates': flag(

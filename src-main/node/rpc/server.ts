@@ -30,6 +30,8 @@ export interface RpcServerOptions {
   maxStreamsPerConnection?: number;
   /** The maximum total size of incomplete requests across all clients. */
   maxHalfRequestBytes?: number;
+  /** Disconnects clients that ping more often. If undefined, violations of etcd's default policy are only logged. */
+  minPingIntervalMs?: number | undefined;
   /** Handles HTTP/1.1 on the same ports. Without it such connections are closed. */
   http1?: RequestListener;
   /** The call counters. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
 import { bidi, unary } from '../service.ts';
 import { Chat, Say, serve, signalled, stopAll } from '../testing/harness.ts';
@@ -73,6 +73,23 @@ describe('requests', () => {
     client.send(FrameType.PING, 0, 0, Buffer.from('12345678'));
     const pong = await client.ofType(FrameType.PING);
     expect(pong).toMatchObject({ flags: Flag.ACK, payload: Buffer.from('12345678') });
+  });
+
+  it('closes the connection at the fourth idle PING if a minimum interval is set', async () => {
+    const client = await echo({ minPingIntervalMs: 5_000 });
+    for (let i = 0; i < 4; i++) client.send(FrameType.PING, 0, 0, Buffer.alloc(8));
+    const { payload } = await client.ofType(FrameType.GOAWAY);
+    expect(payload.readUInt32BE(4)).toBe(ErrorCode.ENHANCE_YOUR_CALM);
+    expect(payload.subarray(8).toString()).toBe('too_many_pings');
+  });
+
+  it('otherwise warns once about frequent PINGs, and keeps serving', async () => {
+    const warn = vi.fn();
+    const client = await echo({ logger: { ...silentLogger, warn } });
+    for (let i = 0; i < 10; i++) client.send(FrameType.PING, 0, 0, Buffer.alloc(8));
+    client.request(1, 'hello');
+    expect((await client.response(1)).body).toEqual(grpcMessage('hello'));
+    expect(warn).toHaveBeenCalledOnce();
   });
 
   it("acknowledges grpc-go's bandwidth probe", async () => {

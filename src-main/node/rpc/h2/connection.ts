@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { AbuseGuards } from './abuse.ts';
-import { BANDWIDTH_PROBE, PROBE_DELAY_MS } from './bandwidth-probe.ts';
+import { BANDWIDTH_PROBE, BandwidthProbe } from './bandwidth-probe.ts';
 import { DEFAULT_WINDOW_BYTES, ReceiveWindow } from './flow.ts';
 import { checkFrame, protocolError } from './frame-check.ts';
 import {
@@ -21,6 +21,7 @@ import { Keepalive, type KeepaliveTimes } from './keepalive.ts';
 import * as limits from './limits.ts';
 import { LingeringClose } from './lingering-close.ts';
 import { PeerSettings, serverSettings } from './peer-settings.ts';
+import { PingPolicy } from './ping-policy.ts';
 import { ReadPace } from './read-pace.ts';
 import { Sender } from './sender.ts';
 import { H2Stream } from './stream.ts';
@@ -48,6 +49,8 @@ export interface ConnectionOptions {
   readonly prefaceTimeoutMs?: number;
   /** Default: KEEPALIVE. */
   readonly keepalive?: KeepaliveTimes;
+  /** See RpcServerOptions. */
+  readonly minPingIntervalMs?: number | undefined;
 }
 
 /** The server side of one HTTP/2 connection (RFC 9113). It is independent of gRPC. */
@@ -76,7 +79,8 @@ export class H2Connection {
   #flushScheduled = false;
   /** The timeout for the client preface. */
   #timer: NodeJS.Timeout;
-  #hasProbe = false;
+  readonly #probe = new BandwidthProbe(() => this.#ping(Flag.ACK, BANDWIDTH_PROBE));
+  readonly #pingPolicy: PingPolicy;
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
@@ -86,9 +90,14 @@ export class H2Connection {
     this.commonName = options.commonName;
     this.#peer = `${socket.remoteAddress ?? 'unknown'}:${socket.remotePort ?? 0}`;
     this.#decoder = new HpackDecoder(limits.HEADER_TABLE_BYTES, limits.MAX_HEADER_LIST_BYTES);
+    this.#pingPolicy = new PingPolicy(options.minPingIntervalMs);
     this.#sender = new Sender(socket, {
       needsFlush: () => this.#needsFlush(),
-      onDataSent: () => this.#guards.payloadMoved(),
+      onDataSent: (bytes) => {
+        this.#guards.payloadMoved();
+        this.#probe.onDataSent(bytes);
+        this.#pingPolicy.onResponse();
+      },
       onResponseSent: (stream) => this.#onResponseSent(stream),
     });
     this.#reader = new FrameReader(
@@ -131,6 +140,7 @@ export class H2Connection {
     this.#readBytes = 0;
     if (this.#socket.destroyed || this.#socket.writableEnded) return;
     this.#sender.flush();
+    this.#probe.releaseIfDue();
     this.#pace.startTick();
     if (this.#reader.isPaused && !this.#pace.isPaused) this.#read(() => this.#reader.resume());
     if (this.#closing.begun) return;
@@ -437,15 +447,22 @@ export class H2Connection {
   #onPing(flags: number, bytes: Buffer, start: number, end: number): void {
     this.#guards.control();
     if (flags & Flag.ACK) return;
-    if (this.#hasProbe || BANDWIDTH_PROBE.compare(bytes, start, end) !== 0) {
-      this.#ping(Flag.ACK, bytes.subarray(start, end));
-      return;
-    }
-    this.#hasProbe = true;
-    setTimeout(() => {
-      this.#hasProbe = false;
-      if (!this.#closing.begun) this.#ping(Flag.ACK, BANDWIDTH_PROBE);
-    }, PROBE_DELAY_MS).unref();
+    const payload = bytes.subarray(start, end);
+    if (!this.#probe.take(payload)) this.#ping(Flag.ACK, payload);
+    if (!this.#pingPolicy.onPing(performance.now(), this.#streams.size > 0)) return;
+    const isEnforced = this.#options.minPingIntervalMs !== undefined;
+    this.#options.logger.warn(
+      isEnforced
+        ? 'disconnected a client that sends too many keepalive pings'
+        : 'etcd would have disconnected this client, because it sends too many keepalive pings',
+      {
+        peer: this.#peer,
+        openCalls: this.#streams.size,
+        minIntervalMs: this.#pingPolicy.minIntervalMs,
+      },
+    );
+    // gRPC clients recognise this text, and double their keepalive interval.
+    if (isEnforced) this.#fail(ErrorCode.ENHANCE_YOUR_CALM, 'too_many_pings');
   }
 
   #onWindowUpdate(id: number, increment: number): void {
@@ -478,6 +495,7 @@ export class H2Connection {
   }
 
   #onResponseSent(stream: H2Stream): void {
+    this.#pingPolicy.onResponse();
     this.#streams.remove(stream);
     // Asks a client that is still sending to stop, without failing the response (RFC 9113, 8.1).
     if (!stream.remoteClosed) this.#sender.output.resetStream(stream.id, ErrorCode.NO_ERROR);
@@ -502,6 +520,7 @@ export class H2Connection {
     if (this.#closing.begun) return;
     clearTimeout(this.#timer);
     this.#keepalive.stop();
+    this.#probe.stop();
     this.#closing.begin(failed);
   }
 
@@ -509,6 +528,7 @@ export class H2Connection {
     this.#closing.end();
     clearTimeout(this.#timer);
     this.#keepalive.stop();
+    this.#probe.stop();
     this.#streams.abortAll();
     this.#options.onClose(this);
   }

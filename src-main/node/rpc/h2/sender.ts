@@ -10,7 +10,7 @@ import type { H2Stream, ResponseHeaders } from './stream.ts';
 export interface SenderEvents {
   /** Requests a call of `flush` at the end of this event-loop tick. */
   needsFlush(): void;
-  onDataSent(): void;
+  onDataSent(bytes: number): void;
   /** The stream's complete response has been sent. */
   onResponseSent(stream: H2Stream): void;
 }
@@ -75,7 +75,7 @@ export class Sender {
     sendWindow.availableBytes -= bytes;
     this.window.availableBytes -= bytes;
     this.output.message(stream.id, message);
-    this.#events.onDataSent();
+    this.#events.onDataSent(bytes);
     return true;
   }
 
@@ -144,7 +144,7 @@ export class Sender {
     sendWindow.availableBytes -= bytes;
     this.window.availableBytes -= bytes;
     this.output.message(stream.id, message);
-    this.#events.onDataSent();
+    this.#events.onDataSent(bytes);
     return true;
   }
 
@@ -164,7 +164,7 @@ export class Sender {
     this.output.frameHeader(bytes, FrameType.DATA, 0, stream.id);
     stream.take(bytes, (chunk, start, end) => this.output.bytesOf(chunk, start, end));
     this.#sent.push(stream);
-    this.#events.onDataSent();
+    this.#events.onDataSent(bytes);
     return true;
   }
 }

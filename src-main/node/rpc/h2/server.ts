@@ -133,6 +133,7 @@ class H2Server implements RpcServer {
     if (this.#stopped !== undefined) socket.destroy();
     if (socket.destroyed) return;
     const connection = new H2Connection(socket, {
+      minPingIntervalMs: this.#options.minPingIntervalMs,
       logger: this.#options.logger,
       maxStreams: this.#options.maxStreamsPerConnection ?? DEFAULT_MAX_STREAMS_PER_CONNECTION,
       commonName,

@@ -1,0 +1,33 @@
+import { expect, it, vi } from 'vitest';
+import { BANDWIDTH_PROBE, BandwidthProbe } from './bandwidth-probe.ts';
+import { PingPolicy } from './ping-policy.ts';
+
+it.each([
+  { intervalMs: 60_000, hasCalls: false, responds: false, violations: [4] },
+  { intervalMs: 4_999, hasCalls: true, responds: false, violations: [4] },
+  { intervalMs: 5_000, hasCalls: true, responds: false, violations: [] },
+  { intervalMs: 1, hasCalls: false, responds: true, violations: [] },
+])("applies etcd's keepalive policy to %o", ({ intervalMs, hasCalls, responds, violations }) => {
+  const policy = new PingPolicy();
+  const reported = [1, 2, 3, 4, 5, 6, 7, 8].filter((ping) => {
+    if (responds) policy.onResponse();
+    return policy.onPing(ping * intervalMs, hasCalls);
+  });
+  expect(reported).toEqual(violations);
+});
+
+it('holds a bandwidth probe only while responses are small', () => {
+  const acknowledge = vi.fn();
+  const probe = new BandwidthProbe(acknowledge);
+  expect(probe.take(Buffer.alloc(8))).toBe(false);
+  probe.onDataSent(300);
+  expect(probe.take(BANDWIDTH_PROBE)).toBe(true);
+  probe.releaseIfDue();
+  expect(acknowledge).toHaveBeenCalledTimes(0);
+  probe.onDataSent(40_000);
+  probe.releaseIfDue();
+  expect(acknowledge).toHaveBeenCalledTimes(1);
+  probe.onDataSent(40_000);
+  probe.take(BANDWIDTH_PROBE);
+  expect(acknowledge).toHaveBeenCalledTimes(2);
+});

@@ -106,6 +106,14 @@ export interface StateReads {
   compacted(revision: number): Promise<void>;
 }
 
+/** A read barrier that began after a request arrived. */
+export interface PassedBarrier {
+  /** The term whose leader confirmed it. */
+  readonly term: number;
+  /** A committed index that is at least the barrier's read index. */
+  readonly index: number;
+}
+
 /** Whether this run of a member has caught up with the cluster once. */
 export interface CatchUpState {
   readonly isDone: boolean;
@@ -148,9 +156,9 @@ export interface Backend {
   linearizableRead(caller?: Caller): Promise<void>;
   /**
    * Renews a lease; a follower forwards the request to the leader. Returns the granted TTL in seconds, or 0 if the
-   * lease is unknown or expired.
+   * lease is unknown or expired. A barrier saves the leader from confirming its leadership again.
    */
-  leaseRenew(id: bigint, signal?: AbortSignal): Promise<number>;
+  leaseRenew(id: bigint, barrier?: PassedBarrier): Promise<number>;
   /** Returns the remaining and granted TTL in seconds, by the leader's clock, or undefined for an unknown lease. */
   leaseTimeToLive(
     id: bigint,

@@ -86,13 +86,37 @@ describe('keepalive', () => {
     expect(stream.received[0]?.header?.revision).toBe(10);
   });
 
+  it('shares one barrier among the requests that have arrived, and responds in order', async () => {
+    const { backend, caller } = setUp();
+    const pending: (() => void)[] = [];
+    backend.leaseRenew = () => new Promise((resolve) => pending.push(() => resolve(60)));
+    const stream = caller.bidi(LeaseService.leaseKeepAlive);
+    const ids = Array.from({ length: 100 }, (_, i) => BigInt(i + 1));
+    for (const ID of ids) stream.send({ ID });
+    stream.halfClose();
+    await new Promise(setImmediate);
+    expect(pending).toHaveLength(ids.length);
+    for (const renew of pending.reverse()) renew();
+    await stream.ended;
+    expect(backend.asked).toEqual(['linearizableRead']);
+    expect(stream.received.map(({ ID }) => ID)).toEqual(ids);
+  });
+
+  it('stops reading requests once a full batch is waiting', () => {
+    const stream = setUp().caller.bidi(LeaseService.leaseKeepAlive);
+    for (let i = 0; i < 5000; i++) stream.send({ ID: 5n });
+    expect(stream.paused).toBe(true);
+    stream.cancel();
+  });
+
   it('asks for no more while the client does not read', async () => {
     const { backend, caller } = setUp();
     const stream = caller.bidi(LeaseService.leaseKeepAlive);
     stream.full = true;
-    for (const ID of [5n, 6n]) stream.send({ ID });
-    stream.halfClose();
+    stream.send({ ID: 5n });
     while (stream.received.length < 1) await new Promise(setImmediate);
+    stream.send({ ID: 6n });
+    stream.halfClose();
     for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
     expect(backend.asked).toEqual(['linearizableRead', 'leaseRenew 5']);
     stream.drain();

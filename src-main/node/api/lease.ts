@@ -20,8 +20,9 @@ import {
   unary,
 } from '../rpc/service.ts';
 import type { Authenticator } from './authenticator.ts';
-import type { Backend, Caller } from './backend.ts';
+import type { Backend, Caller, PassedBarrier } from './backend.ts';
 import type { Guard } from './guard.ts';
+import { StreamWriter } from './stream-writer.ts';
 
 export function leaseService(
   backend: Backend,
@@ -100,30 +101,37 @@ class LeaseApi {
     return { header: this.#backend.header(revision) };
   }
 
-  /** Handles one request at a time, which keeps responses in order and bounds the stream's memory. */
+  /** Renews all the leases whose requests have arrived after one shared read barrier, and responds in order. */
   async keepAlive(
     requests: RequestStream<LeaseKeepAliveRequest>,
     responses: ResponseSink<LeaseKeepAliveResponse>,
     context: CallContext,
   ): Promise<void> {
-    const { signal } = context;
-    let drained = (): void => {};
-    responses.onDrain(() => drained());
-    signal.addEventListener('abort', () => drained(), { once: true });
-    for await (const { ID } of requests) {
-      // The leader renews without checking permissions, and they may have changed since the previous request.
-      await this.#backend.linearizableRead();
-      // The header is built before the renewal, so that its revision is not later. Otherwise a client could mistake a
+    const writer = new StreamWriter(responses, context.signal);
+    for await (const batch of requests) {
+      // The leader renews without checking permissions, and they may have changed since the previous batch.
+      const barrier = await this.#passBarrier();
+      // The header is built before the renewals, so that its revision is not later. Otherwise a client could mistake a
       // later revocation for an earlier one.
       const header = this.#backend.header();
-      await this.#checkRenewal(ID, context);
-      // The signal is omitted, because each renewal would leave a listener on the long-lived stream.
-      const TTL = await this.#backend.leaseRenew(ID);
-      const drain = new Promise<void>((resolve) => {
-        drained = resolve;
+      // Authentication may have been enabled after the stream was opened.
+      if (this.#authenticator.isEnabled) await this.#authenticator.resolveToken(context);
+      const renewals = batch.map(async ({ ID }) => {
+        if (this.#authenticator.isEnabled) await this.#checkRenewal(ID, context);
+        return { header, ID, TTL: await this.#backend.leaseRenew(ID, barrier) };
       });
-      if (!responses.write({ header, ID, TTL })) await drain;
+      // The first failure closes the stream, so later ones are never awaited.
+      void Promise.allSettled(renewals);
+      for (const renewal of renewals) await writer.write(await renewal);
     }
+  }
+
+  /** Takes a read barrier. Returns undefined if the term changed, because either leader may have confirmed it. */
+  async #passBarrier(): Promise<PassedBarrier | undefined> {
+    const term = this.#backend.header().raftTerm;
+    await this.#backend.linearizableRead();
+    if (this.#backend.header().raftTerm !== term) return undefined;
+    return { term, index: this.#backend.state.appliedIndex };
   }
 
   async timeToLive(
@@ -161,9 +169,6 @@ class LeaseApi {
 
   /** Renewing a lease keeps its keys alive, so it needs write permission on them, as revoking does. */
   async #checkRenewal(id: bigint, context: CallContext): Promise<void> {
-    if (!this.#authenticator.isEnabled) return;
-    // Authentication may have been enabled after the stream was opened.
-    await this.#authenticator.resolveToken(context);
     const principal = this.#authenticator.of(context);
     const { access } = this.#backend.state;
     access.requireUser(principal);

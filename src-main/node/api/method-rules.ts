@@ -55,7 +55,7 @@ const RULES: Readonly<Record<string, MethodRule>> = {
     ...KEYS,
     acceptsStale: (request) => isSerializable(TxnRequest.decode(request)),
   },
-  // These two streams take a read barrier for each request.
+  // These two streams take their own read barriers, which their requests share.
   '/etcdserverpb.Watch/Watch': KEYS,
   '/etcdserverpb.Lease/LeaseKeepAlive': KEYS,
   '/etcdserverpb.Lease/LeaseGrant': { callers: 'users', needs: 'barrierWithAuth' },

@@ -111,6 +111,64 @@ it('a signed token from before a change of users makes no watch', async () => {
   stream.cancel();
 });
 
+/** Makes read barriers wait. The returned function passes those that have begun, and returns their number. */
+function holdBarriers(): () => Promise<number> {
+  const pending: (() => void)[] = [];
+  backend.linearizableRead = () => new Promise((resolve) => pending.push(resolve));
+  return async () => {
+    await settled();
+    const passed = pending.splice(0);
+    for (const pass of passed) pass();
+    await settled();
+    return passed.length;
+  };
+}
+
+it('watches share a barrier only if they arrived before it began', async () => {
+  const passBarriers = holdBarriers();
+  const stream = caller.bidi(WatchService.watch, { token });
+  for (const key of ['a/1', 'denied', 'a/2']) stream.send(create(key));
+  await settled();
+  stream.send(create('a/3'));
+  expect(stream.received).toEqual([]);
+  expect(await passBarriers()).toBe(1);
+  expect(stream.received.map(({ watchId }) => Number(watchId))).toEqual([0, -1, 1]);
+  expect(await passBarriers()).toBe(1);
+  expect(stream.received).toHaveLength(4);
+  stream.cancel();
+});
+
+it.each([
+  ['nothing changed', () => {}, 'a/2'],
+  ['the permission was revoked', takeAway, 'permission denied'],
+  [
+    'the password changed',
+    () =>
+      backend.machine.do('userChangePassword', { name: 'ann', password: '', hashedPassword: '' }),
+    'invalid auth token',
+  ],
+])(
+  'a later watch is acknowledged first, and gets its outcome after a barrier: %s',
+  async (_, change, outcome) => {
+    const passBarriers = holdBarriers();
+    const stream = caller.bidi(WatchService.watch, { token });
+    stream.send(create('a/1'));
+    await passBarriers();
+    stream.send(create('a/2'));
+    backend.machine.put('a/2');
+    backend.machine.tasks.drain();
+    expect(stream.received.map(({ created }) => created)).toEqual([true, true]);
+    change();
+    await passBarriers();
+    backend.machine.tasks.drain();
+    const seen = stream.received
+      .slice(2)
+      .map(({ events, cancelReason }) => cancelReason || String(events[0]?.kv?.key));
+    expect(seen).toEqual([expect.stringContaining(outcome)]);
+    stream.cancel();
+  },
+);
+
 it('a lease is no longer renewed', async () => {
   backend.machine.grant(5n);
   backend.machine.put('a/1', '', { lease: 5n });

@@ -8,13 +8,15 @@ import {
 } from '../../proto/etcd/rpc.ts';
 import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
-import type { WatchBatch, WatchEvent, Watcher, WatchSink, WatchSpec } from '../mvcc/types.ts';
+import type { WatchBatch, WatchEvent, WatchSpec } from '../mvcc/types.ts';
 import { GRPC_OVERHEAD_BYTES } from '../rpc/server.ts';
 import type { RequestStream, ResponseSink } from '../rpc/service.ts';
 import type { Backend, CurrentPrincipal } from './backend.ts';
+import { BarrierQueue } from './barrier-queue.ts';
 import type { ApiDeps } from './deps.ts';
 import { grpcError } from './errors.ts';
 import type { SharedWatchResponse, WatchId } from './watch-codec.ts';
+import { Entry, type EntryOwner } from './watch-entry.ts';
 import { fragmentEvents } from './watch-fragment.ts';
 import { refusalText, watchRefusal } from './watch-permissions.ts';
 
@@ -26,7 +28,6 @@ const MAX_WATCHERS_PER_STREAM = 100_000;
 
 /** The retry interval of a progress request while a watcher is catching up. */
 const PROGRESS_RETRY_MS = 100;
-const BARRIER_RETRY_MS = 100;
 
 /** etcd's messages (server/storage/mvcc/watcher.go). A rejected watcher is created and cancelled in one response. */
 const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
@@ -39,59 +40,6 @@ const NO_EVENTS: readonly WatchEvent[] = [];
 interface Caller {
   principal?: Principal | undefined;
   refusal?: string;
-}
-
-/** The callbacks from an entry to its stream. */
-interface EntryOwner {
-  delivered(entry: Entry, batch: WatchBatch): boolean;
-  compacted(entry: Entry, revision: number): void;
-}
-
-/**
- * One watcher of a stream. It is also the hub's sink, because an extra object per watcher would slow down every event.
- */
-class Entry implements WatchSink {
-  readonly id: WatchId;
-  readonly fragment: boolean;
-  readonly progressNotify: boolean;
-  readonly startRevision: number;
-  readonly spec: WatchSpec;
-  /** The user whose permissions apply; undefined for an anonymous watcher. */
-  readonly user: string | undefined;
-  /** The value of `AccessTable.changes` when the permissions were last checked. */
-  seenChanges: number;
-  /** Undefined until it is registered with the hub. */
-  watcher: Watcher | undefined;
-  /** True if nothing was sent since the progress timer last fired, so a notification is due. */
-  idle = true;
-  /** True once cancelled or compacted. */
-  closed = false;
-  readonly #owner: EntryOwner;
-
-  constructor(
-    owner: EntryOwner,
-    id: WatchId,
-    request: WatchCreateRequest,
-    { spec, user, changes }: { spec: WatchSpec; user: string | undefined; changes: number },
-  ) {
-    this.#owner = owner;
-    this.spec = spec;
-    this.user = user;
-    this.seenChanges = changes;
-    this.id = id;
-    this.fragment = request.fragment;
-    this.progressNotify = request.progressNotify;
-    this.startRevision = request.startRevision;
-  }
-
-  deliver(batch: WatchBatch): boolean {
-    // A batch for a watcher that was just cancelled counts as delivered.
-    return this.closed || this.#owner.delivered(this, batch);
-  }
-
-  compacted(revision: number): void {
-    if (!this.closed) this.#owner.compacted(this, revision);
-  }
 }
 
 /**
@@ -112,8 +60,9 @@ export class WatchStream implements EntryOwner {
   #nextId = 0;
   /** True while the sink is full. No request is read and no watcher delivers. */
   #blocked = false;
-  /** True while a create request waits for its read barrier. */
-  #opening = false;
+  readonly #barriers: BarrierQueue;
+  /** The requests that wait for a barrier. Later ones wait behind them, because they may refer to the new watchers. */
+  #queuedRequests = 0;
   #isClosed = false;
   #progressRequested = false;
   #cancelProgressTimer: (() => void) | undefined;
@@ -133,12 +82,14 @@ export class WatchStream implements EntryOwner {
     this.#requests = requests;
     this.#responses = responses;
     this.#maxFragmentBytes = backend.limits.maxRequestBytes + GRPC_OVERHEAD_BYTES;
+    this.#barriers = new BarrierQueue(backend, deps.clock, () => this.#resume());
     responses.onDrain(() => this.#drained());
-    requests.onMessage((request) => this.#handle(request));
+    requests.onMessage((request, bytes = 0) => this.#receive(request, bytes));
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#barriers.close();
     this.#cancelProgressTimer?.();
     this.#cancelProgressRetry?.();
     this.#held.clear();
@@ -149,11 +100,26 @@ export class WatchStream implements EntryOwner {
     this.#entries.clear();
   }
 
+  #receive(request: WatchRequest, bytes: number): void {
+    const { requestUnion } = request;
+    if (this.#queuedRequests > 0) this.#enqueue(request, bytes);
+    else if (requestUnion?.$case !== 'createRequest' || !this.#needsBarrier) this.#handle(request);
+    else if (!this.#createBeforeBarrier(requestUnion.value, bytes)) this.#enqueue(request, bytes);
+    if (this.#barriers.isFull) this.#requests.pause();
+  }
+
+  #enqueue(request: WatchRequest, bytes: number): void {
+    this.#queuedRequests++;
+    this.#barriers.add(bytes, () => {
+      this.#queuedRequests--;
+      this.#handle(request);
+    });
+  }
+
   #handle({ requestUnion }: WatchRequest): void {
     switch (requestUnion?.$case) {
       case 'createRequest':
-        if (this.#needsBarrier) this.#createAfterRead(requestUnion.value);
-        else this.#create(requestUnion.value);
+        this.#create(requestUnion.value);
         break;
       case 'cancelRequest':
         this.#cancel(requestUnion.value);
@@ -175,27 +141,30 @@ export class WatchStream implements EntryOwner {
     return this.#backend.isStateless === true || this.#users.isUsed;
   }
 
-  #createAfterRead(request: WatchCreateRequest): void {
-    const tryAgain = () => {
-      this.#deps.clock.setTimer(BARRIER_RETRY_MS, () => {
-        if (!this.#isClosed) this.#createAfterRead(request);
-      });
-    };
-    this.#pause();
-    this.#backend.linearizableRead().then(() => this.#createAndResume(request), tryAgain);
-  }
-
-  /** Pauses the request stream during a barrier, because the next request may refer to the new watcher. */
-  #pause(): void {
-    this.#opening = true;
-    this.#requests.pause();
-  }
-
-  #createAndResume(request: WatchCreateRequest): void {
-    if (this.#isClosed) return;
-    this.#opening = false;
-    this.#create(request);
-    if (!this.#blocked) this.#requests.resume();
+  /**
+   * Acknowledges a watcher that this member's own copy permits, but delivers nothing until a barrier has confirmed the
+   * permission. etcd's Go client creates one watcher at a time, so each would otherwise cost a quorum round trip. Returns
+   * false if the request must wait, as the first one of a stream does.
+   */
+  #createBeforeBarrier(request: WatchCreateRequest, bytes: number): boolean {
+    if (this.#backend.isStateless === true || !this.#barriers.hasQuorum) return false;
+    const { state } = this.#backend;
+    const spec = watchSpec({
+      ...request,
+      startRevision: request.startRevision || state.revision + 1,
+    });
+    const caller = this.#caller();
+    if (this.#refusal(request, spec, caller) !== undefined) return false;
+    const entry = this.#acknowledge(request, spec, caller);
+    this.#barriers.add(bytes, () => {
+      if (entry.closed) return;
+      const { principal, refusal } =
+        entry.seenChanges === this.#users.changes ? caller : this.#caller();
+      const reason = refusal ?? watchRefusal(state, principal, spec);
+      if (reason === undefined) this.#register(entry);
+      else this.#revoke(entry, reason);
+    });
+    return true;
   }
 
   #create(request: WatchCreateRequest): void {
@@ -206,6 +175,11 @@ export class WatchStream implements EntryOwner {
       this.#send({ watchId: NO_WATCH_ID, created: true, canceled: true, cancelReason: refusal });
       return;
     }
+    // Acknowledged before registering with the hub, so that no event overtakes the response.
+    this.#register(this.#acknowledge(request, spec, caller));
+  }
+
+  #acknowledge(request: WatchCreateRequest, spec: WatchSpec, caller: Caller): Entry {
     const id = request.watchId === 0n ? this.#freeId() : watchIdOf(request);
     const entry = new Entry(this, id, request, {
       spec,
@@ -213,9 +187,12 @@ export class WatchStream implements EntryOwner {
       changes: this.#users.changes,
     });
     this.#entries.set(entry.id, entry);
-    // Sent before registering with the hub, so that no event overtakes this response.
     this.#send({ watchId: entry.id, created: true });
-    entry.watcher = this.#backend.state.hub.watch(spec, entry);
+    return entry;
+  }
+
+  #register(entry: Entry): void {
+    entry.watcher = this.#backend.state.hub.watch(entry.spec, entry);
     if (entry.progressNotify) this.#startProgressTimer();
   }
 
@@ -274,10 +251,14 @@ export class WatchStream implements EntryOwner {
         : { user, authRevision: this.#users.revision, isMember: false };
     const cancelReason = watchRefusal(this.#backend.state, principal, spec);
     if (cancelReason === undefined) return true;
+    this.#revoke(entry, cancelReason);
+    return false;
+  }
+
+  #revoke(entry: Entry, cancelReason: string): void {
     entry.watcher?.cancel();
     this.#forget(entry);
     this.#send({ watchId: entry.id, canceled: true, cancelReason });
-    return false;
   }
 
   #forget(entry: Entry): void {
@@ -339,8 +320,12 @@ export class WatchStream implements EntryOwner {
       this.#held.delete(entry);
       entry.watcher?.resume();
     }
-    if (this.#blocked) return;
-    if (!this.#opening) this.#requests.resume();
+    this.#resume();
+  }
+
+  #resume(): void {
+    if (this.#blocked || this.#isClosed) return;
+    if (!this.#barriers.isFull) this.#requests.resume();
     this.#sendProgress();
   }
 

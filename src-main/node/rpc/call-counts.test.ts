@@ -36,7 +36,7 @@ test('of a stream every message counts, and a client that leaves has cancelled i
   const { client } = await serve(
     [
       bidi(Chat, async (requests, responses) => {
-        for await (const text of requests) responses.write(text);
+        for await (const batch of requests) for (const text of batch) responses.write(text);
       }),
     ],
     { counts },

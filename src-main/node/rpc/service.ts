@@ -60,10 +60,13 @@ export interface CallContext {
   readonly isCongested?: boolean;
 }
 
-/** Messages from the client, in order. Consumed either by `onMessage` or by iterating, not both. */
-export interface RequestStream<Request> extends AsyncIterable<Request> {
-  /** Starts the flow of messages. An exception in the listener fails the call like one in a handler. */
-  onMessage(listener: (request: Request) => void): void;
+/** Messages from the client, in order. Consumed either by `onMessage` or by iterating over batches, not both. */
+export interface RequestStream<Request> extends AsyncIterable<Request[]> {
+  /**
+   * Starts the flow of messages. A decoded message comes with its encoded size. An exception in the listener fails the
+   * call like one in a handler.
+   */
+  onMessage(listener: (request: Request, encodedBytes?: number) => void): void;
   /** The client has sent its last message (half-close). Not called when the call is aborted. */
   onEnd(listener: () => void): void;
   /** Stops reading messages. Those already received are delivered after `resume`. */
@@ -211,12 +214,13 @@ function decodingStream<Request>(
   stream: RequestStream<Buffer>,
 ): RequestStream<Request> {
   return {
-    onMessage: (listener) => stream.onMessage((bytes) => listener(decode(descriptor, bytes))),
+    onMessage: (listener) =>
+      stream.onMessage((bytes) => listener(decode(descriptor, bytes), bytes.length)),
     onEnd: (listener) => stream.onEnd(listener),
     pause: () => stream.pause(),
     resume: () => stream.resume(),
     async *[Symbol.asyncIterator]() {
-      for await (const bytes of stream) yield decode(descriptor, bytes);
+      for await (const batch of stream) yield batch.map((bytes) => decode(descriptor, bytes));
     },
   };
 }

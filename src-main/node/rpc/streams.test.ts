@@ -38,7 +38,7 @@ describe('streams', () => {
   it('talks both ways by iteration, and ends when the client half-closes', async () => {
     const { client } = await serve([
       bidi(Chat, async (requests, responses) => {
-        for await (const text of requests) responses.write(`<${text}>`);
+        for await (const batch of requests) for (const text of batch) responses.write(`<${text}>`);
         responses.write('bye');
       }),
     ]);

@@ -9,6 +9,7 @@ import type {
   InspectBackend,
   NodeLimits,
   NodeStatus,
+  PassedBarrier,
   StateSnapshot,
 } from '../api/backend.ts';
 import { LocalReads } from '../api/local-reads.ts';
@@ -150,8 +151,8 @@ export class NodeServer implements Backend, InspectBackend {
     return this.#group.linearizableRead();
   }
 
-  leaseRenew(id: bigint, signal?: AbortSignal): Promise<number> {
-    return this.#parts.leases.renew(id, signal);
+  leaseRenew(id: bigint, barrier?: PassedBarrier): Promise<number> {
+    return this.#parts.leases.renew(id, barrier);
   }
 
   leaseTimeToLive(

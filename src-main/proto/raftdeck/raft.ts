@@ -165,6 +165,9 @@ export interface PeerCall {
   leaseId: bigint;
   memberId: bigint;
   revision: number;
+  /** LEASE_RENEW: the term and index of a read barrier that began after the client's request arrived, or 0. */
+  barrierTerm: number;
+  barrierIndex: number;
 }
 
 export const PeerCall_Kind = {
@@ -1215,7 +1218,7 @@ export const PeerFrame: MessageFns<PeerFrame> = {
 };
 
 function createBasePeerCall(): PeerCall {
-  return { id: 0, kind: 0, leaseId: 0n, memberId: 0n, revision: 0 };
+  return { id: 0, kind: 0, leaseId: 0n, memberId: 0n, revision: 0, barrierTerm: 0, barrierIndex: 0 };
 }
 
 export const PeerCall: MessageFns<PeerCall> = {
@@ -1246,6 +1249,18 @@ export const PeerCall: MessageFns<PeerCall> = {
         throw new globalThis.Error("value provided for field BigInt(message.revision) of type int64 too large");
       }
       writer.uint32(40).int64(BigInt(message.revision));
+    }
+    if (message.barrierTerm !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.barrierTerm)) !== BigInt(message.barrierTerm)) {
+        throw new globalThis.Error("value provided for field BigInt(message.barrierTerm) of type uint64 too large");
+      }
+      writer.uint32(48).uint64(BigInt(message.barrierTerm));
+    }
+    if (message.barrierIndex !== 0) {
+      if (BigInt.asUintN(64, BigInt(message.barrierIndex)) !== BigInt(message.barrierIndex)) {
+        throw new globalThis.Error("value provided for field BigInt(message.barrierIndex) of type uint64 too large");
+      }
+      writer.uint32(56).uint64(BigInt(message.barrierIndex));
     }
     return writer;
   },
@@ -1303,6 +1318,22 @@ export const PeerCall: MessageFns<PeerCall> = {
             message.revision = longToNumber(reader.int64());
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.barrierTerm = longToNumber(reader.uint64());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.barrierIndex = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1325,6 +1356,8 @@ export const PeerCall: MessageFns<PeerCall> = {
     message.leaseId = (object.leaseId !== undefined && object.leaseId !== null) ? BigInt(object.leaseId) : 0n;
     message.memberId = (object.memberId !== undefined && object.memberId !== null) ? BigInt(object.memberId) : 0n;
     message.revision = object.revision ?? 0;
+    message.barrierTerm = object.barrierTerm ?? 0;
+    message.barrierIndex = object.barrierIndex ?? 0;
     return message;
   },
 };

@@ -41,7 +41,7 @@ const SERVICES = [
     for (let i = 0; i < Math.min(Number(text) || 0, MAX_COUNT); i++) responses.write(`${i}`);
   }),
   bidi(Chat, async (requests, responses) => {
-    for await (const text of requests) responses.write(text);
+    for await (const batch of requests) for (const text of batch) responses.write(text);
   }),
 ];
 

@@ -25,12 +25,12 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: LEASE_TIMES,
-        find: '      if (this.#keeper.leading) await this.#deps.confirmLeadership();\n',
+        find: '      if (this.#needsConfirmation(call)) await this.#deps.confirmLeadership();\n',
         replace: '',
       },
       {
         file: 'src-main/node/api/lease.ts',
-        find: '      await this.#backend.linearizableRead();\n',
+        find: '    await this.#backend.linearizableRead();\n',
         replace: '',
       },
     ],

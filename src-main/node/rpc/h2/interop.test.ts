@@ -1,4 +1,4 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Metadata } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
+import { has, programPath } from '../../../../test/support/programs/find.mjs';
 import { seededRandom } from '../../../base/prng.ts';
 import { bidi, unary } from '../service.ts';
 import { RpcError, RpcStatus } from '../status.ts';
@@ -14,7 +15,6 @@ import { MAX_FRAME_BYTES } from './limits.ts';
 import { grpcMessage } from './testing/raw-client.ts';
 
 const run = promisify(execFile);
-const has = (tool: string): boolean => spawnSync(tool, ['--version']).status === 0;
 
 afterEach(stopAll);
 
@@ -75,14 +75,14 @@ describe('clients that we did not write', () => {
   it.skipIf(!has('curl'))('speaks to curl', async () => {
     const { port } = await serve([]);
     const args = ['-sS', '--http2-prior-knowledge', '-o', '-', '-D', '-'];
-    const { stdout } = await run('curl', [...args, `http://127.0.0.1:${port}/health`]);
+    const { stdout } = await run(programPath('curl'), [...args, `http://127.0.0.1:${port}/health`]);
     expect(stdout).toMatch(/^HTTP\/2 405/);
     expect(stdout).toContain('grpc-status: 13');
   });
 
   it.skipIf(!has('nghttp'))('speaks to nghttp', async () => {
     const { port } = await serve([]);
-    const { stdout } = await run('nghttp', ['-nv', `http://127.0.0.1:${port}/health`]);
+    const { stdout } = await run(programPath('nghttp'), ['-nv', `http://127.0.0.1:${port}/health`]);
     expect(stdout).toContain(':status: 405');
   });
 
@@ -95,7 +95,7 @@ describe('clients that we did not write', () => {
       // Sends padded headers that span several frames, with a priority tree.
       const args = ['-v', '-b', '100', '--weight=99', '--continuation', '-d', join(dir, 'body')];
       const url = `http://127.0.0.1:${port}${Say.path}`;
-      const { stdout } = await run('nghttp', [...args, ...headers, url]);
+      const { stdout } = await run(programPath('nghttp'), [...args, ...headers, url]);
       // nghttp logs the size of the entire block. The bytes beyond one frame were sent in CONTINUATION frames.
       const sent = Number(/send HEADERS frame <length=(\d+)/.exec(stdout)?.[1]);
       expect(sent).toBeGreaterThan(MAX_FRAME_BYTES);
@@ -115,7 +115,7 @@ describe('clients that we did not write', () => {
       const headers = ['content-type: application/grpc', 'te: trailers'].flatMap((h) => ['-H', h]);
       const load = ['-n', '3000', '-c', '5', '-m', '20', '-d', join(dir, 'body')];
       const url = `http://127.0.0.1:${port}${Say.path}`;
-      const { stdout } = await run('h2load', [...load, ...headers, url]);
+      const { stdout } = await run(programPath('h2load'), [...load, ...headers, url]);
       expect(stdout).toContain('3000 succeeded, 0 failed, 0 errored, 0 timeout');
       expect(stdout).toContain('3000 2xx');
     } finally {

@@ -51,7 +51,7 @@ export class BufferedRequests implements RequestStream<Buffer> {
     this.#deliver();
   }
 
-  [Symbol.asyncIterator](): AsyncGenerator<Buffer> {
+  [Symbol.asyncIterator](): AsyncGenerator<Buffer[]> {
     return iterate(this, this.#host.context.signal);
   }
 

@@ -45,6 +45,10 @@ export class LeaseKeeper {
     return this.#term !== undefined;
   }
 
+  leadsIn(term: number): boolean {
+    return this.#term === term;
+  }
+
   /** Call this on becoming leader. Every lease restarts with its remaining TTL plus `extendMs`. */
   promote(term: number, state: StateMachine, extendMs: number): void {
     if (this.#term === term) return;

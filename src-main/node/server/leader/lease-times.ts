@@ -2,12 +2,13 @@ import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { PeerCall, PeerCall_Kind, type PeerReply } from '../../../proto/raftdeck/raft.ts';
+import type { PassedBarrier } from '../../api/backend.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
 import { LeaseClock, minimumTtlSeconds } from '../../lease/expiry.ts';
 import type { MemberEvents } from '../../metrics/member-events.ts';
 import { firstId } from '../group/first-id.ts';
-import { type PeerCalls, replyTo } from '../peers/peer-calls.ts';
+import { type PeerCalls, type PeerRequest, replyTo } from '../peers/peer-calls.ts';
 import { LeaseKeeper, type ProposeInTerm } from './lease-keeper.ts';
 
 /** After this long without a response the request is retried, perhaps at another leader. */
@@ -64,8 +65,13 @@ export class LeaseTimes {
   }
 
   /** Returns the new TTL in seconds, or 0 if the lease does not exist. */
-  async renew(id: bigint, signal?: AbortSignal): Promise<number> {
-    const reply = await this.#ask(PeerCall_Kind.LEASE_RENEW, id, signal);
+  async renew(id: bigint, barrier?: PassedBarrier): Promise<number> {
+    const reply = await this.#ask({
+      kind: PeerCall_Kind.LEASE_RENEW,
+      leaseId: id,
+      barrierTerm: barrier?.term ?? 0,
+      barrierIndex: barrier?.index ?? 0,
+    });
     return reply.found ? reply.ttl : 0;
   }
 
@@ -73,7 +79,7 @@ export class LeaseTimes {
     id: bigint,
     signal?: AbortSignal,
   ): Promise<{ ttl: number; grantedTtl: number } | undefined> {
-    const reply = await this.#ask(PeerCall_Kind.LEASE_TIME_TO_LIVE, id, signal);
+    const reply = await this.#ask({ kind: PeerCall_Kind.LEASE_TIME_TO_LIVE, leaseId: id }, signal);
     return reply.found ? { ttl: reply.ttl, grantedTtl: reply.grantedTtl } : undefined;
   }
 
@@ -83,7 +89,7 @@ export class LeaseTimes {
    */
   async answer(call: PeerCall): Promise<PeerReply> {
     try {
-      if (this.#keeper.leading) await this.#deps.confirmLeadership();
+      if (this.#needsConfirmation(call)) await this.#deps.confirmLeadership();
       if (!this.#keeper.leading) return replyTo(call, { notLeader: true });
       if (call.kind === PeerCall_Kind.LEASE_RENEW) return await this.#renew(call);
     } catch (error) {
@@ -94,6 +100,12 @@ export class LeaseTimes {
     }
     const left = this.#leases.timeToLive(call.leaseId);
     return replyTo(call, left === undefined ? {} : { found: true, ...left });
+  }
+
+  /** A barrier that this leader confirmed and has applied proves all that another round would. */
+  #needsConfirmation({ barrierTerm, barrierIndex }: PeerCall): boolean {
+    if (!this.#keeper.leading) return false;
+    return !this.#keeper.leadsIn(barrierTerm) || this.#deps.state.appliedIndex < barrierIndex;
   }
 
   /** As in etcd, "not found" is returned only once the lease is revoked, and a renewal survives a change of leader. */
@@ -126,16 +138,18 @@ export class LeaseTimes {
   }
 
   /** Retries until a leader responds or the request times out. */
-  async #ask(kind: PeerCall_Kind, leaseId: bigint, signal?: AbortSignal): Promise<PeerReply> {
+  async #ask(request: PeerRequest, signal?: AbortSignal): Promise<PeerReply> {
     const { clock, calls, requestTimeoutMs, leader } = this.#deps;
     const deadline = clock.nowMs() + requestTimeoutMs;
     while (clock.nowMs() < deadline && signal?.aborted !== true) {
       if (this.#stopped) throw nodeError('Stopped');
       const to = leader();
       let reply: PeerReply | undefined;
-      if (this.#keeper.leading) reply = await this.answer(PeerCall.fromPartial({ kind, leaseId }));
-      else if (to !== 0n) reply = await calls.ask(to, { kind, leaseId }, CALL_TIMEOUT_MS);
+      if (this.#keeper.leading) reply = await this.answer(PeerCall.fromPartial(request));
+      else if (to !== 0n && !calls.isFull) reply = await calls.ask(to, request, CALL_TIMEOUT_MS);
       if (reply !== undefined && !reply.notLeader) return reply;
+      // The barrier may be seconds old by a later attempt, and clients count the TTL from the response.
+      request.barrierTerm = 0;
       await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
     }
     throw nodeError(leader() === 0n ? 'NoLeader' : 'Timeout');

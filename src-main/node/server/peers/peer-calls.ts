@@ -29,9 +29,13 @@ export class PeerCalls {
     this.#send = send;
   }
 
+  get isFull(): boolean {
+    return this.#pending.size >= MAX_PENDING_CALLS;
+  }
+
   /** Sends one request without retries. Resolves with undefined on a timeout. Rejects with TooManyRequests. */
   ask(to: bigint, question: PeerRequest, timeoutMs: number): Promise<PeerReply | undefined> {
-    if (this.#pending.size >= MAX_PENDING_CALLS) {
+    if (this.isFull) {
       return Promise.reject(nodeError('TooManyRequests'));
     }
     const id = this.#nextId++;

@@ -1,0 +1,66 @@
+import type { Clock } from '../../base/clock.ts';
+import { isFullBatch } from '../rpc/iterate.ts';
+import type { Backend } from './backend.ts';
+
+const RETRY_MS = 100;
+
+/**
+ * Runs a stream's tasks in order, each after a read barrier that began after it was added. The waiting tasks share one
+ * barrier, which is retried until it succeeds.
+ */
+export class BarrierQueue {
+  /** True if the latest barrier succeeded. */
+  hasQuorum = false;
+  readonly #backend: Pick<Backend, 'linearizableRead'>;
+  readonly #clock: Clock;
+  readonly #onBatchDone: () => void;
+  #tasks: { run(): void; bytes: number }[] = [];
+  #bytes = 0;
+  #isRunning = false;
+
+  constructor(backend: Pick<Backend, 'linearizableRead'>, clock: Clock, onBatchDone: () => void) {
+    this.#backend = backend;
+    this.#clock = clock;
+    this.#onBatchDone = onBatchDone;
+  }
+
+  get isFull(): boolean {
+    return isFullBatch(this.#tasks.length, this.#bytes);
+  }
+
+  /** `bytes` is the size of the request that the task retains. */
+  add(bytes: number, run: () => void): void {
+    this.#tasks.push({ run, bytes });
+    this.#bytes += bytes;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    // Starts after the other requests of the same socket read have been added.
+    void Promise.resolve().then(() => this.#run());
+  }
+
+  /** Discards the waiting tasks. */
+  close(): void {
+    this.#tasks = [];
+  }
+
+  async #run(): Promise<void> {
+    while (this.#tasks.length > 0) {
+      const count = this.#tasks.length;
+      this.hasQuorum = await this.#backend.linearizableRead().then(
+        () => true,
+        () => false,
+      );
+      if (this.hasQuorum) this.#runTasks(count);
+      else await new Promise<void>((resolve) => this.#clock.setTimer(RETRY_MS, resolve));
+    }
+    this.#isRunning = false;
+  }
+
+  #runTasks(count: number): void {
+    for (const { run, bytes } of this.#tasks.splice(0, count)) {
+      this.#bytes -= bytes;
+      run();
+    }
+    this.#onBatchDone();
+  }
+}

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { onPath } from '../../test/support/chromium.mjs';
+import { has } from '../../test/support/programs/find.mjs';
 import type { Clock } from '../base/clock.ts';
 import { AdoptedChild } from './adopted-child.ts';
 import { processInfo } from './process-info.ts';
@@ -15,7 +15,7 @@ const hasty: Clock = {
   },
 };
 
-describe.runIf(onPath('ps'))('an adopted process where start times are dear', () => {
+describe.runIf(has('ps'))('an adopted process where start times are dear', () => {
   const ended = (child: AdoptedChild) => new Promise((resolve) => child.onExit(resolve));
 
   it('has ended when its number is another one’s', async () => {

@@ -1,18 +1,14 @@
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../base/testing/free-ports.ts';
 import { passes, until } from '../base/testing/wait.ts';
+import { ETCD, hasEtcd } from '../remote/testing/etcd.ts';
 import { ClusterSupervisor } from './cluster-supervisor.ts';
 import { composeDefinition } from './definition.ts';
 import { tempDir } from './testing/fixtures.ts';
-
-const ETCD = process.env.ETCD_PATH ?? '/usr/bin/etcd';
-const hasEtcd = existsSync(ETCD);
-if (!hasEtcd) console.warn(`SKIPPED: the supervisor over real etcd, since ${ETCD} is missing`);
 
 interface Status {
   header: { member_id: string };

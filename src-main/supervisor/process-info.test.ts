@@ -2,13 +2,12 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { onPath } from '../../test/support/chromium.mjs';
-import { findShells } from '../../test/support/shells.mjs';
+import { findProgram, has } from '../../test/support/programs/find.mjs';
 import { processInfo } from './process-info.ts';
 
-const { powershell } = findShells();
+const powershell = findProgram('powershell');
 
-it.runIf(onPath('ps'))('asks ps where there is no /proc', async () => {
+it.runIf(has('ps'))('asks ps where there is no /proc', async () => {
   const own = await processInfo(process.pid, 'darwin');
   expect(own).toMatchObject({ startTime: expect.stringMatching(/ \d{4}$/), paused: false });
   expect(await processInfo(process.pid, 'darwin')).toEqual(own);

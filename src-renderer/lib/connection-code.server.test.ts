@@ -1,11 +1,11 @@
 /** Runs the copied connection snippets against a real etcd with TLS and authentication. */
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Reach } from '../../src-main/contract/clusters/summary.ts';
 import { hasOpenssl } from '../../src-main/remote/testing/certificates.ts';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
+import { has, programPath } from '../../test/support/programs/find.mjs';
 import { type ConnectionForm, connectionText } from './connection-code.ts';
 
 const plain: Reach = { endpoints: ['http://a:1', 'http://b:2'] };
@@ -13,16 +13,6 @@ const copied = (form: ConnectionForm, facts: Reach): string => {
   const { text } = connectionText(form, facts);
   return typeof text === 'string' ? text : String(text('bash'));
 };
-const PYTHON = '/usr/bin/python3';
-const hasPythonClient = (() => {
-  try {
-    execFileSync(PYTHON, ['-c', 'import etcd3'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    console.warn('SKIPPED: copied Python is not run. There is no python3-etcd3.');
-    return false;
-  }
-})();
 
 describe('connection settings', () => {
   it('are short for a plain cluster', () => {
@@ -51,8 +41,7 @@ describe('connection settings', () => {
   });
 });
 
-const GOFMT = '/usr/local/go/bin/gofmt';
-describe.skipIf(!existsSync(GOFMT))('the program in Go', () => {
+describe.skipIf(!has('gofmt'))('the program in Go', () => {
   const file = (path: string) => ({ kind: 'file' as const, path });
   const files = { ca: file('/ca'), cert: file('/cert'), key: file('/key') };
   const tls = { ...files, serverName: null, skipVerify: false };
@@ -65,7 +54,7 @@ describe.skipIf(!existsSync(GOFMT))('the program in Go', () => {
     { endpoints, tls: { ...tls, serverName: 'etcd', skipVerify: true }, user: 'root' },
   ])('is as gofmt has it', (facts) => {
     const text = copied('go', facts);
-    expect(execFileSync(GOFMT, { input: text, encoding: 'utf8' })).toBe(text);
+    expect(execFileSync(programPath('gofmt'), { input: text, encoding: 'utf8' })).toBe(text);
   });
 });
 
@@ -106,7 +95,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('what was copied', () => {
     expect(run(process.execPath, ['--input-type=module'], program)).toContain('version');
   });
 
-  it.skipIf(!hasPythonClient)('reaches the cluster as Python', () => {
-    expect(run(PYTHON, ['-c', copied('python', facts)])).toMatch(/^3\.\d+/);
+  it.skipIf(!has('python3-etcd3'))('reaches the cluster as Python', () => {
+    expect(run(programPath('python3-etcd3'), ['-c', copied('python', facts)])).toMatch(/^3\.\d+/);
   });
 });

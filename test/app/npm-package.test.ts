@@ -2,12 +2,12 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inFull } from '../support/full.ts';
-import { nodeFolder } from '../support/nodes.mjs';
+import { has, programPath } from '../support/programs/find.mjs';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { PROJECT_FILES } from './package-users.ts';
 
@@ -18,8 +18,9 @@ const tarball = () => join(home, readdirSync(home).find((name) => name.endsWith(
 const QUIET = ['--no-audit', '--no-fund'];
 
 /** Returns an environment that has only this major version of Node. */
-function withNode(major: number): NodeJS.ProcessEnv {
-  return { ...env, PATH: `${nodeFolder(major)}:/usr/bin:/bin`, HOME: home };
+function withNode(major: 22 | 24): NodeJS.ProcessEnv {
+  const folder = dirname(programPath(`node-${major}`));
+  return { ...env, PATH: `${folder}:/usr/bin:/bin`, HOME: home };
 }
 
 describe('the npm package', () => {
@@ -32,14 +33,10 @@ describe('the npm package', () => {
   });
   afterAll(() => removeDir(home));
 
-  it('runs a cluster on Node 22', () => runCluster(22));
-  it('runs a cluster on Node 24', inFull, () => runCluster(24));
+  it.runIf(has('node-22'))('runs a cluster on Node 22', () => runCluster(22));
+  it.runIf(has('node-24'))('runs a cluster on Node 24', inFull, () => runCluster(24));
 
-  async function runCluster(major: number): Promise<void> {
-    if (nodeFolder(major) === undefined) {
-      console.log(`Node ${major} is NOT FOUND, and the package is not tried on it`);
-      return;
-    }
+  async function runCluster(major: 22 | 24): Promise<void> {
     const own = withNode(major);
     const prefix = join(home, `node-${major}`);
     mkdirSync(prefix);

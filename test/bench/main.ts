@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../src-main/base/errors.ts';
-import { nodeFolder } from '../support/nodes.mjs';
+import { installFromConda } from '../support/programs/install.mjs';
 import { runAbuse } from './abuse/run.ts';
 import { HELP, parseArguments } from './arguments.ts';
 import { measureCeilings } from './ceiling.ts';
@@ -32,7 +32,9 @@ async function main(args: string[]): Promise<void> {
     return;
   }
   if (!process.versions.node.startsWith(`${wanted.node}.`)) {
-    const folder = nodeFolder(wanted.node);
+    const folder = await installFromConda(`node-${wanted.node}`, `nodejs=${wanted.node}`).catch(
+      () => undefined,
+    );
     if (folder !== undefined) return runAgainWith(join(folder, 'node'));
     console.warn(`Node ${wanted.node} cannot be installed: using ${process.version}`);
   }

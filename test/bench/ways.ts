@@ -80,9 +80,13 @@ async function throughSsh(address: string): Promise<Opened> {
     process.env.PATH = PATH;
     return sshd.close();
   };
-  execFileSync('ssh', ['-o', 'StrictHostKeyChecking=accept-new', 'bastion', 'true'], {
-    stdio: 'ignore',
-  });
+  execFileSync(
+    'ssh',
+    ['-o', 'StrictHostKeyChecking=accept-new', '-W', address.replace('http://', ''), 'bastion'],
+    {
+      stdio: 'ignore',
+    },
+  );
   return { access: { endpoints: [address], via: { kind: 'ssh', host: 'bastion' } }, close };
 }
 

@@ -9,7 +9,8 @@ import { deleteIf, type KeyAction, putIf } from '../../src-renderer/lib/code/act
 import { toEtcdctl } from '../../src-renderer/lib/code/etcdctl.ts';
 import { toTypeScript } from '../../src-renderer/lib/code/typescript.ts';
 import { inFull } from '../support/full.ts';
-import { onPath, ROOT } from '../support/tools.ts';
+import { has } from '../support/programs/find.mjs';
+import { ROOT } from '../support/tools.ts';
 import { raftdeckWanted } from './support/compat.ts';
 
 /** All byte values. The samples add text that is special to shells, Go or JavaScript. */
@@ -27,7 +28,7 @@ const SAMPLES: [string, Uint8Array][] = [
 ];
 
 /** A copied command has the same effect on the cluster as the action in the app. */
-describe.runIf(raftdeckWanted && onPath('etcdctl'))('copied commands', inFull, () => {
+describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () => {
   let cluster: Cluster;
   // The folder is inside the project, so that the script can resolve its package.
   const dir = mkdtempSync(join(ROOT, 'dist', 'copied-'));

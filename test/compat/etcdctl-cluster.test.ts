@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { type AlarmResponse, AlarmType } from '../../src-main/proto/etcd/rpc.ts';
-import { onPath, type TestMember } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type CtlResult, EtcdctlSession, etcdctl, etcdctlJson } from './support/etcdctl.ts';
 import { call, withClients } from './support/grpc.ts';
 
-if (!onPath('etcdctl')) {
+if (!has('etcdctl')) {
   it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
 } else {
   compatSuite(

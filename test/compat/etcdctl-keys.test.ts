@@ -5,14 +5,15 @@ import {
   RangeResponse,
   TxnResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
-import { onPath, type TestMember } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { EtcdctlSession, etcdctl } from './support/etcdctl.ts';
 import { withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';
 
-if (!onPath('etcdctl')) {
+if (!has('etcdctl')) {
   it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
 } else {
   compatSuite(

@@ -2,13 +2,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import {
   type Engine,
-  onPath,
   type Ran,
   etcdctl as runEtcdctl,
   TestCluster,
   type TestMember,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdWanted, raftdeckWanted } from './support/compat.ts';
 
 /** The default timeouts of 2 and 5 s expire on a busy machine. */
@@ -192,7 +192,7 @@ const cases: [string, Case][] = [
   ],
 ];
 
-describe.runIf(onPath('etcdctl'))('etcdctl on three members', inFull, () => {
+describe.runIf(has('etcdctl'))('etcdctl on three members', inFull, () => {
   const clusters = new Map<Engine, Cluster>();
   beforeAll(async () => {
     if (raftdeckWanted) clusters.set('raftdeck', await startCluster('raftdeck'));

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
-import { type Engine, onPath, startMember, type TestMember } from '../support/cluster.ts';
+import { type Engine, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdWanted } from './support/compat.ts';
 import { EtcdctlSession } from './support/etcdctl.ts';
 import { withClients } from './support/grpc.ts';
@@ -36,7 +37,7 @@ async function countUnder(target: TestMember, at: string): Promise<number> {
 
 for (const [from, to] of PAIRS)
   describe
-    .runIf(onPath('etcdctl'))
+    .runIf(has('etcdctl'))
     .concurrent(`etcdctl make-mirror from ${from} to ${to}`, from === 'etcd' ? inFull : {}, () => {
       const possible = etcdWanted || (from === 'raftdeck' && to === 'raftdeck');
       let source: TestMember;

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
-import { onPath, type TestMember } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster.ts';
+import { has } from '../support/programs/find.mjs';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { etcdctl, etcdctlJson, etcdctlLines } from './support/etcdctl.ts';
 import { mask } from './support/mask.ts';
 
-if (!onPath('etcdctl')) {
+if (!has('etcdctl')) {
   console.warn('no etcdctl here: the proof by a client that we did not write does not run');
   it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
 } else {

@@ -21,7 +21,8 @@ import { withoutManagedFields } from '../../src-main/services/kubernetes-codec/o
 import { toYaml } from '../../src-main/services/kubernetes-codec/yaml.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { onPath, ROOT, removeDir, tempDir } from '../support/tools.ts';
+import { has } from '../support/programs/find.mjs';
+import { ROOT, removeDir, tempDir } from '../support/tools.ts';
 
 const EVERY_KIND = join(ROOT, 'src-main/services/kubernetes-codec/testing/every-kind.yaml');
 const PROVIDERS = { secrets: 'aescbc', configmaps: 'aesgcm', serviceaccounts: 'secretbox' };
@@ -174,7 +175,7 @@ describe.skipIf(!hasKubernetes)('the codec and a real API server', inFull, () =>
     });
   });
 
-  test.skipIf(!onPath('kubectl'))('prints the same YAML as kubectl', async () => {
+  test.skipIf(!has('kubectl'))('prints the same YAML as kubectl', async () => {
     const decoded = await decodeAll();
     const inShop = resources.filter(({ apiVersion, kind }) =>
       decoded.some(

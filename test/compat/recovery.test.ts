@@ -9,7 +9,6 @@ import {
   addLearner,
   type ClusterOptions,
   type Engine,
-  onPath,
   removeDir,
   runNode,
   TestCluster,
@@ -17,6 +16,7 @@ import {
   tempDir,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctlAlone } from './support/etcdctl.ts';
 import { saveSnapshot } from './support/restored.ts';
 
@@ -64,7 +64,7 @@ async function restoredCluster(engine: Engine, file: string, count: number): Pro
   return cluster;
 }
 
-describe.skipIf(!onPath('etcd') || !onPath('etcdctl'))('a folder from `snapshot restore`', () => {
+describe.skipIf(!has('etcd') || !has('etcdctl'))('a folder from `snapshot restore`', () => {
   it('starts the cluster that the restore named, and restarts it', async () => {
     const cluster = await restoredCluster('raftdeck', (await snapshotWithKey()).file, 3);
     await cluster.at(1).client.put('later', 'yes');
@@ -124,7 +124,7 @@ describe.skipIf(!onPath('etcd') || !onPath('etcdctl'))('a folder from `snapshot 
   });
 });
 
-describe.skipIf(!onPath('etcdctl'))('--force-new-cluster', () => {
+describe.skipIf(!has('etcdctl'))('--force-new-cluster', () => {
   it('keeps every write that reached the survivor, and the cluster can grow again', async () => {
     const cluster = await start({ count: 3 });
     const leader = await cluster.leader();

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, type TestOptions } from 'vitest';
 import {
   type Engine,
-  onPath,
   removeDir,
   startMember,
   type TestMember,
@@ -12,6 +11,7 @@ import {
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres } from '../support/postgres.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctlAlone } from './support/etcdctl.ts';
 import { saveSnapshot } from './support/restored.ts';
 
@@ -39,7 +39,7 @@ async function hash(target: TestMember, revision: number): Promise<number> {
   return JSON.parse(text)[0].HashKV.hash;
 }
 
-describe.skipIf(!onPath('etcd') || !onPath('etcdctl'))('a node that begins with a snapshot', () => {
+describe.skipIf(!has('etcd') || !has('etcdctl'))('a node that begins with a snapshot', () => {
   const ways: [Engine, Engine, TestOptions][] = [
     ['etcd', 'raftdeck', {}],
     ['raftdeck', 'raftdeck', {}],

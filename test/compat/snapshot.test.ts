@@ -9,8 +9,9 @@ import {
   SnapshotRequest,
   type SnapshotResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
-import { onPath, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
+import { removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { call, failure, type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';
 import { saveSnapshot, snapshotStatus, startRestored } from './support/restored.ts';
@@ -124,7 +125,7 @@ async function proveRestored(
   return { path, restored };
 }
 
-const here = onPath('etcd') && onPath('etcdctl');
+const here = has('etcd') && has('etcdctl');
 if (!here) console.warn('snapshots are not restored: there is no etcd or no etcdctl here');
 
 describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by etcd', () => {

@@ -3,8 +3,9 @@ import { execFile } from 'node:child_process';
 import { it } from 'vitest';
 import { seededRandom } from '../../src-main/base/prng.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
-import { onPath, type TestMember } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { compatSuite } from './support/compat.ts';
 import { runOverV2, V2_PYTHON } from './support/python.ts';
 import { type Fields, V2Client, type V2Step } from './support/v2.ts';
@@ -367,7 +368,7 @@ compatSuite(
         return heard.map((lines) => lines.map((line) => client.masked(line)));
       });
     }
-    if (!onPath('etcdctl')) it.skip('SKIPPED: etcdctl is not installed (Debian: etcd-client)');
+    if (!has('etcdctl')) it.skip('SKIPPED: etcdctl is not installed (Debian: etcd-client)');
     else {
       compat('etcdctl with ETCDCTL_API=2', async (member) => {
         const answers: unknown[] = [];

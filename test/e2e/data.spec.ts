@@ -1,10 +1,11 @@
 import { TestClient } from '../support/client.ts';
-import { etcdctl, onPath } from '../support/cluster.ts';
+import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
 
-const hasEtcdctl = onPath('etcdctl');
+const hasEtcdctl = has('etcdctl');
 
 /** Writes a key, with etcdctl if it is installed. */
 async function put(endpoint: string, key: string, value: string): Promise<void> {

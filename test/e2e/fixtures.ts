@@ -8,7 +8,7 @@ import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { ROOT, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { launchApp, type RunningApp } from './hosts.ts';
+import { canLaunch, launchApp, type RunningApp } from './hosts.ts';
 import { createDev, SharedApp } from './shared-app.ts';
 
 export { expect };
@@ -28,6 +28,8 @@ interface Target {
 }
 
 interface Fixtures {
+  /** Skips every test on a machine without a browser. */
+  needsBrowser: undefined;
   app: RunningApp;
   dataDir: string;
   page: Page;
@@ -55,6 +57,14 @@ export const ownApp = { tag: '@own-app' };
  * A console error fails the test. Tests share the app (see shared-app.ts); `ownApp` gives a test its own.
  */
 export const test = base.extend<Fixtures, { shared: SharedApp }>({
+  needsBrowser: [
+    // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the names of what a fixture needs.
+    async ({}, use, info) => {
+      info.skip(!canLaunch(info.project.name), 'Chromium was not found');
+      await use(undefined);
+    },
+    { auto: true },
+  ],
   where: ['a local cluster', { option: true }],
   firstRun: [false, { option: true }],
   shared: [

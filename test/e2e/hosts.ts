@@ -10,8 +10,8 @@ import {
   type ElectronApplication,
   type Page,
 } from '@playwright/test';
-import { findChromium } from '../support/chromium.mjs';
 import { appEnv, RAFTDECK, ROOT } from '../support/cluster.ts';
+import { has, programPath } from '../support/programs/find.mjs';
 
 const STAND_IN = join(ROOT, 'test', 'electron', 'electron');
 
@@ -21,6 +21,11 @@ export function electronBinary(): string {
   const pathFile = join(root, 'path.txt');
   const binary = existsSync(pathFile) ? join(root, 'dist', readFileSync(pathFile, 'utf8')) : '';
   return binary !== '' && existsSync(binary) ? binary : STAND_IN;
+}
+
+/** Returns whether this machine can show the app in a project's host. */
+export function canLaunch(project: string): boolean {
+  return has('chromium') || (project.startsWith('electron') && electronBinary() !== STAND_IN);
 }
 
 /** Playwright calls it once, before all tests. */
@@ -133,8 +138,7 @@ let browser: Browser | undefined;
 
 async function openChromium(): Promise<Browser> {
   if (browser?.isConnected() === true) return browser;
-  const executablePath = await findChromium();
-  if (executablePath === undefined) throw new Error('no Chromium: npm run test:e2e installs one');
+  const executablePath = programPath('chromium');
   browser = await chromium.launch({ executablePath, args: CHROMIUM_ARGS });
   return browser;
 }

@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 import type { Etcd3 } from 'etcd3';
-import { onPath } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { expect, goTo, inShell, numberText, screenshots, test } from './fixtures.ts';
 
 const CHECKOUT = {
@@ -374,7 +374,7 @@ test.describe('the detail of a key', () => {
       await screenshots(page, 'detail-copy');
       await page.getByTestId('menu-read-etcdctl').click();
       await expect.poll(copied).toMatch(/^etcdctl --endpoints=\S+ get \/c\/it$/);
-      if (onPath('etcdctl')) expect(inShell(await copied())).toBe("/c/it\nit's\n");
+      if (has('etcdctl')) expect(inShell(await copied())).toBe("/c/it\nit's\n");
       await page.getByTestId('key-edit').click();
       await write(page, 'draft-input', 'a "new" one');
       await page.getByTestId('draft-copy-as').click();
@@ -383,7 +383,7 @@ test.describe('the detail of a key', () => {
       await page.getByTestId('draft-copy-as').click();
       await page.getByTestId('menu-save-etcdctl').click();
       await expect.poll(copied).toMatch(/etcdctl .*txn/s);
-      if (onPath('etcdctl')) {
+      if (has('etcdctl')) {
         // Like a save, the command succeeds once and does not overwrite a newer value.
         const line = await copied();
         expect(inShell(line)).toContain('SUCCESS');

@@ -1,5 +1,6 @@
-import { etcdctl, onPath } from '../support/cluster.ts';
+import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { asProgram, expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
 
 test.describe('transactions', () => {
@@ -33,7 +34,7 @@ test.describe('transactions', () => {
 
     // The generated command and program have the same effect.
     const code = (await page.getByTestId('txn-code').locator('code').textContent()) ?? '';
-    if (onPath('etcdctl')) {
+    if (has('etcdctl')) {
       expect(inShell(code)).toContain('FAILURE');
       await client.delete().key('/lock');
       expect(inShell(code)).toContain('SUCCESS');
@@ -91,7 +92,7 @@ test.describe('transactions', () => {
       await expect(outcomes.first()).toContainText('3 keys');
       await expect(outcomes.first()).toContainText('v3');
       await expect(outcomes.last()).toContainText('3 keys deleted');
-      if (onPath('etcdctl')) {
+      if (has('etcdctl')) {
         expect(etcdctl(nodes, 'get', '--prefix', '/p/').stdout).toBe('');
       }
     },

@@ -1,13 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { inFull } from '../support/full.ts';
-import { etcdctl, onPath, removeDir, tempDir } from '../support/tools.ts';
+import { has } from '../support/programs/find.mjs';
+import { etcdctl, removeDir, tempDir } from '../support/tools.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, onEachKind, screenshots, test } from './fixtures.ts';
 
 onEachKind('locks and elections on', () => {
   const running: ChildProcess[] = [];
-  test.skip(!onPath('etcdctl'), 'etcdctl is not on PATH');
+  test.skip(!has('etcdctl'), 'etcdctl is not on PATH');
   test.afterEach(() => {
     for (const child of running.splice(0)) child.kill('SIGKILL');
   });
@@ -65,7 +66,7 @@ test(
   'a snapshot shows its locks frozen, and offers no changes',
   inFull,
   async ({ page, target, etcd3 }) => {
-    test.skip(!onPath('etcdctl'), 'etcdctl is not on PATH');
+    test.skip(!has('etcdctl'), 'etcdctl is not on PATH');
     const name = '/controllers/production-europe-west/kube-system/leader-election/scheduler';
     for (const candidate of ['scheduler-7f9c6d5b8-zx2lp', 'scheduler-7f9c6d5b8-4kq7w']) {
       const lease = await etcd3.lease(600, { autoKeepAlive: false }).grant();

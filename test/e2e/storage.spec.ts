@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
-import { etcdctl, onPath, startMember, type TestMember } from '../support/cluster.ts';
+import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { expectAccessible, stumbles } from './a11y.ts';
 import {
   addRemote,
@@ -66,7 +67,7 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   copyFileSync(saved.path, file);
   await expect(page.getByTestId('snapshot-done')).toBeInViewport();
   expect(readFileSync(file).length % 512).toBe(32);
-  if (onPath('etcdctl')) {
+  if (has('etcdctl')) {
     const { stdout, code } = etcdctl([], 'snapshot', 'status', file, '-w', 'json');
     expect(code).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({ revision: 61 });
@@ -97,7 +98,7 @@ async function compactTo(page: Page, nodes: string[]): Promise<void> {
   await screenshots(page, 'storage-compact');
   await page.getByTestId('compact-submit').click();
   await expect(page.getByTestId('storage-compacted')).toContainText('61');
-  if (onPath('etcdctl')) {
+  if (has('etcdctl')) {
     expect(etcdctl(nodes, 'get', '/config/0', '--rev=60').stderr).toContain('compacted');
   }
 }
@@ -151,7 +152,7 @@ test('storage: sizes against the quota, compact to a revision, defragment', {
   await page.getByTestId('compact-submit').click();
   await expect(page.getByTestId('compact-dialog')).toBeHidden();
   await expect(page.getByTestId('storage-compacted')).toContainText('15');
-  if (onPath('etcdctl')) {
+  if (has('etcdctl')) {
     expect(etcdctl(nodes, 'get', '/same', '--rev=10').stderr).toContain('compacted');
   }
   await screenshots(page, 'storage');

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
 import type { CDPSession } from 'playwright';
-import { findChromium } from '../support/chromium.mjs';
+import { programPath } from '../support/programs/find.mjs';
 
 /** A DevTools session for a page or for the browser. */
 export type DevTools = Pick<CDPSession, 'on' | 'send'>;
@@ -57,8 +57,7 @@ export class Chromium {
 
   /** `switches` come from the app. Chromium logs to stderr, as it does in Electron. */
   static async launch(profile: string, switches: readonly string[]): Promise<Chromium> {
-    const executable = await findChromium();
-    if (executable === undefined) throw new Error('no Chromium: see docs/testing.md');
+    const executable = programPath('chromium');
     const args = [...SWITCHES, `--user-data-dir=${profile}`, ...switches];
     const stdio = ['ignore', 'ignore', 'inherit', 'pipe', 'pipe'] as const;
     const child = spawn(executable, args, { stdio: [...stdio] });

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { LmdbStateStore } from '../../src-main/node/storage/lmdb-store.ts';
-import { etcdctl, onPath, TestCluster, type TestMember } from '../support/cluster.ts';
+import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 
 let cluster: TestCluster;
 beforeEach(async () => {
@@ -61,7 +62,7 @@ test(
   },
 );
 
-test.runIf(onPath('etcdctl'))(
+test.runIf(has('etcdctl'))(
   'the leader finds a member whose data differs: the CORRUPT alarm stops writes everywhere',
   inFull,
   async () => {

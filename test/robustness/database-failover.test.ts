@@ -6,7 +6,6 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { DatabaseProxy } from '../../src-main/node/database/testing/proxy.ts';
 import {
-  onPath,
   removeDir,
   runNode,
   startMember,
@@ -16,6 +15,7 @@ import {
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres, TestPostgres } from '../support/postgres.ts';
+import { has } from '../support/programs/find.mjs';
 
 const LOSS = 'the database has lost committed changes';
 const BUMP = 1_000_000_000;
@@ -67,7 +67,7 @@ async function ownerAt({ client }: TestMember): Promise<[value: string, revision
   return [String(kvs[0]?.value), header?.revision ?? 0];
 }
 
-describe.skipIf(!hasPostgres || !onPath('etcdctl'))('an asynchronous standby', inFull, () => {
+describe.skipIf(!hasPostgres || !has('etcdctl'))('an asynchronous standby', inFull, () => {
   test('causes a warning, is refused, and is used after a promotion that loses nothing', async () => {
     const { standby, standbyUrl, a, proxies, promote } = await startScene();
     await a.process.says('the database has an asynchronous standby');

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
-import { etcdctl, onPath, TestCluster, type TestMember } from '../support/cluster.ts';
+import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 
 let cluster: TestCluster;
 beforeEach(async () => {
@@ -57,7 +58,7 @@ function join(i: number, others: string[]): void {
 
 const exitCode = async (member: TestMember) => (await member.process.exit).code;
 
-describe.runIf(onPath('etcdctl'))('etcdctl member', inFull, () => {
+describe.runIf(has('etcdctl'))('etcdctl member', inFull, () => {
   test(
     'grows a single node to three: a learner that is promoted, then a voter',
     inFull,

@@ -12,12 +12,10 @@ import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { passes, until } from '../../src-main/base/testing/wait.ts';
 import { makeCertificate } from '../../src-main/certificates/certificate.ts';
 import { TestServer } from '../../src-main/remote/testing/server.ts';
-import { consulProgram } from './store-programs.mjs';
+import { has, programPath } from './programs/find.mjs';
 import { removeDir, tempDir } from './tools.ts';
 
-const PROGRAM = consulProgram();
-export const hasConsul: boolean = PROGRAM !== undefined;
-if (!hasConsul) console.warn('SKIPPED: tests of Consul, which is not installed.');
+export const hasConsul: boolean = has('consul');
 
 const HOST = '127.0.0.1';
 /** By default Consul binds every interface and contacts HashiCorp to check for updates. */
@@ -68,9 +66,13 @@ export class ConsulServer {
   /** Starts the server and waits until it serves consistent reads, which needs a quorum. */
   async start(): Promise<void> {
     const env = { CHECKPOINT_DISABLE: '1' };
-    const process = new TestServer([PROGRAM ?? '', 'agent'], ['-config-file', this.#config], {
-      env,
-    });
+    const process = new TestServer(
+      [programPath('consul'), 'agent'],
+      ['-config-file', this.#config],
+      {
+        env,
+      },
+    );
     this.#process = process;
     const serves = passes(async () => (await this.fetch('kv/ready?consistent')).status === 404);
     await until('Consul', () => {

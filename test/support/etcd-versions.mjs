@@ -3,10 +3,11 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { onPath } from './chromium.mjs';
+import { findProgram, has, programPath } from './programs/find.mjs';
+import { goEnvironment } from './programs/go.mjs';
+import { inCache } from './programs/paths.mjs';
 
 /**
  * The latest release of each series, one that crashes when a read-only transaction is cancelled, and one that reports
@@ -30,20 +31,16 @@ func main() { etcdmain.Main(os.Args) }
 const run = promisify(execFile);
 const EXTENSION = process.platform === 'win32' ? '.exe' : '';
 
-function cacheDir() {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'raftdeck', 'etcd');
-}
-
-const pathOf = (version, name = 'etcd') => join(cacheDir(), version, name + EXTENSION);
+const pathOf = (version, name = 'etcd') => inCache('etcd', version, name + EXTENSION);
 
 /** Returns the path of an already built version, or undefined. */
 export function builtEtcd(version) {
   return existsSync(pathOf(version)) ? pathOf(version) : undefined;
 }
 
-/** Returns the etcd on PATH (Debian's 3.4 if the tests installed it), or undefined. */
+/** Returns the registry's etcd, or undefined. */
 export function installedEtcd() {
-  const path = process.env.ETCD_PATH || onPath('etcd');
+  const path = findProgram('etcd');
   if (path === undefined) return undefined;
   const { stdout } = spawnSync(path, ['--version'], { encoding: 'utf8' });
   const version = /etcd Version: (\S+)/.exec(stdout ?? '')?.[1];
@@ -60,12 +57,12 @@ export function etcdVersions() {
 
 /** Builds in a temporary folder and renames the result, so that no reader sees a partial file. */
 async function build({ version, name, source, dependency }) {
-  const target = join(cacheDir(), version);
+  const target = inCache('etcd', version);
   await mkdir(target, { recursive: true });
-  const dir = await mkdtemp(join(cacheDir(), '.build-'));
-  // Disable cgo, as etcd's own releases do.
-  const env = { ...process.env, CGO_ENABLED: '0' };
-  const go = (...args) => run('go', args, { cwd: dir, env, timeout: BUILD_TIMEOUT_MS });
+  const dir = await mkdtemp(inCache('etcd', '.build-'));
+  const env = goEnvironment();
+  const go = (...args) =>
+    run(programPath('go'), args, { cwd: dir, env, timeout: BUILD_TIMEOUT_MS });
   try {
     await writeFile(join(dir, 'main.go'), source);
     await go('mod', 'init', 'etcdbuild');
@@ -83,7 +80,7 @@ async function build({ version, name, source, dependency }) {
 export async function ensureGoProgram(program) {
   const path = pathOf(program.version, program.name);
   if (existsSync(path)) return path;
-  if (onPath('go') === undefined) return undefined;
+  if (!has('go')) return undefined;
   const started = Date.now();
   await build(program);
   const seconds = Math.round((Date.now() - started) / 1000);

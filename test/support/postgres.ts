@@ -1,24 +1,27 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { chownSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { makeCertificate } from '../../src-main/certificates/certificate.ts';
 import { TestServer } from '../../src-main/remote/testing/server.ts';
-import { postgresFolder } from './postgres-programs.mjs';
+import { has } from './programs/find.mjs';
+import { giveToServerUser, SERVER_USER, serverProgram } from './programs/unprivileged.ts';
 import { removeDir, tempDir } from './tools.ts';
-
-/** PostgreSQL refuses to run as root. */
-const NOBODY = 65_534;
-const USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {};
 
 /** The only user that needs a password. */
 const GUARDED = 'guarded';
 
-const BIN = postgresFolder();
-export const hasPostgres: boolean = BIN !== undefined;
-if (!hasPostgres) console.warn('SKIPPED: tests of nodes on PostgreSQL, which is not installed.');
+export const hasPostgres: boolean = has('postgres');
+
+let programFolder: string | undefined;
+
+/** Returns the path of a program that comes with PostgreSQL, such as psql. */
+export function postgresProgram(name: string): string {
+  programFolder ??= dirname(serverProgram('postgres'));
+  return join(programFolder, name);
+}
 
 /** Returns the server shared by a worker's test files. It stops when the worker exits, even on a crash. */
 export function sharedPostgres(): Promise<TestPostgres> {
@@ -40,7 +43,7 @@ export function psql(url: string, ...texts: string[]): string[] {
     'ON_ERROR_STOP=1',
     ...texts.flatMap((text) => ['-c', text]),
   ];
-  const { status, stdout, stderr, error } = spawnSync(join(BIN ?? '', 'psql'), args, {
+  const { status, stdout, stderr, error } = spawnSync(postgresProgram('psql'), args, {
     encoding: 'utf8',
   });
   if (status !== 0) throw new Error(`psql: ${error?.message ?? stderr}`);
@@ -79,7 +82,7 @@ export class TestPostgres {
 
   static async #create(settings: readonly string[]): Promise<TestPostgres> {
     const dir = tempDir();
-    if (USER.uid !== undefined) chownSync(dir, USER.uid, USER.gid);
+    giveToServerUser(dir);
     const [port = 0] = await freePorts(1);
     return new TestPostgres(dir, port, settings);
   }
@@ -100,8 +103,8 @@ export class TestPostgres {
   async start(): Promise<void> {
     const flags = ['-D', join(this.#dir, 'data'), '-p', String(this.port), '-k', this.#dir];
     flags.push('-h', '127.0.0.1', ...this.#settings);
-    const program = join(BIN ?? '', 'postgres');
-    this.#server = new TestServer([program], flags, USER);
+    const program = postgresProgram('postgres');
+    this.#server = new TestServer([program], flags, SERVER_USER);
     await until('PostgreSQL', () => this.#isReady() || undefined);
   }
 
@@ -128,7 +131,7 @@ export class TestPostgres {
     const file = (name: string) => join(this.#dir, 'data', name);
     writeFileSync(file('server.crt'), certPem);
     writeFileSync(file('server.key'), keyPem, { mode: 0o600 });
-    if (USER.uid !== undefined) chownSync(file('server.key'), USER.uid, USER.gid);
+    giveToServerUser(file('server.key'));
     this.sql('ALTER SYSTEM SET ssl = on', 'postgres');
     this.sql('SELECT pg_reload_conf()', 'postgres');
     return file('server.crt');
@@ -173,13 +176,13 @@ export class TestPostgres {
 
   #isReady(): boolean {
     const args = ['-h', '127.0.0.1', '-p', String(this.port)];
-    return spawnSync(join(BIN ?? '', 'pg_isready'), args).status === 0;
+    return spawnSync(postgresProgram('pg_isready'), args).status === 0;
   }
 
   #run(program: string, args: string[]): string {
-    const path = join(BIN ?? '', program);
+    const path = postgresProgram(program);
     const { status, stdout, stderr, error } = spawnSync(path, args, {
-      ...USER,
+      ...SERVER_USER,
       encoding: 'utf8',
       cwd: this.#dir,
     });

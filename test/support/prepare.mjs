@@ -1,90 +1,52 @@
-// Installs the programs that the tests drive. --chromium is required. --etcd and --shells are optional: without them,
-// the comparisons with etcd and the runs of copied commands are skipped with a notice. So are the Kubernetes tests
-// without --kubernetes, which needs micromamba, and the tests of ZooKeeper and Consul without --stores.
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { ensureChromium, HEADLESS, onPath } from './chromium.mjs';
-import { ensureCondaProgram } from './conda.mjs';
-import { installPackages } from './debian.mjs';
-import { ensurePostgres } from './postgres-programs.mjs';
-import { ensureShells } from './shells.mjs';
-import { ensureConsul, zooKeeperClassPath } from './store-programs.mjs';
+// Provides the external programs of the tests, and writes only to the cache folder.
+//   node test/support/prepare.mjs [NAME...] [--all] [--no-download] [--require-programs]
+// Without names it provides the gate's programs, and with --all also those of `npm run test:all`.
+import { parseArgs } from 'node:util';
+import { search } from './programs/find.mjs';
+import { installPrograms } from './programs/install.mjs';
+import { PROGRAMS } from './programs/registry.mjs';
 
-/** Python clients. They are installed for the system Python, which may not be the first on PATH. */
-const PYTHON_CLIENTS = ['etcd3', 'etcd3gw', 'etcd'];
-const hasPythonClient = (name) =>
-  ['python3', '/usr/bin/python3'].some(
-    (python) => spawnSync(python, ['-c', `import ${name}`]).status === 0,
-  );
-
-const SSHD = '/usr/sbin/sshd';
-const PGBOUNCER = '/usr/sbin/pgbouncer';
-const PROGRAMS = {
-  etcd: 'etcd-server',
-  etcdctl: 'etcd-client',
-  nghttp: 'nghttp2-client',
-  h2load: 'nghttp2-client',
+export const ALL_PROGRAMS = Object.keys(PROGRAMS);
+export const GATE_PROGRAMS = ALL_PROGRAMS.filter((name) => !PROGRAMS[name].isFullOnly);
+export const PREPARE_OPTIONS = {
+  'no-download': { type: 'boolean' },
+  'require-programs': { type: 'boolean' },
 };
 
-/** Returns the Debian packages that are requested but not installed. */
-function missingPackages({ chromium, etcd, shells, stores }) {
-  const isMissing = (program) => onPath(program) === undefined;
-  const missing = [];
-  if (shells && isMissing('zsh')) missing.push('zsh');
-  if (chromium && !process.env.CHROMIUM_PATH && isMissing(HEADLESS)) missing.push(HEADLESS);
-  // Not zookeeperd, which would start a server on the default port.
-  if (stores && zooKeeperClassPath() === undefined) missing.push('zookeeper');
-  if (!etcd) return missing;
-  const programs = Object.keys(PROGRAMS).filter(isMissing);
-  const clients = PYTHON_CLIENTS.filter((name) => !hasPythonClient(name));
-  missing.push(
-    ...programs.map((name) => PROGRAMS[name]),
-    ...clients.map((one) => `python3-${one}`),
-  );
-  if (!existsSync(SSHD)) missing.push('openssh-server');
-  if (!existsSync(PGBOUNCER)) missing.push('pgbouncer');
-  return [...new Set(missing)];
+function describeMissing(name) {
+  const { probe, conda } = PROGRAMS[name];
+  const hints = [probe && `needs ${probe.needs}`, conda && 'micromamba can download it'];
+  return hints.some(Boolean) ? `${name} (${hints.filter(Boolean).join('; ')})` : name;
 }
 
-export async function prepare({ chromium, etcd, shells, kubernetes, stores }) {
-  await installPackages(missingPackages({ chromium, etcd, shells, stores }));
-  if (shells) ensureShells();
-  if (chromium) console.log(`chromium: ${await ensureChromium()}`);
-  if (kubernetes) {
-    const found = ensureCondaProgram('kubernetes', 'kube-apiserver', 'kubernetes-server');
-    console.log(`kube-apiserver: ${found ?? 'NOT FOUND, the tests of Kubernetes are left out'}`);
-    const kubectl = ensureCondaProgram('kubectl', 'kubectl', 'kubernetes-client');
-    console.log(
-      `kubectl: ${kubectl ?? 'NOT FOUND, the tests use the one on PATH or are left out'}`,
+/** Returns the path of each program by name, or null. With `require-programs`, throws if one is missing. */
+export async function prepare(names, options) {
+  const unknown = names.find((name) => !ALL_PROGRAMS.includes(name));
+  if (unknown)
+    throw new Error(`Unknown program ${unknown}. Choose from ${ALL_PROGRAMS.join(', ')}.`);
+  const paths = options['no-download']
+    ? names.map((name) => search(name))
+    : await installPrograms(names);
+  const missing = names.filter((_, i) => paths[i] === undefined).map(describeMissing);
+  if (missing.length > 0 && options['require-programs']) {
+    throw new Error(
+      `Required programs are missing: ${missing.join(', ')}. See "External programs" in docs/testing.md.`,
     );
   }
-  if (stores) {
-    console.log(`zookeeper: ${zooKeeperClassPath() ?? 'NOT FOUND, its tests are left out'}`);
-    console.log(`consul: ${ensureConsul() ?? 'NOT FOUND, its tests are left out'}`);
-  }
-  if (!etcd) return;
-  console.log(
-    `postgres: ${ensurePostgres() ?? 'NOT FOUND, the tests of nodes on it are left out'}`,
-  );
-  if (!existsSync(SSHD)) console.log(`${SSHD}: NOT FOUND, the tests of SSH are left out`);
-  if (!existsSync(PGBOUNCER)) console.log(`${PGBOUNCER}: NOT FOUND, its tests are left out`);
-  for (const name of Object.keys(PROGRAMS)) {
-    console.log(`${name}: ${onPath(name) ?? 'NOT FOUND, the tests that drive it are left out'}`);
-  }
-  for (const name of PYTHON_CLIENTS) {
-    const found = hasPythonClient(name) ? 'found' : 'NOT FOUND, its test is left out';
-    console.log(`python3-${name}: ${found}`);
-  }
+  for (const program of missing) console.log(`Not found, so its tests are skipped: ${program}`);
+  return Object.fromEntries(names.map((name, i) => [name, paths[i] ?? null]));
+}
+
+async function main() {
+  const options = { ...PREPARE_OPTIONS, all: { type: 'boolean' } };
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const tier = values.all ? ALL_PROGRAMS : GATE_PROGRAMS;
+  const paths = await prepare(positionals.length > 0 ? positionals : tier, values);
+  for (const [name, path] of Object.entries(paths)) if (path) console.log(`${name}: ${path}`);
 }
 
 if (process.argv[1] === import.meta.filename) {
-  prepare({
-    chromium: process.argv.includes('--chromium'),
-    etcd: process.argv.includes('--etcd'),
-    shells: process.argv.includes('--shells'),
-    kubernetes: process.argv.includes('--kubernetes'),
-    stores: process.argv.includes('--stores'),
-  }).catch((error) => {
+  main().catch((error) => {
     console.error(error.message);
     process.exit(1);
   });

@@ -12,17 +12,20 @@ export function shortened(message) {
   return own.map((line) => `    ${line.slice(0, 300)}`).join('\n');
 }
 
-export function countsOfVitest(root, { testResults }) {
+/** Tests of the tier that `filter` excludes do not count as skipped. */
+export function countsOfVitest(root, { testResults }, filter) {
   const files = testResults.map((result) => ({ ...result, name: relative(root, result.name) }));
   const tests = files.flatMap(({ name, assertionResults }) =>
     assertionResults.map((test) => ({ ...test, file: name })),
   );
-  const count = (...states) => tests.filter(({ status }) => states.includes(status)).length;
-  const marked = tests.filter(({ status, tags }) => status === 'skipped' && tags.includes('full'));
+  const selected = tests.filter(
+    ({ tags }) => !filter || tags.includes('full') === (filter === 'full'),
+  );
+  const count = (...states) => selected.filter(({ status }) => states.includes(status)).length;
   return {
     passed: count('passed'),
     failed: count('failed'),
-    skipped: count('skipped', 'pending', 'todo') - marked.length,
+    skipped: count('skipped', 'pending', 'todo'),
     failures: files.flatMap(failuresOfFile),
   };
 }

@@ -4,24 +4,30 @@
 //   npm test             everything except the tests that full.ts marks
 //   npm run test:all     the tests that `npm test` leaves out, one cluster at a time
 //   npm run test:matrix  the app against every etcd version, in every connection setup
+// After `--`, each takes prepare.mjs's options --no-download and --require-programs.
 import '../../bin/needs-node.js';
 import { once } from 'node:events';
-import { mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { root, spawnFile, spawnScript, spawnTool } from './commands.mjs';
-import { ensureEtcdVersions, etcdVersions } from './etcd-versions.mjs';
-import { prepare } from './prepare.mjs';
+import { etcdVersions } from './etcd-versions.mjs';
+import { ALL_PROGRAMS, GATE_PROGRAMS, PREPARE_OPTIONS, prepare } from './prepare.mjs';
 import { countsOfPlaywright, countsOfVitest, shortened } from './reports.mjs';
+import { secondTierFiles } from './second-tier-files.mjs';
 import { surroundings } from './surroundings.mjs';
 
 /** How much of a runner's output is shown when it crashes. */
 const CRASH_LINES = 30;
+const { values: flags } = parseArgs({
+  options: { ...PREPARE_OPTIONS, rest: { type: 'boolean' }, 'only-matrix': { type: 'boolean' } },
+});
 const reports = join(root, 'test-output', 'reports');
 const unhandled = join(reports, 'unhandled-errors.json');
 process.env.UNHANDLED_ERRORS = unhandled;
 // The gate keeps its files in memory. `test:all` uses the real disk.
-const around = surroundings({ inMemory: process.argv.length === 2 });
+const around = surroundings({ inMemory: !flags.rest && !flags['only-matrix'] });
 /** `failures` are repeated at the end, because often only the tail of a long output is kept. */
 const found = { passed: 0, failed: 0, skipped: 0, failures: [] };
 
@@ -81,23 +87,17 @@ async function suite(title, report, args, tags, countsOf) {
     const errors = JSON.parse(readFileSync(unhandled, 'utf8'));
     for (const error of errors) crashed(title, shortened(error));
     if (!ok && counts.failed + errors.length === 0) crashed(title, 'failed without a failed test');
-    if (counts.passed === 0 && tags !== 'full') crashed(title, 'ran no test');
+    if (counts.passed + counts.skipped === 0 && tags !== 'full') crashed(title, 'ran no test');
   } catch (error) {
     crashed(title, `no report: ${error.message}`);
   }
 }
 
-/**
- * Lists the files with second-tier tests, so that Vitest does not load the others only to skip them. The matrix tags
- * its tests indirectly, so all its files are included.
- */
-function filesWithMarks() {
-  const files = ['src-main', 'src-renderer', 'test'].flatMap((dir) =>
-    readdirSync(join(root, dir), { recursive: true }).map((name) => join(dir, name)),
-  );
-  const isMarked = (file) =>
-    /\b(?:inFull|onDatabase)\b/.test(readFileSync(join(root, file), 'utf8'));
-  return ['test/matrix/', ...files.filter((file) => file.endsWith('.test.ts')).filter(isMarked)];
+/** Returns Vitest's arguments for loading only the files that have tests in this tier. */
+function filesOf(tags) {
+  if (tags === undefined) return [];
+  const { some, only } = secondTierFiles();
+  return tags === 'full' ? [...some, '--passWithNoTests'] : only.map((file) => `--exclude=${file}`);
 }
 
 /** The projects that start servers run together, so that the CPUs are not idle while one finishes. */
@@ -105,13 +105,17 @@ const ON_SERVERS = ['integration', 'matrix'];
 
 async function vitest(projects, tags) {
   const report = join(reports, `${projects[0]}.json`);
-  const only = tags === 'full' ? [...filesWithMarks(), '--passWithNoTests'] : [];
-  const args = ['vitest', ...only, '--run', ...projects.map((name) => `--project=${name}`)];
+  const args = [
+    'vitest',
+    ...filesOf(tags),
+    '--run',
+    ...projects.map((name) => `--project=${name}`),
+  ];
   if (tags) args.push(`--tags-filter=${tags}`);
   args.push('--reporter=default', '--reporter=json', `--outputFile.json=${report}`);
   args.push('--reporter=./test/support/unhandled-errors.mjs');
   await suite(`${projects.join(' and ')} tests`, report, args, tags, (json) =>
-    countsOfVitest(root, json),
+    countsOfVitest(root, json, tags),
   );
 }
 
@@ -129,14 +133,15 @@ async function playwright(title, tags, filter) {
   await suite(title, report, args, tags, countsOfPlaywright);
 }
 
-/** Runs a setup step. A failure is recorded, but the tests still run. */
-async function prepared(work) {
+/** Finds or downloads these programs for the suites. Returns false if the tests cannot start. */
+async function provide(names) {
   try {
-    await work();
+    around.TEST_PROGRAMS = JSON.stringify(await prepare(names, flags));
+    return true;
   } catch (error) {
-    console.error(error.message);
-    found.failures.push(`preparation: ${error.message}`);
+    found.failures.push(`programs: ${error.message}`);
     found.failed++;
+    return false;
   }
 }
 
@@ -145,9 +150,9 @@ async function test() {
   const lintAndTypes = check('lint', inSpareTime(script('lint'))).then(() =>
     check('types', inSpareTime(script('typecheck'))),
   );
-  await prepared(() => prepare({ chromium: true, etcd: true, shells: true, stores: true }));
-  await vitest(['unit'], '!full');
-  if (await build) {
+  const isReady = await provide(GATE_PROGRAMS);
+  if (isReady) await vitest(['unit'], '!full');
+  if ((await build) && isReady) {
     await vitest(ON_SERVERS, '!full');
     await playwright('end-to-end tests', '!full', ['--grep-invert', '@full']);
   }
@@ -156,16 +161,17 @@ async function test() {
 
 const buildIfNeeded = () => check('build', script('build -- --if-needed'));
 
-const buildEtcds = inSpareTime((options) => spawnFile('test/support/etcd-versions.mjs', options));
+async function buildEtcds() {
+  if (flags['no-download']) return;
+  const start = (options) => spawnFile('test/support/etcd-versions.mjs', options);
+  await check('etcd in other versions', inSpareTime(start));
+}
 
 async function testRest() {
   process.env.TEST_TIER = 'full';
-  if (!(await buildIfNeeded())) return;
+  if (!(await buildIfNeeded()) || !(await provide(ALL_PROGRAMS))) return;
   const before = etcdVersions().map(({ version }) => version);
-  const etcds = check('etcd in other versions', buildEtcds);
-  await prepared(() =>
-    prepare({ chromium: true, etcd: true, shells: true, kubernetes: true, stores: true }),
-  );
+  const etcds = buildEtcds();
   await vitest(['unit'], 'full');
   await playwright('end-to-end tests', 'full', [...ONLY_FULL, '--grep-invert', LOADS]);
   await etcds;
@@ -176,15 +182,14 @@ async function testRest() {
 }
 
 async function testMatrix() {
-  await prepared(() => prepare({ etcd: true }));
-  await prepared(ensureEtcdVersions);
+  if (!(await provide(['etcd', 'etcdctl', 'go']))) return;
+  await buildEtcds();
   if (await buildIfNeeded()) await vitest(['matrix']);
 }
 
 mkdirSync(reports, { recursive: true });
-const options = process.argv.slice(2);
-if (options.includes('--rest')) await testRest();
-else if (options.includes('--only-matrix')) await testMatrix();
+if (flags.rest) await testRest();
+else if (flags['only-matrix']) await testMatrix();
 else await test();
 
 console.log('');

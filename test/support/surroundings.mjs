@@ -2,6 +2,7 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { freemem, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inCache } from './programs/paths.mjs';
 
 const MEMORY_FOLDER = '/dev/shm';
 const MEMORY_NEEDED_BYTES = 8 * 2 ** 30;
@@ -31,5 +32,13 @@ export function surroundings({ inMemory = false } = {}) {
   const { NODE_EXTRA_CA_CERTS: REGISTRY_CA_CERTS } = process.env;
   // Dozens of etcds share two cores: their spare threads would only spin and collect garbage.
   const go = { GOMAXPROCS: '1', GOGC: '400' };
-  return { TMPDIR, NODE_EXTRA_CA_CERTS: undefined, REGISTRY_CA_CERTS, ...go };
+  // Chromium, PowerShell and kubectl would otherwise write to the home folder.
+  const folders = {
+    TEST_CACHE_DIR: inCache(),
+    XDG_CACHE_HOME: inCache('programs'),
+    XDG_CONFIG_HOME: join(TMPDIR, 'config'),
+    XDG_DATA_HOME: join(TMPDIR, 'data'),
+    KUBECACHEDIR: join(TMPDIR, 'kube'),
+  };
+  return { TMPDIR, ...folders, NODE_EXTRA_CA_CERTS: undefined, REGISTRY_CA_CERTS, ...go };
 }

@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { ownPorts } from '../../src-main/base/testing/free-ports.ts';
 import { withTimeToLogIn } from '../../src-main/remote/testing/etcdctl.ts';
 import { onPath as pathOf } from './chromium.mjs';
+import { addProgramsToPath, programPath } from './programs/find.mjs';
 
 /** Outside the ranges of `freeBasePort` and `raftdeck up`, and below the ephemeral ports. */
 const APP_PORTS = [24_100, 32_100] as const;
@@ -15,6 +16,9 @@ const APP_PORTS_STEP = 10;
 const CLUSTERS_PER_APP = 4;
 
 export { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
+
+// Every test, benchmark and script that starts a server imports this file.
+addProgramsToPath();
 
 export const ROOT = resolve(import.meta.dirname, '../..');
 export const RAFTDECK = join(ROOT, 'bin/raftdeck');
@@ -92,7 +96,7 @@ export interface Ran {
 /** Runs etcdctl against the endpoints and waits for it to exit. */
 export function etcdctl(endpoints: string[], ...args: string[]): Ran {
   const all = [`--endpoints=${endpoints.join(',')}`, ...withTimeToLogIn(args)];
-  const result = spawnSync('etcdctl', all, {
+  const result = spawnSync(programPath('etcdctl'), all, {
     encoding: 'utf8',
     env: { ...process.env, ETCDCTL_API: '3' },
     timeout: 30_000,

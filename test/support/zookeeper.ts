@@ -6,21 +6,32 @@
  *     await zookeeper.dispose();
  */
 import { execFile } from 'node:child_process';
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import zookeeper, { type Client, type Option } from 'node-zookeeper-client';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { TestServer } from '../../src-main/remote/testing/server.ts';
-import { zooKeeperClassPath } from './store-programs.mjs';
+import { has, programPath } from './programs/find.mjs';
+import { expand } from './programs/paths.mjs';
 import { removeDir, tempDir } from './tools.ts';
 
-const CLASS_PATH = zooKeeperClassPath();
-export const hasZooKeeper: boolean = CLASS_PATH !== undefined;
-if (!hasZooKeeper) console.warn('SKIPPED: tests of ZooKeeper, which is not installed.');
+export const hasZooKeeper: boolean = has('zookeeper', 'java');
+
+/** Debian's jar names its dependencies by their system paths. Anywhere else, they are next to it. */
+function classPath(): string {
+  const jar = programPath('zookeeper');
+  // Only one logging backend may be present. This one writes to stderr.
+  const logger = join(dirname(jar), 'slf4j-simple.jar');
+  const others = dirname(jar) === '/usr/share/java' ? [] : expand(join(dirname(jar), '*.jar'));
+  const libraries = others.filter((path) => !/slf4j(?!-api)/.test(basename(path)));
+  return [
+    ...new Set([jar, logger, ...libraries].filter(existsSync).map((path) => realpathSync(path))),
+  ].join(delimiter);
+}
 
 /** A small JVM that starts quickly. JMX opens no port unless it is asked to. */
 const JAVA_FLAGS = [
@@ -64,8 +75,8 @@ export class ZooKeeperServer {
 
   /** Starts the server and waits until it serves clients, which needs a quorum. */
   async start(javaFlags: readonly string[] = []): Promise<void> {
-    const flags = [...JAVA_FLAGS, ...javaFlags, '-cp', CLASS_PATH ?? '', MAIN, this.#config];
-    const process = new TestServer(['java'], flags);
+    const flags = [...JAVA_FLAGS, ...javaFlags, '-cp', classPath(), MAIN, this.#config];
+    const process = new TestServer([programPath('java')], flags);
     this.#process = process;
     await until('ZooKeeper', async () => {
       if (process.hasEnded) throw new Error(`ZooKeeper exited: ${process.stderr}`);
@@ -87,16 +98,10 @@ export class ZooKeeperServer {
 
   /** Runs ZooKeeper's own command line against this server. Returns its output, also if it fails. */
   zkCli(...args: string[]): Promise<string> {
-    const flags = [
-      ...JAVA_FLAGS,
-      '-cp',
-      CLASS_PATH ?? '',
-      CLI_MAIN,
-      '-server',
-      this.address,
-      ...args,
-    ];
-    return new Promise((resolve) => execFile('java', flags, (_, out, err) => resolve(out + err)));
+    const flags = [...JAVA_FLAGS, '-cp', classPath(), CLI_MAIN, '-server', this.address, ...args];
+    return new Promise((resolve) =>
+      execFile(programPath('java'), flags, (_, out, err) => resolve(out + err)),
+    );
   }
 
   signal(signal: NodeJS.Signals): void {

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,12 +6,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import type { ServerFrame } from '../../contract/wire.ts';
+import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
 import { processInfo } from '../../supervisor/process-info.ts';
 import { startBrowserHost } from './main.ts';
-
-const ETCD = process.env.ETCD_PATH ?? '/usr/bin/etcd';
-const hasEtcd = existsSync(ETCD);
-if (!hasEtcd) console.warn(`SKIPPED: the browser host over a real etcd. There is none at ${ETCD}.`);
 
 let dir: string;
 beforeEach(async () => {

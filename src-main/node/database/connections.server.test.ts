@@ -1,17 +1,16 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
+import { has, programPath } from '../../../test/support/programs/find.mjs';
 import { removeDir, tempDir } from '../../../test/support/tools.ts';
 import { freePorts } from '../../base/testing/free-ports.ts';
 import { Connections } from './connections.ts';
 import { unusable } from './errors.ts';
 import { getValue, nodeForTest, putKey } from './testing/nodes.ts';
-
-const PGBOUNCER = '/usr/sbin/pgbouncer';
 
 function connect(url: string, max = 1): Connections {
   const connections = new Connections(url, 'test', max, () => {});
@@ -95,7 +94,7 @@ describe.skipIf(!hasPostgres)('with a limit of three connections', () => {
   });
 });
 
-describe.skipIf(!hasPostgres || !existsSync(PGBOUNCER))('through PgBouncer', () => {
+describe.skipIf(!has('postgres', 'pgbouncer'))('through PgBouncer', () => {
   async function pooledUrl(mode: string): Promise<string> {
     const postgres = await sharedPostgres();
     const [port] = await freePorts(1);
@@ -111,7 +110,7 @@ describe.skipIf(!hasPostgres || !existsSync(PGBOUNCER))('through PgBouncer', () 
       ],
     ];
     writeFileSync(join(dir, 'pgbouncer.ini'), settings.join('\n'));
-    const pooler = spawn(PGBOUNCER, [join(dir, 'pgbouncer.ini')]);
+    const pooler = spawn(programPath('pgbouncer'), [join(dir, 'pgbouncer.ini')]);
     onTestFinished(() => {
       pooler.kill('SIGKILL');
       removeDir(dir);

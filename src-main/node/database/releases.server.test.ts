@@ -3,13 +3,14 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { responseTo } from '../../../test/releases/database-responses.ts';
-import { etcdctl, onPath, ROOT, TestCluster } from '../../../test/support/cluster.ts';
+import { etcdctl, ROOT, TestCluster } from '../../../test/support/cluster.ts';
 import {
   ENGINE_URL,
   spreadOverForeignTables,
   type TestDatabase,
 } from '../../../test/support/database-engines.ts';
 import { hasPostgres } from '../../../test/support/postgres.ts';
+import { has } from '../../../test/support/programs/find.mjs';
 
 const FOLDER = join(ROOT, 'test/releases');
 const RELEASES = readdirSync(FOLDER).filter((name) =>
@@ -23,7 +24,7 @@ const CASES = RELEASES.flatMap((release) => [
     : [release, 'sharded', 'database'],
 ]);
 
-test.skipIf(!hasPostgres || !onPath('etcdctl')).each(CASES)(
+test.skipIf(!hasPostgres || !has('etcdctl')).each(CASES)(
   'the database of release %s opens %s with its keys, history, leases and users',
   async (release, how, stem) => {
     const read = (file: string) => readFileSync(join(FOLDER, release, file), 'utf8');

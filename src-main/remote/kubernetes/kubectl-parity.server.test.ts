@@ -10,18 +10,15 @@ import type { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { onPath } from '../../../test/support/chromium.mjs';
-import { condaProgram } from '../../../test/support/conda.mjs';
 import { inFull } from '../../../test/support/full.ts';
+import { findProgram } from '../../../test/support/programs/find.mjs';
 import { until } from '../../base/testing/wait.ts';
 import { Authority, hasOpenssl, type Pair } from '../testing/certificates.ts';
 import { ApiServer } from './api-server.ts';
 import { findEtcd } from './find.ts';
 import { pluginOutput } from './plugin-output.ts';
 
-const KUBECTL = condaProgram('kubectl', 'kubectl') ?? onPath('kubectl');
-if (KUBECTL === undefined)
-  console.warn('SKIPPED: the comparison with kubectl, which is not installed.');
+const KUBECTL = findProgram('kubectl');
 
 const V1 = 'client.authentication.k8s.io/v1';
 const credential = (token: string) =>

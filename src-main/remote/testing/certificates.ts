@@ -1,12 +1,11 @@
 /** Creates test certificates with openssl. etcd and the app read the same files. */
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { findProgram, has } from '../../../test/support/programs/find.mjs';
 
-export const OPENSSL = '/usr/bin/openssl';
-export const hasOpenssl = existsSync(OPENSSL);
-if (!hasOpenssl) console.warn(`SKIPPED: tests with certificates. There is no ${OPENSSL}.`);
+export const OPENSSL: string = findProgram('openssl') ?? 'openssl';
+export const hasOpenssl: boolean = has('openssl');
 
 export interface Pair {
   cert: string;

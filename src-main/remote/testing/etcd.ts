@@ -1,6 +1,6 @@
-/** Locates the installed etcd. Tests start it with test/support/cluster.ts. */
-import { existsSync } from 'node:fs';
+import { findProgram, has } from '../../../test/support/programs/find.mjs';
 
-export const ETCD = process.env.ETCD_PATH ?? '/usr/bin/etcd';
-export const hasEtcd = existsSync(ETCD);
-if (!hasEtcd) console.warn(`SKIPPED: tests against a real etcd. There is none at ${ETCD}.`);
+export const ETCD: string = findProgram('etcd') ?? 'etcd';
+export const hasEtcd: boolean = has('etcd', 'etcdctl');
+/** The engine for a test that only needs some server of etcd's API, and is therefore never skipped. */
+export const ANY_ENGINE: 'etcd' | 'raftdeck' = hasEtcd ? 'etcd' : 'raftdeck';

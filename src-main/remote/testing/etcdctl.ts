@@ -1,8 +1,6 @@
 /** Runs etcdctl, for setup that the app cannot do. */
 import { execFileSync } from 'node:child_process';
-import { ETCD } from './etcd.ts';
-
-const ETCDCTL = ETCD.replace(/etcd$/, 'etcdctl');
+import { programPath } from '../../../test/support/programs/find.mjs';
 
 /** Raises etcdctl's two-second login timeout, which a password hash can exceed on a busy machine. */
 export function withTimeToLogIn(args: string[]): string[] {
@@ -12,7 +10,7 @@ export function withTimeToLogIn(args: string[]): string[] {
 /** Returns the output. Throws if the command fails. */
 export function etcdctl(...args: string[]): string {
   const env = { ...process.env, ETCDCTL_API: '3' };
-  return execFileSync(ETCDCTL, withTimeToLogIn(args), {
+  return execFileSync(programPath('etcdctl'), withTimeToLogIn(args), {
     env,
     stdio: ['ignore', 'pipe', 'pipe'],
     encoding: 'utf8',

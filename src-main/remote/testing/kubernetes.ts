@@ -7,18 +7,14 @@ import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { stringify } from 'yaml';
 import { type ClusterOptions, startMember, TestMember } from '../../../test/support/cluster.ts';
-import { condaProgram } from '../../../test/support/conda.mjs';
+import { has, programPath } from '../../../test/support/programs/find.mjs';
 import { freePorts } from '../../base/testing/free-ports.ts';
 import { until } from '../../base/testing/wait.ts';
 import { Authority, OPENSSL, type Pair } from './certificates.ts';
 import { Kubelet } from './kubelet.ts';
 import { TestServer } from './server.ts';
 
-const API_SERVER = condaProgram('kubernetes', 'kube-apiserver') ?? '';
-export const hasKubernetes = API_SERVER !== '';
-if (!hasKubernetes) {
-  console.warn('SKIPPED: tests of Kubernetes. test/support/prepare.mjs --kubernetes installs it.');
-}
+export const hasKubernetes: boolean = has('kube-apiserver', 'openssl');
 
 /** Maps each user's token to a group. `admin` has full access, and `jane` has no permissions yet. */
 const USERS = { admin: 'system:masters', jane: 'people' };
@@ -95,7 +91,7 @@ export class TestKubernetes {
       ...extraFlags,
     };
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    this.#process = new TestServer([API_SERVER], args);
+    this.#process = new TestServer([programPath('kube-apiserver')], args);
     await until('the API server is ready', () => this.#isReady(), 60_000);
     await this.create(
       '/api/v1/nodes',

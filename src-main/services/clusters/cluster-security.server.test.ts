@@ -4,9 +4,9 @@ import { copyFile, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { onPath } from '../../../test/support/chromium.mjs';
 import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../test/support/full.ts';
+import { programPath } from '../../../test/support/programs/find.mjs';
 import { until } from '../../base/testing/wait.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { hasEtcd } from '../../remote/testing/etcd.ts';
@@ -165,6 +165,6 @@ async function restoreWithUsers(etcd?: string): Promise<void> {
 async function withEtcdctl(etcd: string): Promise<{ kind: 'binary'; path: string }> {
   const [path, tool] = [join(dir, 'etcd'), join(dir, 'etcdctl')];
   await copyFile(etcd, path);
-  await symlink(onPath('etcdctl') ?? '', tool);
+  await symlink(programPath('etcdctl'), tool);
   return { kind: 'binary', path };
 }

@@ -4,7 +4,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findShells } from '../../../test/support/shells.mjs';
+import { findProgram } from '../../../test/support/programs/find.mjs';
 import { utf8Encode } from '../bytes.ts';
 import { numbers } from '../testing/edits.ts';
 import { type Command, commandFor, type Shell, settingFor, shellOf, type Word } from './command.ts';
@@ -63,12 +63,11 @@ const ODD = [
   ],
 ];
 
-const found = findShells();
 const PWSH = ['-NoProfile', '-NonInteractive', '-File'];
 /** Interactive shells also perform history expansion on `!…`. */
 const PASTED_INTO: readonly [
   name: string,
-  shell: keyof typeof found,
+  shell: 'bash' | 'zsh' | 'powershell',
   args: string[],
   before: string,
 ][] = [
@@ -88,7 +87,7 @@ beforeAll(() => {
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 describe.each(PASTED_INTO)('pasted into %s', (_, shell, args, before) => {
-  const path = found[shell] ?? '';
+  const path = findProgram(shell) ?? '';
   /** Returns one line of output per command. */
   const paste = (texts: readonly string[]): string[] => {
     const script = `${[before, ...texts].join('\n')}\n`;

@@ -4,10 +4,9 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { hasEtcd } from '../../../src-main/remote/testing/etcd.ts';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { findShells } from '../../../test/support/shells.mjs';
+import { findProgram } from '../../../test/support/programs/find.mjs';
 import { utf8Encode as bytes } from '../bytes.ts';
 import type { KeyAction } from './actions.ts';
-import type { Shell } from './command.ts';
 import { toEtcdctl } from './etcdctl.ts';
 
 describe.skipIf(!hasEtcd)('etcdctl', () => {
@@ -55,8 +54,8 @@ describe.skipIf(!hasEtcd)('etcdctl', () => {
     expect(String(execFileSync('bash', ['-c', read], { env }))).toContain('past\0\n"key"\nold\n');
   });
 
-  const shells = Object.entries(findShells()) as [Shell, string | undefined][];
-  describe.each(shells)('from %s', (shell, program = '') => {
+  describe.each(['bash', 'zsh', 'powershell'] as const)('from %s', (shell) => {
+    const program = findProgram(shell) ?? '';
     it.skipIf(program === '')('writes any bytes', () => {
       const name = `/${shell}/it's "so" \`date\` $(date) !! \\`;
       const values = [bytes('{"a": "b c\\\\"}'), Uint8Array.from({ length: 256 }, (_, i) => i)];

@@ -11,8 +11,9 @@ import {
   PutRequest,
   RangeRequest,
 } from '../../../src-main/proto/etcd/rpc.ts';
-import { onPath, removeDir, startMember, type TestMember, tempDir } from '../../support/cluster.ts';
+import { removeDir, startMember, type TestMember, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
+import { has } from '../../support/programs/find.mjs';
 import { etcdctlAlone } from '../support/etcdctl.ts';
 import { startRestored } from '../support/restored.ts';
 import { AnyCaller } from './caller.ts';
@@ -85,7 +86,7 @@ it('after a crash everybody has the same rights, and nothing has kept a password
   expect(stderr).not.toContain(token.split('.')[0]);
 });
 
-it.skipIf(!onPath('etcd'))(
+it.skipIf(!has('etcd'))(
   'tokens that etcd has signed are good here, and the other way round',
   inFull,
   async () => {
@@ -111,7 +112,7 @@ it.skipIf(!onPath('etcd'))(
   },
 );
 
-describe.skipIf(!onPath('etcd') || !onPath('etcdctl'))('a snapshot', inFull, () => {
+describe.skipIf(!has('etcd') || !has('etcdctl'))('a snapshot', inFull, () => {
   it('of etcd is not served to everybody', async () => {
     const file = await snapshotOf(await secured('etcd'));
     const restored = await startMember('raftdeck', ['--experimental-restore-from', file]);

@@ -1,7 +1,8 @@
 /** Runs all of etcdctl's user and role commands, and its other commands as an authenticated user. */
 import { expect, it } from 'vitest';
-import { onPath, type TestMember } from '../../support/cluster.ts';
+import type { TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
+import { has } from '../../support/programs/find.mjs';
 import { compatSuite } from '../support/compat.ts';
 import { type CtlResult, etcdctl } from '../support/etcdctl.ts';
 
@@ -73,7 +74,7 @@ const COMMANDS: readonly string[][] = [
   ['get', 'x1'],
 ];
 
-if (onPath('etcdctl')) {
+if (has('etcdctl')) {
   compatSuite('etcdctl with users', ['--bcrypt-cost', '4'], (compat) => {
     const all = async (target: TestMember) => {
       const results: Record<string, CtlResult> = {};

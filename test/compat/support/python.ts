@@ -1,19 +1,15 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { findProgram } from '../../support/programs/find.mjs';
 
 const SCRIPT_TIMEOUT_MS = 60_000;
 
-/** Finds a Python that has the package. Debian installs it for the system Python, which may not be first on PATH. */
-const pythonWith = (name: string) =>
-  ['python3', '/usr/bin/python3'].find(
-    (python) => spawnSync(python, ['-c', `import ${name}`]).status === 0,
-  );
-export const PYTHON: string | undefined = pythonWith('etcd3');
+export const PYTHON: string | undefined = findProgram('python3-etcd3');
 /** A Python with etcd3gw, which uses JSON over HTTP. */
-export const HTTP_PYTHON: string | undefined = pythonWith('etcd3gw');
+export const HTTP_PYTHON: string | undefined = findProgram('python3-etcd3gw');
 /** A Python with python-etcd, which uses etcd's v2 API. */
-export const V2_PYTHON: string | undefined = pythonWith('etcd');
+export const V2_PYTHON: string | undefined = findProgram('python3-etcd');
 
 /** Runs one section of the etcd3 script, which makes its own assertions, and returns its transcript. */
 export function runSection(

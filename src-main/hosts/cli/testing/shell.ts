@@ -1,7 +1,7 @@
 /** Runs `raftdeck` and etcdctl with the same flags and variables, so that tests can compare them. */
 import { execFile } from 'node:child_process';
 import { vi } from 'vitest';
-import { ETCD } from '../../../remote/testing/etcd.ts';
+import { programPath } from '../../../../test/support/programs/find.mjs';
 import { type Said, said } from './in-process.ts';
 
 export type Variables = Record<string, string>;
@@ -25,6 +25,8 @@ export function etcdctlSucceeds(args: string[], env: Variables = {}): Promise<bo
   const timeouts = ['--dial-timeout=20s', '--command-timeout=20s'];
   const options = { env: { ETCDCTL_API: '3', ...env } };
   return new Promise((resolve) => {
-    execFile(`${ETCD}ctl`, [...timeouts, ...args], options, (error) => resolve(error === null));
+    execFile(programPath('etcdctl'), [...timeouts, ...args], options, (error) =>
+      resolve(error === null),
+    );
   });
 }

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
+import { findProgram } from '../../../../test/support/programs/find.mjs';
 import { seededRandom } from '../../../base/prng.ts';
 import { toYaml } from './key-yaml.ts';
 
@@ -23,9 +24,7 @@ const PARTS = [
   ...['"', "'", '{', '[', '&', '*', '!', '%', '@', '`', '|', '>', '\\', '?', 'é', '🙂', 'a', '  '],
   ...['\n', '\t', '\r', '\u0085', '\u2028', '\ufeff', '\ufffe', '\x00', '\x1b', '\x7f', '\u009f'],
 ];
-const PYTHON = ['python3', '/usr/bin/python3'].find(
-  (python) => spawnSync(python, ['-c', 'import yaml']).status === 0,
-);
+const PYTHON = findProgram('python3-yaml');
 const READ =
   'import json, sys, yaml; print(json.dumps([yaml.safe_load(t) for t in json.load(sys.stdin)]))';
 

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import { findProgram } from '../../../../test/support/programs/find.mjs';
 import { readEnv } from './read-env.ts';
 import { isFormula } from './read-table.ts';
 import { keyWriter } from './write-keys.ts';
@@ -22,9 +23,7 @@ const TEXTS = [
   ],
   ...['it\'s $HOME `id` \\ "x"', '#no comment', '键', '=1+1', "'=1+1", '-1+2', '-12.5', '@a', '+1'],
 ];
-const PYTHON = ['python3', '/usr/bin/python3'].find(
-  (python) => spawnSync(python, ['-c', 'import csv']).status === 0,
-);
+const PYTHON = findProgram('python3');
 const READ =
   'import csv, io, json, sys; print(json.dumps(list(csv.reader(io.StringIO(sys.stdin.buffer.read().decode("utf-8-sig"), newline="")))))';
 

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../../../src-main/base/prng.ts';
+import { has } from '../../../../test/support/programs/find.mjs';
 import { readPasted } from '../paste.ts';
 
-const hasBash = spawnSync('bash', ['-c', 'true']).status === 0;
 const CASES = 1_000;
 const CHARACTERS = [...'ab1 \t\n\'"\\$`!#;,:=&|<>(){}*?~^%@-/é密'];
 
-it.skipIf(!hasBash)('reads the same password as bash, however it is quoted', () => {
+it.skipIf(!has('bash'))('reads the same password as bash, however it is quoted', () => {
   const random = seededRandom(32);
   const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
   const some = (make: () => string) => Array.from({ length: 1 + random.below(4) }, make).join('');

@@ -1,0 +1,66 @@
+// Finds the programs of registry.mjs. It installs nothing.
+import { spawnSync } from 'node:child_process';
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { allOnPath, expand, inCache, isRunnable } from './paths.mjs';
+import { PROGRAMS } from './registry.mjs';
+
+const PROBE_TIMEOUT_MS = 60_000;
+/** The product, or a command that it copies, runs these by name. */
+const RUN_BY_NAME = ['etcd', 'etcdctl', 'openssl', 'ssh'];
+
+/** Paths by name, null for a missing program. The runner passes its results on, so that workers need not probe. */
+const known = JSON.parse(process.env.TEST_PROGRAMS ?? '{}');
+
+function passes(path, probe) {
+  if (probe === undefined) return true;
+  const options = { encoding: 'utf8', timeout: PROBE_TIMEOUT_MS };
+  const { status, stdout } = spawnSync(path, probe.args, options);
+  return status === 0 && (probe.prints?.test(stdout) ?? true);
+}
+
+function candidates(name, withFallbacks) {
+  const { file = name, sibling, folders = [], fallbacks = [], debian, conda } = PROGRAMS[name];
+  const neighbour = sibling && search(sibling);
+  const paths = [
+    neighbour ? join(dirname(neighbour), file) : [],
+    fallbacks.includes(file) ? [] : allOnPath(file),
+    folders.flatMap((folder) => expand(join(folder, file))),
+    debian ? inCache('debian', debian, 'bin', file) : [],
+    conda ? inCache(conda[0], 'bin', file) : [],
+    withFallbacks
+      ? fallbacks.flatMap((one) => (isAbsolute(one) ? expand(one) : allOnPath(one)))
+      : [],
+  ];
+  return [...new Set(paths.flat())].filter(isRunnable);
+}
+
+/** Like `findProgram`, but ignores earlier results. */
+export function search(name, { withFallbacks = true } = {}) {
+  const { variable, probe } = PROGRAMS[name];
+  const given = variable && process.env[variable];
+  if (!given) return candidates(name, withFallbacks).find((path) => passes(path, probe));
+  if (isRunnable(given)) return resolve(given);
+  throw new Error(`${variable} is ${given}, which cannot be run. Correct or unset the variable.`);
+}
+
+export function findProgram(name) {
+  if (!(name in known)) known[name] = search(name) ?? null;
+  return known[name] ?? undefined;
+}
+
+export const has = (...names) => names.every((name) => findProgram(name) !== undefined);
+
+export function programPath(name) {
+  if (has(name)) return findProgram(name);
+  throw new Error(
+    `${name} was not found. Run \`node test/support/prepare.mjs ${name}\`, or skip the test unless has('${name}').`,
+  );
+}
+
+export function addProgramsToPath() {
+  for (const name of RUN_BY_NAME) {
+    const path = findProgram(name);
+    if (path === undefined || path === allOnPath(name)[0]) continue;
+    process.env.PATH = `${dirname(path)}${delimiter}${process.env.PATH}`;
+  }
+}

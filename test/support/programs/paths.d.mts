@@ -1,0 +1,2 @@
+export function inCache(...parts: string[]): string;
+export function expand(pattern: string): string[];

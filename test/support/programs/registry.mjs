@@ -1,0 +1,144 @@
+// Every external program that the tests run, except for the POSIX utilities and the etcd versions that Go builds.
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { inCache } from './paths.mjs';
+
+/**
+ * @typedef {object} Program
+ * @property {string} [file] The name of the executable. Default: the entry's key.
+ * @property {string} [variable] An environment variable that overrides the search.
+ * @property {string} [sibling] Another program, whose folder is searched first.
+ * @property {string[]} [folders] Folders that are searched although they are not on PATH.
+ * @property {string[]} [fallbacks] Names on PATH, or paths, that are used only if the program cannot be installed.
+ * @property {{ args: string[], prints?: RegExp, needs: string }} [probe] A run that must succeed.
+ * @property {keyof typeof DEBIAN_BUNDLES} [debian]
+ * @property {[folder: string, spec: string]} [conda] The folder in the cache, and the package of conda-forge.
+ * @property {boolean} [isFullOnly] Only `npm run test:all` needs it.
+ */
+
+/** An apt pattern for the versioned package behind a metapackage. */
+const current = (name) => `?name(^${name}-[0-9]+$)?reverse-depends(?exact-name(${name}))`;
+
+/** Packages that are unpacked together, and the executables in them that get a launcher. */
+export const DEBIAN_BUNDLES = {
+  chromium: {
+    packages: ['chromium-headless-shell', 'chromium-common'],
+    files: ['usr/lib/chromium/chromium-headless-shell'],
+  },
+  curl: { packages: ['curl'], files: ['usr/bin/curl'] },
+  etcd: { packages: ['etcd-server', 'etcd-client'], files: ['usr/bin/etcd*'] },
+  java: { packages: ['default-jre-headless'], files: ['usr/lib/jvm/*/bin/java'] },
+  nghttp: { packages: ['nghttp2-client'], files: ['usr/bin/nghttp', 'usr/bin/h2load'] },
+  openssl: { packages: ['openssl'], files: ['usr/bin/openssl'] },
+  pgbouncer: { packages: ['pgbouncer'], files: ['usr/sbin/pgbouncer'] },
+  postgres: {
+    packages: [current('postgresql'), current('postgresql-client')],
+    files: ['usr/lib/postgresql/*/bin/*'],
+  },
+  python: {
+    packages: [
+      'python3-minimal',
+      'python3-etcd3',
+      'python3-etcd3gw',
+      'python3-etcd',
+      'python3-yaml',
+    ],
+    files: ['usr/bin/python3'],
+  },
+  ssh: { packages: ['openssh-server', 'openssh-client'], files: ['usr/sbin/sshd', 'usr/bin/ssh*'] },
+  zookeeper: { packages: ['libzookeeper-java', 'libslf4j-java'], files: [] },
+  zsh: { packages: ['zsh'], files: ['bin/zsh', 'usr/bin/zsh'] },
+};
+
+const pythonWith = (module) => ({
+  file: 'python3',
+  folders: ['/usr/bin'],
+  probe: { args: ['-B', '-c', `import ${module}`], needs: `the module ${module}` },
+  debian: 'python',
+});
+
+const node = (major, isFullOnly) => ({
+  file: 'node',
+  probe: { args: ['--version'], prints: new RegExp(`^v${major}\\.`), needs: `version ${major}` },
+  conda: [`node-${major}`, `nodejs=${major}`],
+  isFullOnly,
+});
+
+/** The tests use the v2 API and `etcdctl snapshot restore`, which 3.6 removed. Go builds the later versions. */
+const oldEtcd = (arg) => ({
+  args: [arg],
+  prints: /version: 3\.[45]\./i,
+  needs: 'version 3.4 or 3.5',
+});
+
+const PLAYWRIGHT_FOLDERS = [
+  inCache('playwright'),
+  ...['.cache', 'Library/Caches', 'AppData/Local'].map((dir) =>
+    join(homedir(), dir, 'ms-playwright'),
+  ),
+];
+
+/** @type {Record<string, Program>} */
+export const PROGRAMS = {
+  bash: {},
+  // The headless shell opens a page in half the time of a complete browser.
+  chromium: {
+    file: 'chromium-headless-shell',
+    variable: 'CHROMIUM_PATH',
+    debian: 'chromium',
+    fallbacks: [
+      'chromium',
+      'chromium-browser',
+      'google-chrome',
+      'google-chrome-stable',
+      ...PLAYWRIGHT_FOLDERS.flatMap((dir) =>
+        ['*shell', '*shell.exe'].map((file) => join(dir, 'chromium_headless_shell-*', '*', file)),
+      ),
+    ],
+  },
+  // The tested claims are about this version.
+  consul: { conda: ['consul', 'consul=1.7.3'], fallbacks: ['consul'] },
+  curl: { debian: 'curl', probe: { args: ['--version'], prints: /HTTP2/, needs: 'HTTP/2' } },
+  etcd: { variable: 'ETCD_PATH', probe: oldEtcd('--version'), debian: 'etcd' },
+  etcdctl: { sibling: 'etcd', probe: oldEtcd('version'), debian: 'etcd' },
+  go: { folders: ['/usr/local/go/bin'], isFullOnly: true },
+  gofmt: { sibling: 'go' },
+  h2load: { debian: 'nghttp' },
+  // macOS has a placeholder that fails.
+  java: { probe: { args: ['-version'], needs: 'a Java runtime' }, debian: 'java' },
+  'kube-apiserver': { conda: ['kubernetes', 'kubernetes-server'], isFullOnly: true },
+  'kube-controller-manager': { conda: ['kubernetes', 'kubernetes-server'], isFullOnly: true },
+  // The version should match the API server's.
+  kubectl: { conda: ['kubectl', 'kubernetes-client'], fallbacks: ['kubectl'], isFullOnly: true },
+  nghttp: { debian: 'nghttp' },
+  'node-22': node(22, false),
+  'node-24': node(24, true),
+  openssl: { debian: 'openssl' },
+  pgbouncer: { folders: ['/usr/sbin'], debian: 'pgbouncer' },
+  postgres: {
+    folders: [
+      '/usr/lib/postgresql/*/bin',
+      '/usr/pgsql-*/bin',
+      '/var/cache/raftdeck/postgresql/bin',
+    ],
+    debian: 'postgres',
+    conda: ['postgresql', 'postgresql'],
+  },
+  powershell: { file: 'pwsh', conda: ['powershell', 'powershell'] },
+  prlimit: {},
+  ps: {},
+  python3: pythonWith('csv'),
+  'python3-etcd': pythonWith('etcd'),
+  'python3-etcd3': pythonWith('etcd3'),
+  'python3-etcd3gw': pythonWith('etcd3gw'),
+  'python3-yaml': pythonWith('yaml'),
+  ssh: { debian: 'ssh' },
+  sshd: { folders: ['/usr/sbin'], debian: 'ssh' },
+  zookeeper: {
+    file: 'zookeeper.jar',
+    variable: 'ZOOKEEPER_JAR',
+    folders: ['/usr/share/java', inCache('debian/zookeeper/root/usr/share/java')],
+    debian: 'zookeeper',
+  },
+  zsh: { debian: 'zsh' },
+};

@@ -13,6 +13,10 @@ import type { Capability } from './clusters/capabilities.ts';
  */
 export type Effect = 'app' | 'read' | 'write' | 'destroy';
 
+export function isWrite(effect: Effect): boolean {
+  return effect === 'write' || effect === 'destroy';
+}
+
 declare const TYPE: unique symbol;
 export interface Output<T> {
   readonly [TYPE]?: T;

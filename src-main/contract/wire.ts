@@ -15,6 +15,8 @@ export type ClientFrame =
 /** The cluster's name, typed by the user to confirm one action. See Effect in define.ts. */
 export interface Confirmed {
   confirm?: string | undefined;
+  /** Names or ids of protected connections that have the same etcd cluster ID, but lead to a different cluster. */
+  distinctFrom?: string[] | undefined;
 }
 
 export type ServerFrame =

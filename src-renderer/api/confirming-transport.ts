@@ -5,7 +5,10 @@ type Request = Extract<ClientFrame, { t: 'call' | 'open' }>;
 type Rejection = Extract<ServerFrame, { t: 'error' | 'end' }>;
 
 /** A request that the main process rejected because the cluster requires confirmation. */
-export type Unconfirmed = Pick<Request, 'name' | 'input'>;
+export interface Unconfirmed extends Pick<Request, 'name' | 'input'> {
+  /** The name to type, if the requirement comes from another connection with the same cluster ID. */
+  sameIdAs?: string | undefined;
+}
 
 /** Resolves with the cluster name that the user typed, or with null if the user cancelled. */
 export type PromptForName = (what: Unconfirmed) => Promise<string | null>;
@@ -78,7 +81,7 @@ export class ConfirmingTransport implements Transport {
     rejection: Rejection,
     listener: (frame: ServerFrame) => void,
   ): Promise<void> {
-    const confirmation = this.#confirmationFor(request);
+    const confirmation = this.#confirmationFor(request, rejection);
     const name = (await confirmation?.name) ?? null;
     // The request was cancelled, closed or lost while the prompt was open.
     if (this.#requests.get(request.id) !== request) return;
@@ -95,7 +98,7 @@ export class ConfirmingTransport implements Transport {
     listener(confirmation === null ? rejection : { ...rejection, error: declined });
   }
 
-  #confirmationFor(request: Request): Confirmation | null {
+  #confirmationFor(request: Request, { error }: Rejection): Confirmation | null {
     if (this.#prompt === null) return null;
     const key = keyOf(request);
     const known = this.#confirmations.get(key);
@@ -103,8 +106,9 @@ export class ConfirmingTransport implements Transport {
       known !== undefined && (known.open > 0 || this.#nowMs() - known.endedAtMs < SAME_ACTION_MS);
     if (isSame) return known;
     const { name, input } = request;
+    const sameIdAs = error?.messageRef?.params?.saved?.toString();
     const confirmation: Confirmation = {
-      name: this.#prompt({ name, input }),
+      name: this.#prompt({ name, input, sameIdAs }),
       ...{ open: 0, endedAtMs: Number.POSITIVE_INFINITY },
     };
     this.#confirmations.set(key, confirmation);

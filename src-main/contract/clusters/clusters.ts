@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, nodeName, none } from '../fields.ts';
 import { clusterName } from './local.ts';
-import type { ClusterSummary } from './summary.ts';
+import type { ClusterSummary, ProtectedCluster } from './summary.ts';
 
 export const CLUSTER_CALLS = {
   'clusters.list': {
@@ -32,6 +32,18 @@ export const CLUSTER_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'app',
     needs: 'live',
+  },
+  /** Exempts a connection from the protections of others that have the same etcd cluster ID. */
+  'clusters.setDistinct': {
+    input: inCluster({ isDistinct: z.boolean() }),
+    output: gives<ClusterSummary>(),
+    effect: 'app',
+    needs: 'live',
+  },
+  'clusters.protected': {
+    input: z.object({}).strict(),
+    output: gives<ProtectedCluster[]>(),
+    effect: 'app',
   },
   'clusters.unguard': {
     input: inCluster({}),

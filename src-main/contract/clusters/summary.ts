@@ -55,6 +55,10 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   readOnly: boolean;
   /** Set by the user: destructive calls require the cluster's name as confirmation. */
   guarded: boolean;
+  /** Set if another connection with the same etcd cluster ID is read-only or guarded. Its protections then apply. */
+  sharesProtectedId?: true;
+  /** Set by the user: connections with the same ID lead to other clusters, so their protections do not apply. */
+  isDistinct?: true;
   /** The colour and group in the cluster list; null for none. */
   color: ClusterColor | null;
   group: string | null;
@@ -78,6 +82,13 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   product?: StoreProduct | undefined;
   /** Set if reads of ZooKeeper or Consul had to leave out keys. */
   unreadable?: UnreadableKeys | undefined;
+}
+
+/** A connection that is read-only or guarded. */
+export interface ProtectedCluster
+  extends Pick<ClusterSummary, 'id' | 'name' | 'readOnly' | 'guarded'> {
+  /** In hex: the saved etcd cluster ID and those that its addresses report. Empty if it has never responded. */
+  etcdIds: string[];
 }
 
 /** The keys that the user may not read, each with its subtree. */

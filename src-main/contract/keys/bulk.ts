@@ -57,6 +57,12 @@ export const KEY_BULK_CALLS = {
     // Cancelling must also work on a read-only or guarded cluster.
     effect: 'app',
   },
+  /** Previews the undo of an operation without changing anything. */
+  'keys.undoCheck': {
+    input: inCluster({ id: bulkId }),
+    output: gives<UndoCheck>(),
+    effect: 'read',
+  },
 } as const satisfies Calls;
 
 export const KEY_BULK_STREAMS = {
@@ -85,7 +91,7 @@ export const KEY_BULK_STREAMS = {
   'keys.bulkUndo': {
     input: inCluster({ id: bulkId, stays }),
     output: gives<BulkProgress>(),
-    effect: 'write',
+    effect: 'destroy',
     needs: 'write',
   },
 } as const satisfies Calls;
@@ -120,6 +126,17 @@ export interface BulkCheck {
   isDone: boolean;
 }
 
+/** A moved key counts once. */
+export interface UndoCheck {
+  restores: number;
+  deletes: number;
+  /** Keys that would be skipped, because they have changed since or their lease has expired. */
+  skipped: number;
+  /** Keys in a transaction whose outcome is unknown. The undo determines it first. */
+  uncertain: number;
+  sample: { key: Uint8Array; isDeleted: boolean }[];
+}
+
 export interface BulkLeftAlone {
   key: Uint8Array;
   expectModRevision: number;
@@ -145,6 +162,8 @@ export interface BulkProgress {
   leaseEnded: number;
   /** For the undo of an edit: the key was restored without its lease, which has expired. */
   isLeaseDropped?: boolean;
+  /** In the last item of an undo: how many of the changed keys it deleted, if any. */
+  deleted?: number;
   /** For an undo that has stopped: keys that are not restored yet. Undoing the operation again resumes it. */
   left?: number;
 }

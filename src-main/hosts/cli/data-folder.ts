@@ -1,6 +1,8 @@
 /** Connects a command to a data folder, through the running app if there is one. */
+
 import { CodedError } from '../../base/errors.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
+import type { AppOptions } from '../../services/app/app.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
 import type { SupervisorErrorCode } from '../../supervisor/errors.ts';
 import { type ContractClient, clientOf, connectToApp } from '../control/client.ts';
@@ -11,11 +13,15 @@ import { lineLogger } from '../security/logger.ts';
 const IN_USE_WAIT_MS = 10_000;
 const RETRY_MS = 100;
 
-export interface DataFolderOptions {
+export interface DataFolderOptions extends Pick<AppOptions, 'protectedElsewhere'> {
   /** An absolute path. */
   dataDir?: string;
   /** The name of a guarded cluster, which confirms destructive calls. */
   confirm?: string;
+  /** Protected connections whose cluster ID matches only by coincidence. */
+  distinctFrom?: string[];
+  /** The client rejects every write. */
+  dryRun?: true;
   /** If false, passwords given to this command's own app are not saved. */
   keepsSecrets?: boolean;
   /** A long command serves other commands while it runs, so that they do not have to wait. */
@@ -34,7 +40,9 @@ export async function withDataFolder<T>(
 ): Promise<T> {
   const { client, isOwn, close } = await open(options);
   client.confirm = options.confirm;
+  client.distinctFrom = options.distinctFrom;
   try {
+    if (options.dryRun) await client.forbidWrites();
     return await work(client, isOwn);
   } catch (error) {
     throw isUnconfirmed(error) ? withHint(error) : error;
@@ -56,6 +64,7 @@ async function open({
   keepsSecrets,
   isLong,
   prepare,
+  protectedElsewhere,
 }: DataFolderOptions): Promise<Opened> {
   let deadlineMs = 0;
   let holder = '';
@@ -67,7 +76,7 @@ async function open({
       const { createApp } = await import('../../services/app/app.ts');
       const logger = lineLogger('error', (line) => process.stderr.write(line));
       const own = keepsSecrets === undefined ? {} : { keepsSecrets };
-      const app = await createApp({ dataDir, hostKind: 'cli', logger, ...own });
+      const app = await createApp({ dataDir, hostKind: 'cli', logger, protectedElsewhere, ...own });
       const client = clientOf(app);
       await prepare?.(client).catch(async (error: unknown) => {
         await app.close('leave');
@@ -95,7 +104,7 @@ function isUnconfirmed(error: unknown): error is CodedError<ContractErrorCode> {
 }
 
 function withHint(error: CodedError): CodedError {
-  const hint = 'to confirm, add --confirm with the name of the cluster';
+  const hint = error.hint ?? 'to confirm, add --confirm with the name of the cluster';
   return new CodedError(error.code, error.message, { cause: error, hint });
 }
 

@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import type { Command } from 'commander';
 import { DEFAULT_NODES, MAX_NODES } from '../../supervisor/limits.ts';
 import { addKeys } from './keys/program.ts';
 import { DATA_DIR_HELP, folder, integer } from './options.ts';
@@ -7,6 +7,7 @@ import { addBackup } from './program-backup.ts';
 import { addClusters, addNodes } from './program-clusters.ts';
 import { addOpen } from './program-open.ts';
 import { addRun } from './program-run.ts';
+import { StrictCommand } from './strict-command.ts';
 import { addClusterOptions, type ClusterFlags, clusterSettings } from './up-options.ts';
 import { packageVersion } from './version.ts';
 
@@ -57,7 +58,7 @@ export function buildProgram(
   output: Output,
   report: (exitCode: number) => void,
 ): Command {
-  const program = new Command('raftdeck')
+  const program = new StrictCommand('raftdeck')
     .description("Run local Raft clusters that serve etcd's v3 API, and inspect any etcd cluster.")
     .version(packageVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show help')

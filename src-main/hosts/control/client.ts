@@ -1,4 +1,5 @@
 /** A contract client for the command line, connected to an app in this process or to a running one. */
+
 import { request } from 'node:http';
 import { connect as connectSocket } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -6,6 +7,7 @@ import { encode } from '@msgpack/msgpack';
 import { WebSocket } from 'ws';
 import { CodedError } from '../../base/errors.ts';
 import type { CallInput, CallName, CallOutput } from '../../contract/calls.ts';
+import { type Declared, isWrite } from '../../contract/define.ts';
 import type { ContractError, ContractErrorCode } from '../../contract/errors.ts';
 import type { StreamInput, StreamItem, StreamName } from '../../contract/streams.ts';
 import {
@@ -26,6 +28,8 @@ interface Waiting {
 export class ContractClient {
   /** The name of a guarded cluster, sent with every call and stream to confirm destructive ones. */
   confirm: string | undefined;
+  /** See Confirmed. */
+  distinctFrom: string[] | undefined;
   /** Runs before each call and stream. If it returns a promise, the request waits for it. */
   beforeRequest:
     | ((name: CallName | StreamName, input: unknown) => Promise<unknown> | undefined)
@@ -35,17 +39,37 @@ export class ContractClient {
   readonly #waiting = new Map<number, Waiting>();
   #nextId = 1;
   #isClosed = false;
+  /** The calls and streams that this connection never sends. */
+  #forbidden: ReadonlySet<string> = new Set();
 
   constructor(send: (frame: ClientFrame) => void, close: () => void) {
     this.#send = send;
     this.#close = close;
   }
 
+  /** Permanently rejects everything that the contract declares to change a cluster. */
+  async forbidWrites(): Promise<void> {
+    // Imported lazily, because the schemas are slow to load.
+    const { CALLS } = await import('../../contract/calls.ts');
+    const { STREAMS } = await import('../../contract/streams.ts');
+    const declared = [...Object.entries<Declared>(CALLS), ...Object.entries<Declared>(STREAMS)];
+    this.#forbidden = new Set(
+      declared.flatMap(([name, { effect }]) => (isWrite(effect) ? name : [])),
+    );
+  }
+
   async call<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
     const before = this.beforeRequest?.(name, input);
     if (before !== undefined) await before;
     return this.#request(
-      (id) => ({ t: 'call', id, name, input, confirm: this.confirm }),
+      (id) => ({
+        t: 'call',
+        id,
+        name,
+        input,
+        confirm: this.confirm,
+        distinctFrom: this.distinctFrom,
+      }),
       (frame, resolve, reject) => {
         if (frame.t === 'result') resolve(frame.output as CallOutput<N>);
         else if (frame.t === 'error') reject(toError(frame.error));
@@ -69,7 +93,15 @@ export class ContractClient {
     return this.#request<boolean>(
       (id) => {
         streamId = id;
-        return { t: 'open', id, name, input, credits: STREAM_CREDITS, confirm: this.confirm };
+        return {
+          t: 'open',
+          id,
+          name,
+          input,
+          credits: STREAM_CREDITS,
+          confirm: this.confirm,
+          distinctFrom: this.distinctFrom,
+        };
       },
       (frame, resolve, reject) => {
         taking = taking.then(async (isDone) => {
@@ -123,8 +155,13 @@ export class ContractClient {
           new CodedError<ContractErrorCode>('Unavailable', 'the app exited during the request'),
         );
       if (this.#isClosed) return onClose();
+      const request = frameOf(id);
+      if ('name' in request && this.#forbidden.has(request.name)) {
+        const message = `a dry run cannot write, so ${request.name} was not sent`;
+        throw new CodedError<ContractErrorCode>('PermissionDenied', message);
+      }
       this.#waiting.set(id, { onFrame: (frame) => onFrame(frame, resolve, reject), onClose });
-      this.#send(frameOf(id));
+      this.#send(request);
     }).finally(() => this.#waiting.delete(id));
   }
 }

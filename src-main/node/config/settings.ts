@@ -87,9 +87,23 @@ function readFlags(args: string[]): Map<string, Given> | 'help' | 'version' {
     if (isSwitch === undefined) throw unknownFlag(name);
     const next = value ?? (isSwitch ? 'true' : args[++i]);
     if (next === undefined) throw new ConfigError(`--${name} needs a value`);
+    if (value === undefined && isFlag(next)) {
+      throw new ConfigError(
+        `--${name} needs a value, but is followed by ${next.split('=')[0]}`,
+        `Add the value, or write --${name}=VALUE if it starts with a dash.`,
+      );
+    }
     given.set(name, { text: next, where: `--${name}` });
   }
   return given;
+}
+
+/** With one dash only a known name counts, because a value such as a token may start with a dash. */
+function isFlag(arg: string): boolean {
+  const [, dashes, name = ''] = /^(--?)([a-z][^=]*)/i.exec(arg) ?? [];
+  return (
+    dashes === '--' || ['h', 'help', 'version'].includes(name) || takesNoValue(name) !== undefined
+  );
 }
 
 /** Returns undefined for an unknown flag. */

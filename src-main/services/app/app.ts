@@ -6,6 +6,7 @@ import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AppCommand, AppInfo } from '../../contract/app/app.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
+import type { ProtectedCluster } from '../../contract/clusters/summary.ts';
 import type { ServerFrame } from '../../contract/wire.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
 import type { Engine } from '../../supervisor/definition.ts';
@@ -14,6 +15,7 @@ import { outlivesApp } from '../../supervisor/node-runtime.ts';
 import { ClusterRegistry } from '../../supervisor/registry.ts';
 import { ClusterAppearances } from '../clusters/cluster-appearances.ts';
 import { ClustersService } from '../clusters/clusters.ts';
+import { protectedWithSameId } from '../clusters/protected-clusters.ts';
 import type { SecretsOptions } from '../clusters/secrets/profile-secrets.ts';
 import { sweepLeftovers } from '../keys/bulk/leftovers.ts';
 import { NotesExperiments } from '../notes/experiments/service.ts';
@@ -51,6 +53,8 @@ export interface AppOptions extends Pick<SecretsOptions, 'keepsSecrets' | 'keych
   onBusy?: (message: string) => boolean;
   /** Brings the window to the front. Absent if the app has no window of its own. */
   showWindow?: () => void;
+  /** For the private app of a command: lists the protected connections of the user's data folder. */
+  protectedElsewhere?: (() => Promise<ProtectedCluster[]>) | undefined;
 }
 
 /** The app without a UI. Each host connects a transport to it. */
@@ -90,9 +94,10 @@ export async function createApp(options: AppOptions): Promise<App> {
     const settings = await SettingsService.open(dataDir, logger);
     const readOnly = await ClusterMarks.open(dataDir, 'read-only', logger);
     const guarded = await ClusterMarks.open(dataDir, 'guarded', logger);
+    const distinct = await ClusterMarks.open(dataDir, 'distinct', logger);
     const clusters = await ClustersService.open({
       registry,
-      marks: { readOnly, guarded },
+      marks: { readOnly, guarded, distinct },
       looks: await ClusterAppearances.open(dataDir, logger),
       logger,
       times,
@@ -129,7 +134,11 @@ export async function createApp(options: AppOptions): Promise<App> {
       ...{ notes, ownNotes, experiments, scenarios },
     });
     const handlers: Handlers = {
-      ...protectClusters(open, (id) => clusters.find(id)?.description ?? null),
+      ...protectClusters(
+        open,
+        (id) => clusters.find(id)?.description ?? null,
+        (id) => protectedWithSameId(id, clusters.all(), options.protectedElsewhere),
+      ),
       explain: (error, input) => {
         const { clusterId = '' } = (input ?? {}) as { clusterId?: string };
         const cluster = clusters.find(clusterId)?.description;

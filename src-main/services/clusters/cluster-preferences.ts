@@ -6,7 +6,10 @@ import type { ClusterSet } from './cluster-set.ts';
 export interface Marks {
   readOnly: ClusterMarks;
   guarded: ClusterMarks;
+  distinct: ClusterMarks;
 }
+
+type Protections = Pick<ClusterTraits, 'readOnly' | 'guarded' | 'isDistinct' | 'sharesProtectedId'>;
 
 /** The user's settings that apply to local and remote clusters alike: protection, colour, group and order. */
 export class ClusterPreferences {
@@ -20,9 +23,23 @@ export class ClusterPreferences {
     this.#looks = looks;
   }
 
-  of(id: string): Pick<ClusterTraits, 'readOnly' | 'guarded'> & ClusterAppearance {
+  of(id: string): Protections & ClusterAppearance {
+    const { readOnly, guarded, distinct } = this.#marks;
+    const protections: Protections = { readOnly: readOnly.has(id), guarded: guarded.has(id) };
+    if (distinct.has(id)) protections.isDistinct = true;
+    if (this.#sharesProtectedId(id)) protections.sharesProtectedId = true;
+    return { ...protections, ...this.#looks.of(id) };
+  }
+
+  #sharesProtectedId(id: string): boolean {
     const { readOnly, guarded } = this.#marks;
-    return { readOnly: readOnly.has(id), guarded: guarded.has(id), ...this.#looks.of(id) };
+    const all = this.#clusters.all();
+    const etcdId = all.find((one) => one.id === id)?.etcdId;
+    if (etcdId === undefined) return false;
+    return all.some(
+      (one) =>
+        one.id !== id && one.etcdId === etcdId && (readOnly.has(one.id) || guarded.has(one.id)),
+    );
   }
 
   async mark(id: string, kind: keyof Marks, isMarked: boolean): Promise<ClusterSummary> {
@@ -45,6 +62,7 @@ export class ClusterPreferences {
   /** Resets the settings of a removed cluster. It was not read-only, or it could not have been removed. */
   async forget(id: string): Promise<void> {
     await this.#marks.guarded.set(id, false);
+    await this.#marks.distinct.set(id, false);
     await this.#looks.set(id, { color: null, group: null });
   }
 }

@@ -7,7 +7,7 @@ import type { ClusterKind, ClusterTraits } from '../../contract/clusters/summary
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { ROOT } from '../../contract/users/rights.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
-import { ClusterIdentity } from '../../remote/cluster-identity.ts';
+import { ClusterIdentity, type Survey } from '../../remote/cluster-identity.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { ELECTION_WAIT_MS } from '../../remote/election-wait.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
@@ -69,6 +69,7 @@ export class Cluster implements Disposable {
   readonly #identity: ClusterIdentity;
   /** The endpoints that the user entered. Those of a remote cluster can be edited. */
   #endpoints: string[];
+  #survey: Promise<Survey> | null = null;
   readonly #disposables = new DisposableStore();
 
   private constructor(
@@ -192,9 +193,31 @@ export class Cluster implements Disposable {
   ): void {
     if (clusterId !== this.#identity.clusterId) this.storage.forgetHistory();
     this.#identity.reset(clusterId);
+    this.#survey = null;
     this.#endpoints = endpoints.map((endpoint) => parseEndpoint(endpoint).url);
     this.#access.replace(settings);
     this.#reconnect();
+  }
+
+  /** The etcd cluster ID that was last seen. */
+  get etcdId(): bigint | undefined {
+    return this.#identity.clusterId;
+  }
+
+  /**
+   * Returns the last seen ID and those that the addresses report, because the saved ID is outdated after a restore.
+   * A remote cluster is probed only once, without a login, and never through a tunnel, which could prompt the user.
+   */
+  async possibleIds(): Promise<bigint[]> {
+    const { supervisor, etcdId } = this;
+    if (supervisor !== null) {
+      if (etcdId !== undefined) return [etcdId];
+      this.#survey = surveyAddresses(runningNodes(supervisor), this.#access);
+    } else if (this.description.via === undefined) {
+      this.#survey ??= surveyAddresses(this.#endpoints, this.#access);
+    }
+    const reported = (await this.#survey)?.clusterIds.values() ?? [];
+    return [...new Set([etcdId ?? 0n, ...reported])].filter((id) => id !== 0n);
   }
 
   /** Reconnects after the machine has slept, because connections to other hosts may have died silently. */

@@ -63,6 +63,7 @@ export const MAX_CALLS = 512;
 /** The maximum number of open streams per client. */
 export const MAX_STREAMS = 128;
 const MAX_NAME_CHARS = 64;
+const MAX_DISTINCT = 100;
 
 const id = z.number().int().nonnegative().max(Number.MAX_SAFE_INTEGER);
 const name = z.string().max(MAX_NAME_CHARS);
@@ -70,10 +71,11 @@ const credits = z.number().int().positive();
 /** Encoders omit undefined properties. */
 const input = z.unknown().default({});
 const confirm = z.string().max(MAX_NAME_CHARS).optional();
+const distinctFrom = z.array(name).max(MAX_DISTINCT).optional();
 const frameSchema = z.discriminatedUnion('t', [
-  z.strictObject({ t: z.literal('call'), id, name, input, confirm }),
+  z.strictObject({ t: z.literal('call'), id, name, input, confirm, distinctFrom }),
   z.strictObject({ t: z.literal('cancel'), id }),
-  z.strictObject({ t: z.literal('open'), id, name, input, credits, confirm }),
+  z.strictObject({ t: z.literal('open'), id, name, input, credits, confirm, distinctFrom }),
   z.strictObject({ t: z.literal('credit'), id, credits }),
   z.strictObject({ t: z.literal('close'), id }),
 ]);
@@ -174,7 +176,12 @@ export class Session implements Disposable {
       const input: unknown = CALLS[callName].input.parse(frame.input ?? {});
       const handler = this.#handlers.calls[callName] as AnyCallHandler;
       const sessionEnded = this.#ended.signal;
-      const context = { signal: controller.signal, sessionEnded, confirm: frame.confirm };
+      const context = {
+        signal: controller.signal,
+        sessionEnded,
+        confirm: frame.confirm,
+        distinctFrom: frame.distinctFrom,
+      };
       const output = await untilAborted(handler(input, context), controller.signal);
       this.#send({ t: 'result', id: frame.id, output });
     } catch (error) {
@@ -199,7 +206,7 @@ export class Session implements Disposable {
       const handler = this.#handlers.streams[streamName] as AnyStreamHandler;
       stream = this.#newStream(frame, handler);
       this.#streams.set(frame.id, stream);
-      const context = { confirm: frame.confirm };
+      const context = { confirm: frame.confirm, distinctFrom: frame.distinctFrom };
       stream.attach(await handler.open(input as StreamParsed<StreamName>, stream, context));
     } catch (error) {
       if (stream !== undefined) stream.end(error);

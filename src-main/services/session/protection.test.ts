@@ -31,9 +31,16 @@ const PROTECTED: Readonly<Record<string, Protection>> = {
   eu: { ...LOCAL, name: 'Europe', readOnly: false, guarded: true },
   both: { ...LOCAL, name: 'Both', readOnly: true, guarded: true },
   far: { ...REMOTE, name: 'Far', readOnly: false, guarded: false },
+  alias: { ...LOCAL, name: 'Alias', readOnly: false, guarded: false },
   farProd: { ...REMOTE, name: 'Far', readOnly: true, guarded: false },
 };
-const protect = (handlers: Handlers) => protectClusters(handlers, (id) => PROTECTED[id] ?? null);
+const SAME_ID = { id: 'prod', name: 'Production', readOnly: true, guarded: false, etcdIds: [] };
+const protect = (handlers: Handlers) =>
+  protectClusters(
+    handlers,
+    (id) => PROTECTED[id] ?? null,
+    async (id) => (id === 'alias' ? [SAME_ID] : []),
+  );
 const isWrite = (effect: Effect) => effect === 'write' || effect === 'destroy';
 
 type AnyCall = (input: object, context: object) => unknown;
@@ -132,6 +139,13 @@ describe('capabilities', () => {
         'clusters.unsecure logs.follow logs.older members.forceNewCluster nodes.kill nodes.pause nodes.restart ' +
         'nodes.resume nodes.start nodes.stop storage.raiseQuota storage.setAutoCompaction',
     );
+  });
+
+  it('do not exempt any write from the read-only setting of a connection with the same ID', async () => {
+    for (const [name, { effect }] of declared) {
+      if (!isWrite(effect) || name === 'clusters.unguard') await run(name, 'alias');
+      else await expect(run(name, 'alias'), name).rejects.toThrow('same cluster ID as Production');
+    }
   });
 
   it('are checked after the read-only setting', async () => {

@@ -1,17 +1,19 @@
 /**
  * Checks each call and stream against its declaration in the contract before the handler runs: a read-only cluster
  * rejects writes, a guarded cluster requires its name for destructive calls, and the cluster must have the capability
- * that the call needs.
+ * that the call needs. The protections of one connection also apply to the others with the same etcd cluster ID.
  */
 
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { systemErrorCode } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { CALLS, type CallName } from '../../contract/calls.ts';
 import { type Capability, type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
 import { PRODUCT_NAMES, type StoreProduct } from '../../contract/clusters/store-address.ts';
-import type { ClusterTraits } from '../../contract/clusters/summary.ts';
-import type { Declared, Effect } from '../../contract/define.ts';
+import type { ClusterTraits, ProtectedCluster } from '../../contract/clusters/summary.ts';
+import { type Declared, type Effect, isWrite } from '../../contract/define.ts';
 import { STREAMS, type StreamName } from '../../contract/streams.ts';
 import type { Confirmed } from '../../contract/wire.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
@@ -19,11 +21,11 @@ import { snapshotsMessage } from '../../messages/snapshots.ts';
 import { storesMessage } from '../../messages/stores.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
-import type { CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
+import type { CallContext, CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
 
 const schema = z.object({ schemaVersion: z.literal(1), clusterIds: z.array(z.string()) });
 
-/** Stores the ids of the clusters that have one flag, read-only or guarded, in a file. */
+/** Stores the ids of the clusters that have one flag, such as read-only, in a file. */
 export class ClusterMarks {
   readonly #file: JsonFile<z.infer<typeof schema>>;
   readonly #ids: Set<string>;
@@ -35,7 +37,7 @@ export class ClusterMarks {
 
   static async open(
     dataDir: string,
-    kind: 'read-only' | 'guarded',
+    kind: 'read-only' | 'guarded' | 'distinct',
     logger: Logger,
   ): Promise<ClusterMarks> {
     const file = new JsonFile(join(dataDir, `${kind}.json`), schema, logger);
@@ -56,30 +58,49 @@ export class ClusterMarks {
   }
 }
 
+/** Returns false if no cluster of a data folder is protected. It does not need the folder's lock. */
+export async function mayHaveProtections(dataDir: string): Promise<boolean> {
+  for (const file of ['read-only.json', 'guarded.json']) {
+    try {
+      const marks = schema.parse(JSON.parse(await readFile(join(dataDir, file), 'utf8')));
+      if (marks.clusterIds.length > 0) return true;
+    } catch (error) {
+      if (systemErrorCode(error) !== 'ENOENT') return true;
+    }
+  }
+  return false;
+}
+
 export type Protection = Pick<ClusterTraits, 'name' | 'readOnly' | 'guarded'> & ConnectionType;
 
 /** Wraps the handlers with the checks, so that no client or view can bypass them. */
 export function protectClusters(
   handlers: Handlers,
   protectionOf: (clusterId: string) => Protection | null,
+  protectedWithSameId: (clusterId: string) => Promise<ProtectedCluster[]>,
 ): Handlers {
-  const check = ({ effect, needs }: Declared, input: unknown, { confirm }: Confirmed): void => {
-    const cluster = protectionOf((input as { clusterId: string }).clusterId);
+  const check = async (declared: Declared, input: unknown, confirmed: Confirmed): Promise<void> => {
+    const { effect, needs } = declared;
+    const { clusterId } = input as { clusterId: string };
+    const cluster = protectionOf(clusterId);
     // The handler reports an unknown cluster.
     if (cluster === null) return;
-    if (isWrite(effect)) checkProtection(cluster, effect, confirm);
+    if (isWrite(effect)) checkProtection(cluster, effect, confirmed.confirm);
     if (needs !== undefined && !can(cluster, needs)) {
       throw cluster.product
         ? etcdOnly(cluster.name, cluster.product)
         : unsupported(cluster.name, needs);
     }
+    if (!isWrite(effect) || changesOnlyConnection(declared, cluster)) return;
+    checkSameId(cluster, await protectedWithSameId(clusterId), effect, confirmed);
   };
   const calls: Record<string, unknown> = { ...handlers.calls };
   for (const name of Object.keys(CALLS) as CallName[]) {
     if (!isChecked(CALLS[name])) continue;
     const inner = handlers.calls[name] as (...args: unknown[]) => unknown;
-    calls[name] = async (input: unknown, context: Confirmed) => {
-      check(CALLS[name], input, context);
+    calls[name] = async (input: unknown, context: Partial<CallContext>) => {
+      await check(CALLS[name], input, context);
+      context.signal?.throwIfAborted();
       return inner(input, context);
     };
   }
@@ -88,7 +109,7 @@ export function protectClusters(
     if (!isChecked(STREAMS[name])) continue;
     const inner = handlers.streams[name] as { open(...args: unknown[]): unknown };
     const open = async (input: unknown, sink: unknown, context: Confirmed) => {
-      check(STREAMS[name], input, context);
+      await check(STREAMS[name], input, context);
       return inner.open(input, sink, context);
     };
     streams[name] = { ...inner, open };
@@ -115,10 +136,6 @@ function isChecked({ effect, needs }: Declared): boolean {
   return isWrite(effect) || needs !== undefined;
 }
 
-function isWrite(effect: Effect): boolean {
-  return effect === 'write' || effect === 'destroy';
-}
-
 function checkProtection(cluster: Protection, effect: Effect, confirm: string | undefined): void {
   const { name, readOnly, guarded } = cluster;
   if (can(cluster, 'snapshot')) {
@@ -135,4 +152,39 @@ function checkProtection(cluster: Protection, effect: Effect, confirm: string | 
   if (!guarded || effect !== 'destroy' || confirm === name) return;
   const key = confirm === undefined ? 'confirmationRequired' : 'confirmationMismatch';
   throw failure('Unconfirmed', clustersMessage(key, { name }));
+}
+
+function changesOnlyConnection(declared: Declared, cluster: Protection): boolean {
+  if (declared === CALLS['clusters.remove']) return !can(cluster, 'processes');
+  return declared === CALLS['clusters.unguard'];
+}
+
+/** etcd derives the ID from the peer URLs and the token, so the user can declare that a match is a coincidence. */
+function checkSameId(
+  cluster: Protection,
+  matches: readonly ProtectedCluster[],
+  effect: Effect,
+  { confirm, distinctFrom = [] }: Confirmed,
+): void {
+  const others = matches.filter(
+    ({ id, name }) => !distinctFrom.includes(id) && !distinctFrom.includes(name),
+  );
+  // One confirmation is enough, and a guarded connection has already received its own.
+  const isConfirmed =
+    effect !== 'destroy' || cluster.guarded || others.some(({ name }) => name === confirm);
+  const other = others.find(({ readOnly }) => readOnly) ?? (isConfirmed ? undefined : others[0]);
+  if (other === undefined) return;
+  const names = { name: cluster.name, saved: other.name };
+  const saved = { saved: other.name, id: other.id };
+  throw other.readOnly
+    ? failure(
+        'PermissionDenied',
+        clustersMessage('sameIdReadOnly', names),
+        clustersMessage('sameIdReadOnlyHint', saved),
+      )
+    : failure(
+        'Unconfirmed',
+        clustersMessage('sameIdGuarded', names),
+        clustersMessage('sameIdGuardedHint', saved),
+      );
 }

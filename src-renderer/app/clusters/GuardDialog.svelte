@@ -17,7 +17,7 @@ let tried = $state(false);
 
 const prompt = $derived(app.guard.prompt);
 const cluster = $derived(prompt === null ? null : app.clusters.byId(prompt.clusterId));
-const name = $derived(cluster?.name ?? '');
+const name = $derived(prompt?.what.sameIdAs ?? cluster?.name ?? '');
 
 // Clears the field for each confirmation.
 $effect(() => {
@@ -36,7 +36,7 @@ function submit(event: Event): void {
 <Dialog
   open={prompt !== null}
   title={w('title', { name: cluster === null ? '' : clusterLabel(cluster, app.i18n) })}
-  intro={w('intro')}
+  intro={prompt?.what.sameIdAs === undefined ? w('intro') : w('introSameId', { name })}
   width="440px"
   testid="guard-dialog"
   onclose={() => app.guard.resolve(null)}

@@ -160,7 +160,18 @@ function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
       run: () => void change(app, 'clusters.setReadOnly', input, done),
     },
     guard,
+    ...distinctItems(app, cluster),
   ];
+}
+
+function distinctItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
+  if (!cluster.sharesProtectedId && !cluster.isDistinct) return [];
+  const w = app.i18n.messages(guardMessages);
+  const input = { clusterId: cluster.id, isDistinct: !cluster.isDistinct };
+  const key = input.isDistinct ? 'distinct' : 'shared';
+  const done = w(`${key}Done`, { name: clusterLabel(cluster, app.i18n) });
+  const run = () => void change(app, 'clusters.setDistinct', input, done);
+  return [{ id: 'distinct', label: w(key), icon: 'shield', run }];
 }
 
 /** Makes a call and shows a toast if it fails. `done` is the toast for success. */

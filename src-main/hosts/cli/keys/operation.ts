@@ -56,12 +56,19 @@ export async function runOperation<N extends OperationStream>(
   const { last, error } = await followToEnd(target, name, input, plan, output);
   if (error !== null) output.err(`raftdeck: ${errorMessage(error).replaceAll('\n', ' ')}\n`);
   const keys = last.changed / plan.places;
-  const summary = `${countKeys(keys)} ${plan.done}\n`;
+  const summary = `${outcomeText(keys, plan.done, last.deleted)}\n`;
   output.out(flags.json === true ? jsonLine(outcomeJson(last, keys)) : summary);
   output.err(nextSteps(last, target.again));
   const { ended, conflicts, leaseEnded } = last;
   const others = conflicts + leaseEnded + plan.kept;
   return ended === 'done' && others === 0 ? EXIT_OK : EXIT_FAILURE;
+}
+
+/** An undo deletes the keys that the operation created, so they are not reported as restored. */
+export function outcomeText(keys: number, done: string, deleted = 0, tense = ''): string {
+  const parts = deleted === 0 ? [] : [`${countKeys(deleted)} ${tense}deleted`];
+  if (keys > deleted || keys === 0) parts.unshift(`${countKeys(keys - deleted)} ${tense}${done}`);
+  return parts.join(', ');
 }
 
 function nothingDone(
@@ -112,8 +119,8 @@ async function followToEnd<N extends OperationStream>(
 }
 
 export function outcomeJson(progress: BulkProgress, changed: number) {
-  const { id, ended, conflicts, uncertain, revision, leaseEnded, canUndo } = progress;
-  return { id, ended, changed, conflicts, uncertain, revision, leaseEnded, canUndo };
+  const { id, ended, conflicts, uncertain, revision, leaseEnded, canUndo, deleted } = progress;
+  return { id, ended, changed, conflicts, uncertain, revision, leaseEnded, canUndo, deleted };
 }
 
 export function nextSteps(

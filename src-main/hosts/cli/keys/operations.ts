@@ -11,6 +11,7 @@ import {
   nextSteps,
   type OperationPlan,
   outcomeJson,
+  outcomeText,
   runOperation,
 } from './operation.ts';
 import { jsonLine } from './read.ts';
@@ -104,6 +105,7 @@ export function cancelOperation(
 export function undoOperation(id: string, flags: OperationFlags, output: Output): Promise<number> {
   return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
     const { kind, isRedo, progress, writesPerKey: places } = await operation(target, id);
+    if (flags.dryRun) return previewUndo(target, id, flags, output);
     // The app refuses an unreadable operation, which must not look like one that changed nothing.
     const total = kind === 'unreadable' ? {} : { total: progress.changed };
     const done = kind === 'undo' && !isRedo ? 'changed again' : 'restored';
@@ -111,6 +113,33 @@ export function undoOperation(id: string, flags: OperationFlags, output: Output)
     const input = { clusterId: target.clusterId, id };
     return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
   });
+}
+
+async function previewUndo(
+  { client, clusterId }: Target,
+  id: string,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  const { sample, ...counts } = await client.call('keys.undoCheck', { clusterId, id });
+  const { restores, deletes, skipped, uncertain } = counts;
+  if (flags.json === true) {
+    const keys = sample.map(({ key, isDeleted }) => ({ ...asText('key', key), isDeleted }));
+    output.out(jsonLine({ dryRun: true, ...counts, sample: keys }));
+    return EXIT_OK;
+  }
+  const lines = [outcomeText(restores + deletes, 'restored', deletes, 'would be ')];
+  for (const { key, isDeleted } of sample)
+    lines.push(`  ${isDeleted ? 'delete ' : 'restore'} ${formatBytes(key, flags)}`);
+  if (restores + deletes > sample.length) lines.push('  …');
+  if (skipped > 0)
+    lines.push(
+      `${countKeys(skipped)} would be skipped because of a later change or an expired lease.`,
+    );
+  if (uncertain > 0)
+    lines.push(`A response was lost, so up to ${countKeys(uncertain)} more may change.`);
+  output.out(`${lines.join('\n')}\n`);
+  return EXIT_OK;
 }
 
 export function resumeOperation(

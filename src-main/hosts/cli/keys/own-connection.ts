@@ -2,16 +2,18 @@
  * Connects a command to a cluster without the app's connection: to an unsaved cluster, or to a saved one with other
  * credentials. The command runs a private app that has this one cluster and stores no secrets.
  */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '../../../base/errors.ts';
 import { cleanUp, cleanUpSync } from '../../../base/fs/clean-up.ts';
 import type { AccessInput } from '../../../contract/clusters/profiles.ts';
-import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
+import type { ClusterSummary, ProtectedCluster } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { parseEndpoint } from '../../../remote/endpoint.ts';
 import { OperationFolder } from '../../../services/keys/bulk/operation-folder.ts';
+import { mayHaveProtections } from '../../../services/session/protection.ts';
 import { makeScratchFolder } from '../../../services/shared/scratch-folder.ts';
 import { defaultDataDir, prepareDataDir } from '../../../supervisor/data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
@@ -59,10 +61,11 @@ export async function withOwnConnection<T>(
   options: OwnConnectionOptions,
   work: (client: ContractClient, clusterId: string) => Promise<T>,
 ): Promise<T> {
+  const protectedElsewhere = () => savedProtections(connection, options);
   const inFolder = (dataDir: string) => {
     const prepare = (client: ContractClient) => configure(client, connection, dataDir);
     return withDataFolder(
-      { ...options, dataDir, keepsSecrets: false, prepare },
+      { ...options, dataDir, keepsSecrets: false, prepare, protectedElsewhere },
       async (client, isOwn) => {
         const [cluster] = (await client.call('clusters.list', {})) as [ClusterSummary];
         if (!isOwn) await requireSameAccess(client, cluster, connection);
@@ -79,6 +82,15 @@ export async function withOwnConnection<T>(
   // The marker file lets the app accept this data folder later.
   await prepareDataDir(dataDir, 'app');
   return inFolder(join(dataDir, connection.folder));
+}
+
+/** Opens the user's data folder only if it has protections, so that other commands do not wait for its lock. */
+async function savedProtections(
+  { protectedAs }: OwnConnection,
+  { dataDir = defaultDataDir() }: DataFolderOptions,
+): Promise<ProtectedCluster[]> {
+  if (protectedAs?.isDistinct || !(await mayHaveProtections(dataDir))) return [];
+  return withDataFolder({ dataDir }, (client) => client.call('clusters.protected', {}));
 }
 
 /** Replaces the settings and protections that the previous command left in the private app. */

@@ -14,7 +14,7 @@ import {
   integer,
   nonEmpty,
 } from '../options.ts';
-import type { Output } from '../output.ts';
+import { type Output, UsageError } from '../output.ts';
 import { addSnapshotFlag } from '../program-open.ts';
 import { decoding } from './decode-options.ts';
 import type { ExportFlags } from './export.ts';
@@ -64,7 +64,7 @@ export function addKeys(program: Command, output: Output, report: Report): void 
     .description('read, write, copy, move, delete, export and restore keys in any cluster')
     .addHelpText('after', KEYS_HELP);
   addReaders(keys, output, report);
-  defineDiff(common(keys.command('diff')), output, report);
+  defineDiff(prefixed(common(keys.command('diff'))), output, report);
   addWriters(keys, output, report);
   addMany(keys, output, report);
   addFiles(keys, output, report);
@@ -76,7 +76,7 @@ export function addKeys(program: Command, output: Output, report: Report): void 
 
 function addReaders(keys: Command, output: Output, report: Report): void {
   const load = () => import('./read.ts');
-  ranged(common(keys.command('list')))
+  ranged(prefixed(common(keys.command('list'))))
     .description('list keys in sorted order')
     .argument('[prefix]', PREFIX_HELP)
     .option('--limit <n>', 'maximum number of keys', count)
@@ -98,10 +98,19 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     });
   decoding(common(keys.command('get')))
     .description('print the value of a key')
-    .argument('<key>', KEY_HELP, nonEmpty)
+    .argument('<key>', KEY_HELP)
+    .addOption(
+      new Option('--prefix', 'print all keys with this prefix, and their values').conflicts('raw'),
+    )
     .option('--rev <revision>', 'read at this revision', revision)
     .option('--raw', 'print only the bytes, without a trailing newline')
-    .action(async (key: string, flags: GetFlags) => {
+    .action(async (key: string, flags: GetFlags & { prefix?: true }) => {
+      if (flags.prefix) {
+        const { getPrefix } = await import('./get-prefix.ts');
+        return report(await getPrefix(key, flags, output));
+      }
+      if (key === '')
+        throw new UsageError('the key must not be empty', 'check for an unset variable');
       report(await (await load()).getKey(key, flags, output));
     });
   decoding(ranged(common(keys.command('search'))))
@@ -123,7 +132,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
       const { keyHistory } = await import('./history.ts');
       report(await keyHistory(key, flags, output));
     });
-  common(keys.command('usage'))
+  prefixed(common(keys.command('usage')))
     .description('rank prefixes and keys by the size of all their retained versions')
     .argument('[prefix]', PREFIX_HELP)
     .addOption(new Option('--sort <order>', 'ranking (default: bytes)').choices(USAGE_ORDERS))
@@ -270,6 +279,7 @@ function addOperations(keys: Command, output: Output, report: Report): void {
     });
   common(keys.command('undo'))
     .description('undo a bulk operation or an edit')
+    .option('--dry-run', DRY_RUN_HELP)
     .argument('<id>', OPERATION_HELP)
     .action(async (id: string, flags: OperationFlags) => {
       report(await (await load()).undoOperation(id, flags, output));
@@ -301,10 +311,26 @@ function common(command: Command): Command {
     .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'));
   return addCredentials(command)
     .option('--confirm <name>', CONFIRM_HELP)
+    .option(
+      '--distinct-from <cluster>',
+      'ignore the protections of a different saved cluster that has the same ID',
+      severalKeys,
+    )
     .option('--escapes', 'read and print keys and values with \\n, \\t, \\\\ and \\xNN escapes')
     .option('--json', 'print JSON lines, as in exported files')
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .allowExcessArguments(false);
+}
+
+/** Accepts etcdctl's --prefix switch in a command whose only argument is a prefix. */
+function prefixed(command: Command): Command {
+  return command.addOption(new Option('--prefix').hideHelp()).hook('preAction', () => {
+    if (!command.opts().prefix || command.args.length > 0) return;
+    throw new UsageError(
+      '--prefix was given without a prefix',
+      'add the prefix, or remove --prefix',
+    );
+  });
 }
 
 /** Adds the arguments that select keys, prefixes and ranges. */

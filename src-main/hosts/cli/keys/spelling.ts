@@ -38,3 +38,10 @@ export function showValue(value: Uint8Array): string {
     )
     .join('');
 }
+
+/** Returns a value with a newline. Its bytes are unchanged unless it goes to a terminal or --escapes is set. */
+export function valueLine(value: Uint8Array, spelling: Spelling): Buffer {
+  if (spelling.escapes === true) return Buffer.from(`${formatBytes(value, spelling)}\n`);
+  if (process.stdout.isTTY) return Buffer.from(`${showValue(value)}\n`);
+  return Buffer.concat([value, Buffer.from('\n')]);
+}

@@ -38,10 +38,17 @@ export function withBothClusters<T>(
   if (!hasSecondCluster(flags)) {
     return withCluster({ ...first, keeps }, output, (target) => work(target, target));
   }
-  const { toCluster: cluster, toEndpoints: endpoints, dataDir, confirm } = flags;
+  const {
+    toCluster: cluster,
+    toEndpoints: endpoints,
+    dataDir,
+    confirm,
+    distinctFrom,
+    dryRun,
+  } = flags;
   const env = flags.toUser ? { ETCDCTL_PASSWORD: process.env.RAFTDECK_TO_PASSWORD } : {};
   const second: ClusterFlags = {
-    ...defined({ cluster, endpoints, dataDir, confirm }),
+    ...defined({ cluster, endpoints, dataDir, confirm, distinctFrom, dryRun }),
     ...credentialsOf(flags),
     ...{ env, keeps, isLong: true },
   };

@@ -1,4 +1,5 @@
 /** Runs the bulk operations of one cluster, one at a time. Each operation can be resumed and undone. */
+
 import { type Clock, systemClock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/disposable.ts';
 import type {
@@ -6,6 +7,7 @@ import type {
   BulkCheck,
   BulkProgress,
   BulkScope,
+  UndoCheck,
 } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
 import type { ImportCheck } from '../../../contract/keys/transfer.ts';
@@ -34,10 +36,11 @@ import {
   unreadableView,
   writesPerKey,
 } from './operation-view.ts';
-import { resolveAttempt, stepsOf } from './operation-work.ts';
+import { remainingUndo, resolveAttempt, stepsOf } from './operation-work.ts';
 import { type RetryOptions, retryingReader } from './retry.ts';
 import { checkSameCluster } from './same-cluster.ts';
 import { type ApplyWork, stageChanges } from './staged-changes.ts';
+import { checkUndo, countDeleted } from './undo-check.ts';
 
 /** A short retry deadline, so that the user soon learns whether an operation can start. */
 const START_RETRY_FOR_MS = 5_000;
@@ -135,10 +138,7 @@ export class BulkOperations implements Disposable {
   undo({ id, stays }: { id: string } & Detachable, sink: StreamSink<BulkProgress>) {
     return this.#start(sink, stays, async () => {
       const undone = await this.#folder.get(id);
-      const before = (await this.#folder.all()).find((one) => undoneOf(one) === id);
-      if (before?.now.ended === 'done') {
-        throw failure('NotFound', keysMessage('alreadyUndone'));
-      }
+      const before = await this.#unfinishedUndo(id);
       if (before !== undefined) return this.#reopen(before);
       await this.#settle(id);
       const { place, work } = undone.begun;
@@ -146,6 +146,19 @@ export class BulkOperations implements Disposable {
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
       return this.#create(undo, place);
     });
+  }
+
+  /** Previews an undo, and throws what starting it would throw. */
+  async checkUndo(id: string, signal: AbortSignal): Promise<UndoCheck> {
+    this.#requireIdle();
+    const [etcd, folder] = [this.#startupReader, this.#folder];
+    const undone = await folder.get(id);
+    const before = await this.#unfinishedUndo(id);
+    await (await this.#open(id)).journal.close();
+    const { edit } = await folder.planEditUndo(etcd, undone);
+    const source = { connection: this.#etcd, folder, retry: { ...this.#retry, signal } };
+    const steps = remainingUndo(source, { of: id, edit }, before?.now.at ?? null);
+    return checkUndo(etcd, steps, (before ?? undone).now.uncertain, signal);
   }
 
   /** Records a change to one key, even while an operation is running, and returns the id that undoes it. */
@@ -228,18 +241,28 @@ export class BulkOperations implements Disposable {
     this.#running?.controller.abort();
   }
 
+  #requireIdle(): void {
+    if (this.#running === null) return;
+    throw failure(
+      'FailedPrecondition',
+      keysMessage('operationRunning'),
+      keysMessage('waitOrCancel'),
+    );
+  }
+
+  /** Throws NotFound if the operation has been undone completely. */
+  async #unfinishedUndo(id: string): Promise<StoredOperation | undefined> {
+    const undo = (await this.#folder.all()).find((one) => undoneOf(one) === id);
+    if (undo?.now.ended === 'done') throw failure('NotFound', keysMessage('alreadyUndone'));
+    return undo;
+  }
+
   async #start(
     sink: StreamSink<BulkProgress>,
     stays: boolean | undefined,
     open: () => Promise<Opened>,
   ): Promise<StreamSource> {
-    if (this.#running !== null) {
-      throw failure(
-        'FailedPrecondition',
-        keysMessage('operationRunning'),
-        keysMessage('waitOrCancel'),
-      );
-    }
+    this.#requireIdle();
     const controller = new AbortController();
     const running = { id: '', controller };
     this.#running = running;
@@ -263,9 +286,11 @@ export class BulkOperations implements Disposable {
   ): Promise<void> {
     const folder = this.#folder;
     const all = await folder.all();
+    let deleted = 0;
     const publish = (now: RunProgress) => {
       void folder.setProgress(id, now);
-      sink.push(toProgress({ id, begun: journal.begun, now }, all));
+      const progress = toProgress({ id, begun: journal.begun, now }, all);
+      sink.push(deleted === 0 ? progress : { ...progress, deleted });
       this.#changes.emit();
     };
     // Reporting the id now lets the caller cancel before the first transaction.
@@ -280,8 +305,13 @@ export class BulkOperations implements Disposable {
     // An operation that stops because the app exits counts as interrupted, not as cancelled.
     if (this.#isDisposed && end.ended === 'cancelled') end.ended = null;
     try {
-      // This write fails if the disk is full.
-      await journal.stands(end).finally(() => journal.close());
+      try {
+        // This write fails if the disk is full.
+        await journal.stands(end);
+        if (journal.begun.work.kind === 'undo') deleted = await countDeleted(journal);
+      } finally {
+        await journal.close();
+      }
       if (end.ended === 'done') await folder.removeImport(id);
       await folder.prune();
     } finally {

@@ -32,6 +32,7 @@ export function bulkHandlers(
         cluster(input).bulk.cancel(input.id);
         return {};
       },
+      'keys.undoCheck': (input, { signal }) => cluster(input).bulk.checkUndo(input.id, signal),
       'keys.putAway': (input) => done(cluster(input).bulk.dismiss(input.id)),
     },
     streams: {

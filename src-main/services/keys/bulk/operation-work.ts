@@ -4,13 +4,13 @@ import { rename, rm } from 'node:fs/promises';
 import type { Clock } from '../../../base/clock.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { readInThread } from '../files/file-reader.ts';
-import type { BulkStep } from './bulk-change.ts';
+import type { BulkStep, Cursor } from './bulk-change.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
 import { type Attempt, progressAfter, type RunProgress } from './bulk-runner.ts';
 import { undoSteps } from './bulk-undo.ts';
 import { deletedSince } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
-import { adjustUndo, type OperationFile } from './operation-file.ts';
+import { adjustUndo, type EditInfo, type OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
@@ -26,8 +26,8 @@ interface Source {
 }
 
 export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefined> {
-  const { etcd, connection, folder, id, journal, retry } = source;
-  const { signal, clock } = retry;
+  const { etcd, folder, id, journal, retry } = source;
+  const { signal } = retry;
   const { begun, now, inFlight } = journal;
   const { work } = begun;
   // The runner resolves an ambiguous attempt first, so the steps start after it.
@@ -42,15 +42,23 @@ export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefin
     if (work.isNew === undefined) await convertLegacyImport(path, work.format, signal);
     yield* importSteps(etcd, path, { ...work, done: (at as number | null) ?? 0 }, signal);
   } else if (work.kind === 'undo') {
-    const undone = await folder.open(work.of);
-    try {
-      const from = (at as { entry: number; step: number } | null) ?? undefined;
-      const findDeletions = () => deletedSince(connection, undone, signal, clock);
-      const steps = undoSteps(undone, from, await withRetries(findDeletions, retry));
-      yield* adjustUndo(steps, work.edit);
-    } finally {
-      await undone.close();
-    }
+    yield* remainingUndo(source, work, at);
+  }
+}
+
+/** Yields the steps of an undo that follow the position `at`. */
+export async function* remainingUndo(
+  { connection, folder, retry }: Pick<Source, 'connection' | 'folder' | 'retry'>,
+  { of, edit }: { of: string; edit?: EditInfo | undefined },
+  at: Cursor | null,
+): AsyncGenerator<BulkStep, undefined> {
+  const undone = await folder.open(of);
+  try {
+    const from = (at as { entry: number; step: number } | null) ?? undefined;
+    const findDeletions = () => deletedSince(connection, undone, retry.signal, retry.clock);
+    yield* adjustUndo(undoSteps(undone, from, await withRetries(findDeletions, retry)), edit);
+  } finally {
+    await undone.close();
   }
 }
 

@@ -20,9 +20,14 @@ const w = useMessages(keysBulkMessages);
 
 const isUndone = $derived(verb === 'undo');
 const summary = $derived.by(() => {
-  const { changed, revision } = progress;
+  const { changed, revision, deleted } = progress;
   const n = changed / writesPerKey;
   if (n === 0) return w(isUndone ? 'undoneNone' : 'doneNone');
+  if (isUndone && deleted)
+    return w(deleted === n ? 'undoneDeleted' : 'undoneMixed', {
+      n: deleted,
+      restored: n - deleted,
+    });
   if (verb === 'undo' || verb === 'redo') return w(`done_${verb}`, { n });
   return w('doneAt', { done: w(`done_${verb}`, { n }), revision });
 });

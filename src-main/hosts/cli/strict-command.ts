@@ -1,0 +1,91 @@
+/** A command whose options never take another option as their value. Commander's would take any next argument. */
+import { Command, type Option, type ParseOptionsResult } from 'commander';
+import { UsageError } from './output.ts';
+
+const PREFIX = '--prefix';
+/** Matches unknown options too, so that a misspelled --dry-run does not become a value. */
+const OPTION = /^(--[a-z]|-[a-z](=|$))/i;
+
+export class StrictCommand extends Command {
+  #passesThrough = false;
+
+  override createCommand(name?: string): Command {
+    return new StrictCommand(name);
+  }
+
+  override passThroughOptions(passesThrough = true): this {
+    this.#passesThrough = passesThrough;
+    return super.passThroughOptions(passesThrough);
+  }
+
+  /** Throws UsageError. */
+  override parseOptions(args: string[]): ParseOptionsResult {
+    if (this.commands.length > 0) return super.parseOptions(args);
+    const switches = this.#checkValues(args);
+    const parsed = super.parseOptions(args.filter((_, i) => !switches.includes(i)));
+    if (!this.#takesKeys || parsed.unknown.length > 0) return parsed;
+    const keys = parsed.operands.slice(this.registeredArguments.length - 1);
+    const { prefix, start, all } = this.opts<{ prefix?: unknown; start?: unknown; all?: true }>();
+    if (switches.length === 0) {
+      if (keys.length > 0) rejectAmbiguousPrefix(args);
+      return parsed;
+    }
+    if (keys.length !== 1 || (prefix ?? start ?? all) !== undefined) {
+      const hint = 'write --prefix PREFIX for each prefix';
+      throw new UsageError(
+        '--prefix has no value, and there is no single key that it applies to',
+        hint,
+      );
+    }
+    super.parseOptions([`${PREFIX}=${parsed.operands.pop()}`]);
+    return parsed;
+  }
+
+  get #takesKeys(): boolean {
+    return this.registeredArguments.at(-1)?.name() === 'keys';
+  }
+
+  /** Throws if an option is in place of a value. Returns the positions where --prefix is a switch, as in etcdctl. */
+  #checkValues(args: readonly string[]): number[] {
+    const switches: number[] = [];
+    for (let i = 0; i < args.length && args[i] !== '--'; i++) {
+      const [arg = '', next] = [args[i], args[i + 1]];
+      if (this.#passesThrough && !arg.startsWith('-')) break;
+      const option = this.#find(arg);
+      if (!option?.required) continue;
+      if (next !== undefined && this.#isValue(next, option)) i += 1;
+      else if (arg === PREFIX && this.#takesKeys) switches.push(i);
+      else if (next !== undefined) {
+        // What follows the equals sign may be a password.
+        const [name] = next.split('=');
+        const hint = `add the value, or write ${option.long}=VALUE if it starts with a dash`;
+        throw new UsageError(`${arg} needs a value, but is followed by ${name}`, hint);
+      }
+    }
+    return switches;
+  }
+
+  /** Some values start with a dash, such as `-`, `-1` and generated passwords. */
+  #isValue(arg: string, of: Option): boolean {
+    if (arg === '--') return of.long === '--separator';
+    const [name] = arg.split('=');
+    const isMistyped = arg.startsWith('-') && this.#find(`-${name}`) !== undefined;
+    return !OPTION.test(arg) && !isMistyped && !this.#find(arg.slice(0, 2))?.required;
+  }
+
+  #find(flag: string): Option | undefined {
+    return this.options.find(({ long, short }) => flag === long || flag === short);
+  }
+}
+
+/** Next to a key, etcdctl reads `--prefix=true` and `--prefix -wjson` as a switch. */
+function rejectAmbiguousPrefix(args: readonly string[]): void {
+  const isAmbiguous = (arg: string, i: number): boolean =>
+    /^--prefix=(true|false)$/i.test(arg) || (arg === PREFIX && /^-./.test(args[i + 1] ?? ''));
+  if (!args.some(isAmbiguous)) return;
+  const hint = 'write --prefix PREFIX, or --prefix=PREFIX if it starts with a dash';
+  throw new UsageError(
+    'it is unclear whether --prefix applies to the key or has its own value',
+    hint,
+  );
+}

@@ -1,0 +1,56 @@
+/** Counts the keys that an undo restores, deletes and skips. */
+import { MAX_BULK_SAMPLE, type UndoCheck } from '../../../contract/keys/bulk.ts';
+import { KeyLookup } from '../key-lookup.ts';
+import { type BulkChange, type BulkStep, StepBatcher } from './bulk-change.ts';
+import type { PlanEtcd } from './bulk-plan.ts';
+import type { OperationFile } from './operation-file.ts';
+
+/** Evaluates the conditions of the steps with reads. */
+export async function checkUndo(
+  etcd: PlanEtcd,
+  steps: AsyncIterable<BulkStep>,
+  uncertain: number,
+  signal: AbortSignal,
+): Promise<UndoCheck> {
+  const check: UndoCheck = { restores: 0, deletes: 0, skipped: 0, uncertain, sample: [] };
+  const lookup = new KeyLookup(etcd, { keysOnly: true });
+  const expired = new Map<bigint, boolean>();
+  const isExpired = async ({ put }: BulkChange): Promise<boolean> => {
+    const lease = put !== 'stays' && put?.lease;
+    if (!lease) return false;
+    if (!expired.has(lease)) expired.set(lease, (await etcd.leaseTimeToLive(lease, false)).TTL < 0);
+    return expired.get(lease) === true;
+  };
+  const count = async (batch: BulkStep[] | null): Promise<void> => {
+    if (batch === null) return;
+    const keys = batch.flatMap(({ changes }) => changes.map(({ key }) => key));
+    const found = await lookup.find(keys, 0, { signal });
+    for (const step of batch) {
+      let isSkipped = false;
+      for (const change of step.changes) {
+        const isModified = (found.shift()?.modRevision ?? 0) !== change.expectModRevision;
+        isSkipped ||= isModified || (await isExpired(change));
+      }
+      const isDeleted = isDeletion(step);
+      check[isSkipped ? 'skipped' : isDeleted ? 'deletes' : 'restores'] += 1;
+      if (isSkipped || check.sample.length === MAX_BULK_SAMPLE) continue;
+      const { key } = step.changes.findLast(({ put }) => isDeleted || put !== null) as BulkChange;
+      check.sample.push({ key, isDeleted });
+    }
+  };
+  const batcher = new StepBatcher();
+  for await (const step of steps) await count(batcher.add(step));
+  await count(batcher.take());
+  return check;
+}
+
+/** Counts the keys that an operation has deleted without moving them. */
+export async function countDeleted(journal: OperationFile): Promise<number> {
+  let deleted = 0;
+  for await (const { steps } of journal.done()) deleted += steps.filter(isDeletion).length;
+  return deleted;
+}
+
+function isDeletion({ changes }: BulkStep): boolean {
+  return changes.every(({ put }) => put === null);
+}

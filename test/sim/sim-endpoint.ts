@@ -1,4 +1,5 @@
 import { CodedError, errorMessage } from '../../src-main/base/errors.ts';
+import { AddressPicker } from '../../src-main/node/peer/address-picker.ts';
 import { type Refusal, refusalOf } from '../../src-main/node/peer/handshake.ts';
 import {
   MAX_UNKNOWN_PEERS,
@@ -38,7 +39,7 @@ interface Connection {
 }
 
 interface Sender {
-  readonly address: PeerAddress;
+  readonly addresses: AddressPicker;
   connection: Connection | undefined;
   sinceMs: number;
   backoffMs: number;
@@ -86,10 +87,10 @@ export class SimEndpoint implements PeerNetwork {
     const wanted = new Map(peers.map((peer) => [peer.id, peer]));
     for (const [id, sender] of this.#senders) {
       const peer = wanted.get(id);
-      const { address } = sender;
-      if (peer?.host === address.host && peer.port === address.port) continue;
-      this.#close(sender);
-      this.#senders.delete(id);
+      if (peer === undefined) {
+        this.#close(sender);
+        this.#senders.delete(id);
+      } else if (sender.addresses.register(peer)) this.breakConnection(id);
     }
     this.#unknownPeers.clear();
     for (const [connection, from] of this.#incoming) {
@@ -102,7 +103,7 @@ export class SimEndpoint implements PeerNetwork {
 
   #connectTo(address: PeerAddress): void {
     const sender: Sender = {
-      address,
+      addresses: new AddressPicker(address),
       connection: undefined,
       sinceMs: 0,
       backoffMs: RECONNECT_MIN_MS,
@@ -114,10 +115,12 @@ export class SimEndpoint implements PeerNetwork {
   }
 
   /** Mirrors PeerTransport. */
-  #connectUnknown({ from: id, host, port }: PeerHello): void {
-    if (this.#senders.has(id) || this.#unknownPeers.size >= MAX_UNKNOWN_PEERS) return;
-    this.#unknownPeers.add(id);
-    this.#connectTo({ id, host, port });
+  #connectBack({ from: id, host, port }: PeerHello): void {
+    if (!this.#senders.has(id) && this.#unknownPeers.size < MAX_UNKNOWN_PEERS) {
+      this.#unknownPeers.add(id);
+      this.#connectTo({ id, host, port });
+    }
+    this.#senders.get(id)?.addresses.announce({ host, port });
   }
 
   #disconnected(connection: Connection): void {
@@ -125,6 +128,7 @@ export class SimEndpoint implements PeerNetwork {
     this.#incoming.delete(connection);
     if (from === undefined || [...this.#incoming.values()].includes(from)) return;
     const sender = this.#senders.get(from);
+    sender?.addresses.announce(undefined);
     if (!this.#unknownPeers.delete(from) || sender === undefined) return;
     this.#close(sender);
     this.#senders.delete(from);
@@ -157,7 +161,7 @@ export class SimEndpoint implements PeerNetwork {
     header: SnapshotHeader,
     chunks: AsyncIterable<Buffer>,
   ): Promise<void> {
-    const address = this.#senders.get(to)?.address;
+    const address = this.#senders.get(to)?.addresses.current;
     if (address === undefined) throw new CodedError('PeerUnknown', 'no such peer');
     const bytes = Buffer.from(SnapshotHeader.encode(header).finish());
     await this.#stream(address, bytes, chunks);
@@ -306,11 +310,12 @@ export class SimEndpoint implements PeerNetwork {
   #dial(sender: Sender): void {
     if (sender.closed || sender.connection !== undefined || !this.process.alive) return;
     let made: Connection | undefined;
-    this.#shakeHands(sender.address, 'raft', {
+    const address = sender.addresses.current;
+    this.#shakeHands(address, 'raft', {
       accepted: (to, hello) => {
         made = { from: this, to, lane: { lastMs: 0 }, open: true };
         to.#incoming.set(made, this.self.memberId);
-        to.#connectUnknown(hello);
+        to.#connectBack(hello);
         to.#learn(this);
       },
       connected: (to) => {
@@ -329,10 +334,11 @@ export class SimEndpoint implements PeerNetwork {
       failed: (error) => {
         if (made !== undefined) this.#drop(made, 0);
         if (sender.closed) return;
+        sender.addresses.failed(address);
         if (error.code === 'PeerRemovedUs') this.handler.removed();
         if (error.code === REFUSED && sender.wasConnected) {
           sender.wasConnected = false;
-          const { id } = sender.address;
+          const { id } = address;
           if (![...this.#incoming.values()].includes(id)) this.handler.ended(id);
         }
         this.#retry(sender);

@@ -25,6 +25,8 @@ export class PeerDialer {
     kind: ConnectionKind,
   ): Promise<{ socket: Socket; answer: PeerHello }> {
     const socket = this.#connect(address);
+    // Node leaves a socket open after a TLS error. The socket's user reports the error.
+    socket.on('error', (error) => socket.destroy(error));
     try {
       await new Promise<void>((resolve, reject) => {
         socket.setTimeout(HANDSHAKE_TIMEOUT_MS, () =>
@@ -36,7 +38,6 @@ export class PeerDialer {
         );
       });
       socket.setTimeout(0);
-      socket.on('error', () => {});
       socket.write(hello(this.#self, address.id, kind));
       const answer: PeerHello = await readHello(socket);
       if (answer.refuse !== '') {

@@ -1,7 +1,7 @@
 import { CodedError } from '../../base/errors.ts';
 
 /** A frame is a 32-bit big-endian length and that many bytes. */
-const HEADER_BYTES = 4;
+export const HEADER_BYTES = 4;
 
 export function frame(payload: Uint8Array): Buffer {
   const out = Buffer.allocUnsafe(HEADER_BYTES + payload.length);

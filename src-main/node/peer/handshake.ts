@@ -81,9 +81,10 @@ export function readHello(socket: Socket): Promise<PeerHello> {
     const chunks: Buffer[] = [];
     const timer = setTimeout(() => fail('handshake timed out'), HANDSHAKE_TIMEOUT_MS);
     const onEnd = () => fail('closed during the handshake');
+    const onError = (error: Error) => fail(`handshake failed: ${error.message}`);
     const done = () => {
       clearTimeout(timer);
-      socket.off('data', onData).off('close', onEnd).off('error', onEnd);
+      socket.off('data', onData).off('close', onEnd).off('error', onError);
       socket.pause();
     };
     const fail = (why: string) => {
@@ -105,7 +106,7 @@ export function readHello(socket: Socket): Promise<PeerHello> {
         fail('invalid handshake');
       }
     };
-    socket.on('data', onData).on('close', onEnd).on('error', onEnd);
+    socket.on('data', onData).on('close', onEnd).on('error', onError);
     socket.resume();
   });
 }

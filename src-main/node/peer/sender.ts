@@ -1,17 +1,20 @@
 import type { Socket } from 'node:net';
+import { systemClock } from '../../base/clock.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import {
-  type Message,
-  type PeerCall,
-  PeerFrame,
-  type PeerHello,
-  type PeerReply,
-} from '../../proto/raftdeck/raft.ts';
+import type { Message, PeerCall, PeerHello, PeerReply } from '../../proto/raftdeck/raft.ts';
+import { StallDetector } from './acknowledgements.ts';
+import { AddressPicker } from './address-picker.ts';
 import type { PeerDialer } from './dialer.ts';
-import { frame } from './frames.ts';
+import { encodeFrame } from './frame-codec.ts';
 import type { PeerCount } from './traffic.ts';
-import { MAX_QUEUED_BYTES, type PeerAddress } from './types.ts';
+import {
+  MAX_QUEUED_BYTES,
+  type PeerAddress,
+  type PeerEndpoint,
+  type PeerNetworkOptions,
+  STALL_TIMEOUT_MS,
+} from './types.ts';
 
 const RECONNECT_MIN_MS = 20;
 const RECONNECT_MAX_MS = 1_000;
@@ -31,36 +34,50 @@ export interface PeerSenderEvents {
  * Raft retries them.
  */
 export class PeerSender {
+  readonly addresses: AddressPicker;
   readonly #dialer: PeerDialer;
-  readonly #address: PeerAddress;
+  readonly #stallTimeoutMs: number;
+  /** The member's ID, for the log. */
+  readonly #peer: string;
   readonly #count: PeerCount;
   readonly #logger: Logger;
   readonly #events: PeerSenderEvents;
   /** A performance.now() timestamp, or undefined while disconnected. */
   #connectedAtMs: number | undefined;
   #socket: Socket | undefined;
+  #stallDetector: StallDetector | undefined;
   #dialing = false;
   /** Whether a connection has succeeded since the last refused one. */
   #wasConnected = false;
   #closed = false;
   #backoffMs = RECONNECT_MIN_MS;
   #timer: NodeJS.Timeout | undefined;
-  /** The last logged reason, so that a dead peer does not flood the log. */
-  #lastError = '';
+  /** The last logged reason for each endpoint, so that a dead peer does not flood the log. */
+  readonly #lastErrors = new Map<string, string>();
 
   constructor(
     dialer: PeerDialer,
     address: PeerAddress,
     count: PeerCount,
-    logger: Logger,
+    { logger, stallTimeoutMs = STALL_TIMEOUT_MS }: PeerNetworkOptions,
     events: PeerSenderEvents,
   ) {
     this.#dialer = dialer;
-    this.#address = address;
+    this.#stallTimeoutMs = stallTimeoutMs;
+    this.addresses = new AddressPicker(address);
+    this.#peer = address.id.toString(16);
     this.#count = count;
     this.#logger = logger;
     this.#events = events;
     void this.#dial();
+  }
+
+  /** Updates the member's address. If the member has moved, a connection to any other endpoint is replaced. */
+  setAddress(address: PeerAddress): void {
+    if (!this.addresses.register(address)) return;
+    this.#wasConnected = false;
+    this.#socket?.destroy(new CodedError('PeerProtocol', 'the peer URL has changed'));
+    this.reconnectNow();
   }
 
   get connected(): boolean {
@@ -79,9 +96,10 @@ export class PeerSender {
       this.#events.unreachable();
       return;
     }
-    const bytes = frame(PeerFrame.encode({ group, messages, calls, replies }).finish());
+    const bytes = encodeFrame({ group, messages, calls, replies });
     this.#count.sentBytes += bytes.length;
     socket.write(bytes);
+    this.#stallDetector?.sent();
   }
 
   /** Reconnects immediately and resets the backoff. Call it when the peer is known to be running. */
@@ -102,10 +120,12 @@ export class PeerSender {
   async #dial(): Promise<void> {
     if (this.#dialing || this.#closed || this.#socket !== undefined) return;
     this.#dialing = true;
+    const address = this.addresses.current;
     try {
-      const { socket, answer } = await this.#dialer.dial(this.#address, 'raft');
-      if (this.#closed) {
+      const { socket, answer } = await this.#dialer.dial(address, 'raft');
+      if (this.#closed || address !== this.addresses.current) {
         socket.destroy();
+        this.#retryLater();
         return;
       }
       this.#socket = socket;
@@ -113,14 +133,14 @@ export class PeerSender {
       this.#wasConnected = true;
       this.#count.isConnected = true;
       this.#backoffMs = RECONNECT_MIN_MS;
-      this.#lastError = '';
-      socket.once('close', () => this.#lost());
-      // The peer writes nothing after its hello, but a socket must be read to detect that it has closed.
-      socket.resume();
-      this.#logger.info('peer connected', { peer: this.#address.id.toString(16) });
+      this.#lastErrors.clear();
+      socket.once('close', () => this.#lost(socket.errored?.message ?? 'closed by the peer'));
+      this.#stallDetector = new StallDetector(socket, systemClock, this.#stallTimeoutMs);
+      this.#logger.info('peer connected', { peer: this.#peer });
       this.#events.connected(socket, answer);
     } catch (error) {
-      this.#report(errorMessage(error));
+      this.#report(address, errorMessage(error));
+      this.addresses.failed(address);
       if (error instanceof CodedError && error.code === 'PeerRemovedUs') this.#events.removed();
       if (this.#wasConnected && isRefused(error)) {
         this.#wasConnected = false;
@@ -132,21 +152,22 @@ export class PeerSender {
     }
   }
 
-  #lost(): void {
+  #lost(reason: string): void {
     this.#socket = undefined;
     this.#connectedAtMs = undefined;
     if (this.#closed) return;
     this.#count.isConnected = false;
     this.#count.disconnects++;
-    this.#logger.warn('peer connection lost', { peer: this.#address.id.toString(16) });
+    this.#logger.warn('peer connection lost', { peer: this.#peer, reason });
     this.#events.unreachable();
     this.#retryLater();
   }
 
-  #report(reason: string): void {
-    if (reason === this.#lastError) return;
-    this.#lastError = reason;
-    this.#logger.warn('peer unreachable', { peer: this.#address.id.toString(16), reason });
+  #report({ host, port, secure }: PeerEndpoint, reason: string): void {
+    const endpoint = [host, port, secure].join();
+    if (reason === this.#lastErrors.get(endpoint)) return;
+    this.#lastErrors.set(endpoint, reason);
+    this.#logger.warn('peer unreachable', { peer: this.#peer, reason });
   }
 
   #retryLater(): void {

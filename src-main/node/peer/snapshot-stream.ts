@@ -65,12 +65,12 @@ export async function sendSnapshot(
   }
 }
 
-/** The receiving side of `sendSnapshot`, after the handshake. */
+/** The receiving side of `sendSnapshot`, after the handshake. Resolves with the receipt that it sent. */
 export async function receiveSnapshot(
   socket: Socket,
   from: bigint,
   handler: PeerHandler,
-): Promise<void> {
+): Promise<SnapshotReceipt> {
   giveUpWhenIdle(socket);
   const input = frames(socket);
   let receipt: SnapshotReceipt = { ok: true, error: '' };
@@ -84,6 +84,7 @@ export async function receiveSnapshot(
   socket.write(frame(SnapshotReceipt.encode(receipt).finish()));
   // After a failure in mid-stream the sender is still writing, and closing the socket stops it immediately.
   socket.destroySoon();
+  return receipt;
 }
 
 async function* checkedChunks(input: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {

@@ -1,17 +1,20 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { batches } from '../../base/batches.ts';
+import { systemClock } from '../../base/clock.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import { listenOn } from '../../base/listen.ts';
 import { PeerMembers } from '../../proto/raftdeck/internal.ts';
-import {
-  type Message,
-  type PeerCall,
+import type {
+  Message,
+  PeerCall,
   PeerFrame,
-  type PeerHello,
-  type PeerReply,
-  type SnapshotHeader,
+  PeerHello,
+  PeerReply,
+  SnapshotHeader,
 } from '../../proto/raftdeck/raft.ts';
+import { Acknowledger } from './acknowledgements.ts';
 import { PeerDialer } from './dialer.ts';
+import { FrameDecoder } from './frame-codec.ts';
 import { FrameReader, frame } from './frames.ts';
 import { hello, readHello, refusalOf } from './handshake.ts';
 import { PeerSender } from './sender.ts';
@@ -29,6 +32,9 @@ import {
   type PeerNetworkOptions,
 } from './types.ts';
 
+/** TCP probes an incoming connection after this idle time, because its sender may have abandoned it unnoticed. */
+const KEEP_ALIVE_MS = 30_000;
+
 /**
  * The connections between this node and its peers: one outgoing stream of frames per member, and the incoming streams.
  * Delivery is at most once and in order per connection, which is all that Raft needs.
@@ -37,7 +43,7 @@ export class PeerTransport implements PeerNetwork {
   readonly #options: PeerNetworkOptions;
   readonly #handler: PeerHandler;
   readonly #traffic: PeerTraffic;
-  readonly #senders = new Map<bigint, { address: PeerAddress; sender: PeerSender }>();
+  readonly #senders = new Map<bigint, PeerSender>();
   readonly #dialer: PeerDialer;
   readonly #servers: Server[] = [];
   /** All accepted sockets, including those still in the TLS handshake. */
@@ -61,7 +67,7 @@ export class PeerTransport implements PeerNetwork {
   async start(): Promise<void> {
     for (const address of this.#options.listen) {
       const server = this.#createServer(address).on('connection', (socket) => {
-        this.#accepted.add(socket);
+        this.#accepted.add(socket.setKeepAlive(true, KEEP_ALIVE_MS));
         socket.once('close', () => this.#accepted.delete(socket));
       });
       await listenOn(server, { ...address, flag: '--listen-peer-urls' });
@@ -79,9 +85,8 @@ export class PeerTransport implements PeerNetwork {
   /** Replaces the set of members to connect to. */
   setPeers(peers: PeerAddress[]): void {
     const wanted = new Map(peers.map((peer) => [peer.id, peer]));
-    for (const [id, { address, sender }] of this.#senders) {
-      const peer = wanted.get(id);
-      if (peer !== undefined && isSameEndpoint(peer, address)) continue;
+    for (const [id, sender] of this.#senders) {
+      if (wanted.has(id)) continue;
       sender.close();
       this.#senders.delete(id);
     }
@@ -91,7 +96,9 @@ export class PeerTransport implements PeerNetwork {
       if (from !== undefined && !wanted.has(from)) socket.destroy();
     }
     for (const [id, address] of wanted) {
-      if (id !== this.#options.self.memberId && !this.#senders.has(id)) this.#connectTo(address);
+      const sender = this.#senders.get(id);
+      if (sender !== undefined) sender.setAddress(address);
+      else if (id !== this.#options.self.memberId) this.#connectTo(address);
     }
   }
 
@@ -105,17 +112,17 @@ export class PeerTransport implements PeerNetwork {
       else list.push(message);
     }
     for (const [id, list] of byMember) {
-      const sender = this.#senders.get(id)?.sender;
+      const sender = this.#senders.get(id);
       for (const part of batches(list, entryBytes, FRAME_BYTES)) sender?.send(group, part, [], []);
     }
   }
 
   call(to: bigint, call: PeerCall): void {
-    this.#senders.get(to)?.sender.send(0, [], [call], []);
+    this.#senders.get(to)?.send(0, [], [call], []);
   }
 
   reply(to: bigint, reply: PeerReply): void {
-    this.#senders.get(to)?.sender.send(0, [], [], [reply]);
+    this.#senders.get(to)?.send(0, [], [], [reply]);
   }
 
   async sendSnapshot(
@@ -125,13 +132,13 @@ export class PeerTransport implements PeerNetwork {
   ): Promise<void> {
     const peer = this.#senders.get(to);
     if (peer === undefined) throw new CodedError('PeerUnknown', 'no such peer');
-    await sendSnapshot(this.#dialer, peer.address, header, chunks, (socket, answer) =>
+    await sendSnapshot(this.#dialer, peer.addresses.current, header, chunks, (socket, answer) =>
       this.#staleConnections.register(socket, answer),
     );
   }
 
   isConnected(id: bigint): boolean {
-    return this.#senders.get(id)?.sender.connected ?? false;
+    return this.#senders.get(id)?.connected ?? false;
   }
 
   /** Returns true if both directions are connected, so that a request and its response can arrive. */
@@ -141,7 +148,7 @@ export class PeerTransport implements PeerNetwork {
 
   /** Returns the age of the connection to a member, or undefined while disconnected. */
   connectedForMs(id: bigint): number | undefined {
-    return this.#senders.get(id)?.sender.connectedForMs;
+    return this.#senders.get(id)?.connectedForMs;
   }
 
   /** Returns the version from the member's last handshake, or undefined if it has never connected. */
@@ -150,7 +157,7 @@ export class PeerTransport implements PeerNetwork {
   }
 
   async stop(): Promise<void> {
-    for (const { sender } of this.#senders.values()) sender.close();
+    for (const sender of this.#senders.values()) sender.close();
     this.#senders.clear();
     for (const socket of this.#accepted) socket.destroy();
     await Promise.all(
@@ -160,44 +167,43 @@ export class PeerTransport implements PeerNetwork {
 
   #connectTo(address: PeerAddress): void {
     const { id } = address;
-    const sender = new PeerSender(
-      this.#dialer,
-      address,
-      this.#traffic.of(id),
-      this.#options.logger,
-      {
-        unreachable: () => this.#handler.unreachable(id),
-        refused: () => {
-          if (![...this.#incoming.values()].includes(id)) this.#handler.ended(id);
-        },
-        connected: (socket, answer) => this.#connected(socket, answer),
-        removed: () => this.#handler.removed(),
+    const sender = new PeerSender(this.#dialer, address, this.#traffic.of(id), this.#options, {
+      unreachable: () => this.#handler.unreachable(id),
+      refused: () => {
+        if (![...this.#incoming.values()].includes(id)) this.#handler.ended(id);
       },
-    );
-    this.#senders.set(id, { address, sender });
+      connected: (socket, answer) => this.#connected(socket, answer),
+      removed: () => this.#handler.removed(),
+    });
+    this.#senders.set(id, sender);
   }
 
-  /** Connects back to a member that has joined but is not known here yet, because it needs responses. */
-  #connectUnknown({ from: id, host, port, secure }: PeerHello): void {
-    if (this.#senders.has(id) || id === this.#options.self.memberId || host === '') return;
-    if (this.#unknownPeers.size >= MAX_UNKNOWN_PEERS) return;
-    this.#unknownPeers.add(id);
-    this.#connectTo({ id, host, port, secure, path: port === 0 ? host : undefined });
+  /** Connects back to the sender of a hello, which needs responses even if it has joined or moved unknown to this member. */
+  #connectBack({ from: id, host, port, secure }: PeerHello): void {
+    if (id === this.#options.self.memberId || host === '') return;
+    const address: PeerAddress = { id, host, port, secure, path: port === 0 ? host : undefined };
+    if (!this.#senders.has(id) && this.#unknownPeers.size < MAX_UNKNOWN_PEERS) {
+      this.#unknownPeers.add(id);
+      this.#connectTo(address);
+    }
+    this.#senders.get(id)?.addresses.announce(address);
   }
 
   #closed(socket: Socket): void {
     const from = this.#incoming.get(socket);
     this.#incoming.delete(socket);
     if (from === undefined || [...this.#incoming.values()].includes(from)) return;
+    this.#senders.get(from)?.addresses.announce(undefined);
     if (!this.#unknownPeers.delete(from)) return;
-    this.#senders.get(from)?.sender.close();
+    this.#senders.get(from)?.close();
     this.#senders.delete(from);
   }
 
   async #accept(socket: Socket): Promise<void> {
     this.#incoming.set(socket, undefined);
     socket.on('close', () => this.#closed(socket));
-    socket.on('error', () => {});
+    // Each stage of the connection logs its own errors.
+    socket.on('error', () => socket.destroy());
     const { self, logger } = this.#options;
     try {
       const other = await readHello(socket);
@@ -213,10 +219,10 @@ export class PeerTransport implements PeerNetwork {
         return;
       }
       this.#incoming.set(socket, other.from);
-      this.#connectUnknown(other);
-      this.#senders.get(other.from)?.sender.reconnectNow();
+      this.#connectBack(other);
+      this.#senders.get(other.from)?.reconnectNow();
       this.#connected(socket, other);
-      if (other.kind === 'snapshot') await receiveSnapshot(socket, other.from, this.#handler);
+      if (other.kind === 'snapshot') await this.#readSnapshot(socket, other.from);
       else this.#readFrames(socket, other.from);
     } catch (error) {
       logger.warn('peer connection dropped', {
@@ -233,16 +239,30 @@ export class PeerTransport implements PeerNetwork {
     this.#handler.connected(other.from);
   }
 
+  async #readSnapshot(socket: Socket, from: bigint): Promise<void> {
+    const { ok, error: reason } = await receiveSnapshot(socket, from, this.#handler);
+    if (!ok)
+      this.#options.logger.warn('snapshot not received', { peer: from.toString(16), reason });
+  }
+
   #readFrames(socket: Socket, from: bigint): void {
     const reader = new FrameReader(this.#options.maxRequestBytes * 2 + FRAME_SLACK_BYTES);
     const count = this.#traffic.of(from);
+    const decoder = new FrameDecoder();
+    const acknowledger = new Acknowledger(socket, systemClock);
+    const peer = from.toString(16);
+    socket.on('error', ({ message: reason }) =>
+      this.#options.logger.warn('peer connection dropped', { peer, reason }),
+    );
     socket.on('data', (chunk: Buffer) => {
       count.receivedBytes += chunk.length;
       try {
-        for (const payload of reader.push(chunk)) this.#dispatch(from, PeerFrame.decode(payload));
+        const payloads = reader.push(chunk);
+        for (const payload of payloads) this.#dispatch(from, decoder.decode(payload));
+        acknowledger.received(chunk.length, payloads.length);
       } catch (error) {
         this.#options.logger.error('peer sent an invalid frame', {
-          peer: from.toString(16),
+          peer,
           reason: errorMessage(error),
         });
         socket.destroy();
@@ -264,8 +284,4 @@ function entryBytes({ entries }: Message): number {
   let bytes = 0;
   for (const { data } of entries) bytes += data.length;
   return bytes;
-}
-
-function isSameEndpoint(a: PeerEndpoint, b: PeerEndpoint): boolean {
-  return a.host === b.host && a.port === b.port && (a.secure ?? false) === (b.secure ?? false);
 }

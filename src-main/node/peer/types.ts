@@ -15,6 +15,8 @@ export const FRAME_SLACK_BYTES = 12 * 1024 * 1024;
 /** The maximum number of unknown members that this member responds to. */
 export const MAX_UNKNOWN_PEERS = 16;
 export const HANDSHAKE_TIMEOUT_MS = 5_000;
+/** The default time to wait for an acknowledgement, as etcd's ConnReadTimeout. */
+export const STALL_TIMEOUT_MS = 5_000;
 /** A snapshot stream that makes no progress for this long is aborted. */
 export const SNAPSHOT_IDLE_TIMEOUT_MS = 30_000;
 
@@ -45,6 +47,8 @@ export interface PeerEndpoint {
 
 export interface PeerAddress extends PeerEndpoint {
   id: bigint;
+  /** Endpoints to which the member may have moved. The handshake verifies which member responds. */
+  alternatives?: PeerEndpoint[];
 }
 
 export interface PeerNetworkOptions {
@@ -52,6 +56,8 @@ export interface PeerNetworkOptions {
   listen: PeerEndpoint[];
   /** The largest client request. The frame limit is derived from it. */
   maxRequestBytes: number;
+  /** A connection is replaced if an acknowledgement takes longer. Defaults to STALL_TIMEOUT_MS. */
+  stallTimeoutMs?: number;
   logger: Logger;
   /** The counters for Raft traffic. */
   traffic?: PeerTraffic;

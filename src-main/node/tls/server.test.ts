@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect as connectPlain, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import type { Logger } from '../../base/logger.ts';
@@ -204,4 +205,19 @@ test('handshakes that take too long are cut', async () => {
   const { port } = await serve(options(), { handshakeTimeoutMs: 100 });
   const silent = connectPlain(port, '127.0.0.1').on('error', () => {});
   await once(silent, 'close');
+});
+
+test('closes a connection after a damaged record, and logs the reason', async () => {
+  const { port, reasons } = await serve(options());
+  const accepted = once(servers[0] as Server, 'secureConnection');
+  const plain = connectPlain({ port, host: '127.0.0.1', allowHalfOpen: true });
+  // A stream in between keeps the plain socket writable.
+  const socket = Duplex.from({ readable: plain, writable: plain });
+  connect({ socket, rejectUnauthorized: false }).on('error', () => {});
+  const [served] = (await accepted) as [TLSSocket];
+  const closed = answerOf(served);
+  plain.write(Buffer.concat([Buffer.from([23, 3, 3, 0, 32]), Buffer.alloc(32)]));
+  await closed;
+  expect(reasons).toEqual([expect.stringContaining('bad record mac')]);
+  plain.destroy();
 });

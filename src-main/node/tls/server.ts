@@ -63,8 +63,7 @@ export function createSecureServer(
     else refuse(socket, error.reason ?? errorMessage(error));
   });
   server.on('secureConnection', (socket) => {
-    // Without a listener, a connection reset would crash the process.
-    socket.on('error', (error) => logger.debug('connection failed', { error: error.message }));
+    closeOnError(socket, logger);
     const certificate = requestCert ? socket.getPeerX509Certificate() : undefined;
     const admit = (reason: string | undefined): void => {
       if (reason !== undefined) refuse(socket, reason);
@@ -93,6 +92,17 @@ export function createSecureServer(
     }, reject);
   });
   return server;
+}
+
+/** Closes the socket after any error, because Node leaves it open but unusable after a damaged TLS record. */
+function closeOnError(socket: TLSSocket, logger: Logger): void {
+  socket.on('error', (error: Error & { reason?: string }) => {
+    const fields = { remote: socket.remoteAddress, reason: error.reason ?? error.message };
+    // A reset has already closed the socket, and is usual for a client that exits.
+    if (socket.destroyed) logger.debug('connection failed', fields);
+    else logger.warn('closed a connection after a TLS error', fields);
+    socket.destroy();
+  });
 }
 
 /** Returns an IPv4 address without the prefix that a dual-stack socket adds. */

@@ -23,6 +23,7 @@ import { Publisher } from './publisher.ts';
 import { QuotaGuard } from './quota-guard.ts';
 import type { Opened } from './start/bootstrap.ts';
 import { FirstElection } from './start/first-election.ts';
+import { loggedUrls } from './start/logged-urls.ts';
 import { StateHashes } from './state-hashes.ts';
 
 export interface MemberDeps extends NodeIo {
@@ -63,6 +64,7 @@ function createCore(
     ...deps,
     identity,
     state,
+    loggedUrls: loggedUrls(opened.restore.entries, state.appliedIndex),
     group: () => group,
     received: (from, messages) => inspector.received(from, messages),
     membersChanged: () =>
@@ -131,6 +133,7 @@ function createLocalParts(deps: MemberDeps, core: Core) {
       ...common,
       name: config.name,
       clientUrls: config.advertiseClientUrls,
+      propose: (request, proposer) => core.group.propose(request, MEMBER, proposer),
     }),
     firstElection: new FirstElection({
       ...common,

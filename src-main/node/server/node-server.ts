@@ -80,7 +80,7 @@ export class NodeServer implements Backend, InspectBackend {
     await this.#parts.clientSnapshots.removeLeftovers();
     await this.#parts.peers.start();
     this.#group.start();
-    this.#started = Promise.all([this.#parts.publisher.run(), this.#parts.catchUp.run()]);
+    this.#started = this.#parts.publisher.run(this.#parts.catchUp.run());
     if (this.#deps.config.initialCorruptCheck) await this.#parts.corruption.checkAtStart();
     this.#parts.corruption.start();
   }

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { InternalRequestBody, StateMachine } from '../apply/types.ts';
+import type { Proposer } from './group/proposals.ts';
 
 /** The pause between attempts to publish. */
 const RETRY_MS = 200;
@@ -13,7 +14,7 @@ export interface PublisherDeps {
   state: StateMachine;
   clock: Clock;
   logger: Logger;
-  propose(request: InternalRequestBody): Promise<unknown>;
+  propose(request: InternalRequestBody, proposer: Proposer): Promise<unknown>;
 }
 
 /** Publishes this member's name and client URLs to the cluster, retrying until they are in the state. */
@@ -25,15 +26,22 @@ export class Publisher {
     this.#deps = deps;
   }
 
-  async run(): Promise<void> {
+  /** Publishes immediately, and checks again after `caughtUp`, because the log may hold other URLs than the state on disk. */
+  async run(caughtUp: Promise<void>): Promise<void> {
+    await Promise.all([this.#publish(), caughtUp]);
+    await this.#publish();
+  }
+
+  async #publish(): Promise<void> {
     const { memberId, name, clientUrls, clock, logger, propose } = this.#deps;
+    // A joining member publishes before it has the state, so the entry may reach it inside the snapshot.
+    const proposer: Proposer = { aborted: false, isInState: () => this.#isKnown() };
     while (!this.#stopped && !this.#isKnown()) {
       try {
-        await propose({ $case: 'publish', value: { memberId, name, clientUrls } });
+        await propose({ $case: 'publish', value: { memberId, name, clientUrls } }, proposer);
       } catch (error) {
         logger.debug('not published yet', { reason: errorMessage(error) });
       }
-      // A joining member publishes before it has the state. The entry reaches it with the snapshot or the log.
       if (!this.#isKnown()) await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
     }
   }

@@ -80,6 +80,8 @@ export class RaftDriver {
   #stopped = false;
   #installing = false;
   #throttled = false;
+  /** The log write that must be durable before more entries are applied. */
+  #applyBarrier: Persist | undefined;
   /** The messages of the current run, collected so that each member gets one write instead of one per Ready. */
   #outgoing: Message[] = [];
   /** The latest hard state that has not been passed to the log yet. */
@@ -263,7 +265,7 @@ export class RaftDriver {
     this.#releaseTimer.check();
     this.#ticker.plan();
     // More entries are waiting, but I/O runs first.
-    if (!this.#queue.empty && !this.#throttled) this.wake();
+    if (this.#canApply) this.wake();
   }
 
   #propose(): void {
@@ -295,17 +297,21 @@ export class RaftDriver {
     const { hardState, entries, messagesAfterPersist, mustSync } = ready;
     // A new commit index alone needs no sync, because it is learned again after a crash. The next write includes it.
     this.#hardState = hardState ?? this.#hardState;
-    if (!mustSync) {
+    // A configuration change is the exception: after a crash, the previous configuration may have no quorum left.
+    const reconfigures = ready.committed.some(isConfChange);
+    if (!mustSync && !reconfigures) {
       if (messagesAfterPersist.length === 0) return;
       if (this.#writer.idle) {
         this.#send(messagesAfterPersist);
         return;
       }
     }
-    this.#writer.push({
+    const item: Persist = {
       batch: { group: this.#o.group, hardState: this.#hardState, entries },
       messages: messagesAfterPersist,
-    });
+    };
+    this.#writer.push(item);
+    if (reconfigures) this.#applyBarrier = item;
     this.#hardState = undefined;
   }
 
@@ -313,6 +319,7 @@ export class RaftDriver {
     if (this.#stopped) return;
     try {
       for (const { batch, messages } of done) {
+        if (batch === this.#applyBarrier?.batch) this.#applyBarrier = undefined;
         const last = batch.entries?.at(-1);
         if (last !== undefined) this.#o.raft.persisted(last.index, last.term);
         this.#send(messages);
@@ -338,8 +345,12 @@ export class RaftDriver {
     for (const message of snapshots) this.#o.sendSnapshot(message);
   }
 
+  get #canApply(): boolean {
+    return !this.#queue.empty && !this.#throttled && this.#applyBarrier === undefined;
+  }
+
   #apply(): void {
-    if (this.#queue.empty || this.#throttled) return;
+    if (!this.#canApply) return;
     const { state, raft, store, clock } = this.#o;
     if (store.pressure !== undefined) {
       this.#waitForStore(store.pressure);
@@ -453,6 +464,10 @@ export class RaftDriver {
     this.reads.failAll('Stopped');
     this.#o.onFatal(error);
   }
+}
+
+function isConfChange({ type }: Entry): boolean {
+  return type === EntryType.CONF_CHANGE;
 }
 
 function unreachableMessage(from: bigint): Message {

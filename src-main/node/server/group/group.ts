@@ -1,7 +1,6 @@
 import type { Logger } from '../../../base/logger.ts';
 import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import { type Message, MessageType, type SnapshotHeader } from '../../../proto/raftdeck/raft.ts';
-import type { Caller } from '../../api/backend.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 import type { NodeConfig } from '../../config.ts';
@@ -9,13 +8,13 @@ import { nodeError } from '../../errors.ts';
 import type { NodeIo } from '../../io.ts';
 import { RaftNode } from '../../raft/index.ts';
 import { raftTiming } from '../../raft/timing.ts';
-import type { Role } from '../../raft/types.ts';
+import type { Role, SnapshotMeta } from '../../raft/types.ts';
 import type { Inspector } from '../inspect/inspector.ts';
 import { GROUP, type Opened } from '../start/bootstrap.ts';
 import { RaftDriver } from './driver.ts';
 import { HistoryCompactor } from './history-compactor.ts';
 import { LogCompactor } from './log-compactor.ts';
-import { type Applied, Proposals } from './proposals.ts';
+import { type Applied, Proposals, type Proposer } from './proposals.ts';
 import { Snapshots } from './snapshots.ts';
 
 const MAX_BYTES_PER_APPEND = 1024 * 1024;
@@ -48,6 +47,8 @@ export class RaftGroup {
   readonly #deps: RaftGroupDeps;
   readonly #logCompactor: LogCompactor;
   #stopping = false;
+  /** True until the entries that were committed at startup are applied. */
+  #isReplaying = true;
 
   constructor(deps: RaftGroupDeps) {
     const { config, opened, logger } = deps;
@@ -110,9 +111,7 @@ export class RaftGroup {
 
   start(): void {
     this.driver.start();
-    // A single member need not wait for an election timeout.
-    if (this.state.members().length === 1) this.raft.campaign();
-    this.driver.wake();
+    this.#campaignAfterReplay();
     this.history.kick();
   }
 
@@ -123,7 +122,7 @@ export class RaftGroup {
   propose(
     body: InternalRequestBody,
     principal: Principal | undefined,
-    caller?: Caller,
+    caller?: Proposer,
     onlyInTerm?: number,
   ): Promise<Applied> {
     if (this.#stopping) return Promise.reject(nodeError('Stopped'));
@@ -179,14 +178,39 @@ export class RaftGroup {
       sendSnapshot: (message) => this.snapshots.send(message, sendSnapshot),
       isConnected: this.#deps.isConnected,
       installSnapshot: (meta, replaced) => this.snapshots.install(meta, replaced),
-      onInstalled: ({ index, term }) => this.#deps.inspector.snapshotInstalled(index, term),
+      onInstalled: (meta) => this.#afterSnapshot(meta),
       onLeadership: (leader, role, term) => this.#deps.onLeadership(leader, role, term),
       onApplied: (index) => this.#afterApply(index),
       onFatal,
     });
   }
 
+  /** A single member need not wait for an election timeout. Only the replayed state shows whether it is alone. */
+  #campaignAfterReplay(): void {
+    if (this.state.appliedIndex < this.#deps.opened.restore.hardState.commit) return;
+    this.#isReplaying = false;
+    if (this.state.members().length === 1) this.raft.campaign();
+    this.driver.wake();
+  }
+
+  /**
+   * Wakes the requests whose entries the snapshot replaced. One that is still waiting an election timeout after this
+   * member has caught up will get no result, so it times out, which reports an unknown outcome.
+   */
+  #afterSnapshot({ index, term }: SnapshotMeta): void {
+    const { inspector, clock, config } = this.#deps;
+    inspector.snapshotInstalled(index, term);
+    const unknown = this.proposals.settleBySnapshot(this.state.revision);
+    if (unknown.length === 0) return;
+    this.linearizableRead().then(
+      () => this.proposals.limitDeadlines(unknown, clock.nowMs() + config.electionTimeoutMs),
+      // The requests keep their own deadlines.
+      () => {},
+    );
+  }
+
   #afterApply(index: number): void {
+    if (this.#isReplaying) this.#campaignAfterReplay();
     this.#deps.onApplied();
     this.#logCompactor.applied(index).catch((error: unknown) => this.#deps.onFatal(error));
     this.history.kick();

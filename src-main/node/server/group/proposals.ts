@@ -13,6 +13,11 @@ export const MAX_PENDING_PROPOSALS = 20_000;
 
 export type Applied = Extract<ApplyResult, { ok: true }>;
 
+/** A caller that may be able to recognize its request's effect, because a snapshot carries no results. */
+export interface Proposer extends Caller {
+  isInState?(): boolean;
+}
+
 interface Waiting {
   id: bigint;
   deadlineMs: number;
@@ -20,7 +25,7 @@ interface Waiting {
   leader: bigint;
   /** Set if only the leader of this term may propose the request. It is never forwarded. */
   onlyInTerm: number | undefined;
-  caller: Caller | undefined;
+  caller: Proposer | undefined;
   resolve(result: Applied): void;
   reject(error: CodedError<NodeErrorCode>): void;
 }
@@ -61,7 +66,7 @@ export class Proposals {
     request: InternalRequestBody,
     deadlineMs: number,
     leader: bigint,
-    caller: Caller | undefined,
+    caller: Proposer | undefined,
     onlyInTerm?: number,
     principal?: Principal,
   ): Promise<Applied> {
@@ -77,7 +82,7 @@ export class Proposals {
   expect(
     deadlineMs: number,
     leader: bigint,
-    caller: Caller | undefined,
+    caller: Proposer | undefined,
     onlyInTerm?: number,
   ): { id: bigint; applied: Promise<Applied> } {
     const id = this.#nextId++;
@@ -135,6 +140,30 @@ export class Proposals {
     if (waiting === undefined) return;
     if (result.ok) waiting.resolve(result);
     else waiting.reject(nodeError(result.code));
+  }
+
+  /**
+   * Completes the requests whose effect an installed snapshot shows. Returns the ids of those that were proposed and
+   * cannot be recognized: their entries may be in the snapshot, or may follow it.
+   */
+  settleBySnapshot(revision: number): bigint[] {
+    const unsent = new Set(this.#outbox.map(({ id }) => id));
+    const unknown: bigint[] = [];
+    for (const { id, caller } of this.#waiting.values()) {
+      if (unsent.has(id)) continue;
+      if (caller?.isInState === undefined) unknown.push(id);
+      else if (caller.isInState()) this.settle(id, { ok: true, response: {}, revision });
+    }
+    return unknown;
+  }
+
+  /** Makes these requests time out at `deadlineMs` at the latest. */
+  limitDeadlines(ids: readonly bigint[], deadlineMs: number): void {
+    this.#checkAtMs = Math.min(this.#checkAtMs, deadlineMs);
+    for (const id of ids) {
+      const waiting = this.#find(id);
+      if (waiting !== undefined) waiting.deadlineMs = Math.min(waiting.deadlineMs, deadlineMs);
+    }
   }
 
   #find(id: bigint): Waiting | undefined {

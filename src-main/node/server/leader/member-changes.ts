@@ -130,7 +130,13 @@ export class MemberChanges {
   async #change(type: Change, member: Member, promote: boolean, signal?: AbortSignal) {
     const { proposals, proposeConfChange, clock, logger, electionTimeoutMs } = this.#deps;
     const deadline = clock.nowMs() + this.#deps.requestTimeoutMs;
-    const { id, applied } = proposals.expect(deadline, this.#deps.leader(), signal);
+    const wasInState = this.#is(type, member);
+    const { id, applied } = proposals.expect(deadline, this.#deps.leader(), {
+      get aborted() {
+        return signal?.aborted === true;
+      },
+      isInState: () => !wasInState && this.#is(type, member),
+    });
     const { maxLearners } = this.#deps;
     const context = MembershipChange.encode({ id, member, promote, maxLearners }).finish();
     const change: ConfChange = {
@@ -148,8 +154,8 @@ export class MemberChanges {
       await Promise.race([settled, this.#sleep(proposed ? electionTimeoutMs : RETRY_MS)]);
     }
     await applied.catch((error: unknown) => {
-      // The first proposal may have been applied through a snapshot, which completes no call. The retry is then
-      // rejected because the change has already been made.
+      // The first proposal may have been applied through a snapshot in which it was not recognized. The retry is
+      // then rejected because the change has already been made.
       if (
         tries < 2 ||
         !isNodeError(error) ||

@@ -22,6 +22,7 @@ function peersOf(
   return new Peers({
     ...{ config, clock: systemClock, startMs: 0, logger: silentLogger },
     identity: { clusterId: 1n, memberId: 1n },
+    loggedUrls: [],
     disk: systemDisk,
     network: systemIo(systemClock).network,
     group: () => {

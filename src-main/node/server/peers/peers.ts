@@ -6,12 +6,19 @@ import type { InternalRequestBody, StateMachine } from '../../apply/types.ts';
 import { isSecure } from '../../config/values.ts';
 import { type NodeConfig, parseUrl } from '../../config.ts';
 import type { NodeIo } from '../../io.ts';
-import type { PeerAddress, PeerHandler, PeerIdentity, PeerNetwork } from '../../peer/types.ts';
+import {
+  type PeerAddress,
+  type PeerHandler,
+  type PeerIdentity,
+  type PeerNetwork,
+  STALL_TIMEOUT_MS,
+} from '../../peer/types.ts';
 import { ETCD_API_VERSION, NODE_VERSION } from '../../version.ts';
 import type { WalMetadata } from '../../wal/types.ts';
 import type { RaftGroup } from '../group/group.ts';
 import { GROUP } from '../start/bootstrap.ts';
 import { markRemoved } from '../start/data-dir.ts';
+import type { LoggedUrls } from '../start/logged-urls.ts';
 import { versionToPropose } from './cluster-version.ts';
 import { PeerCalls } from './peer-calls.ts';
 
@@ -19,6 +26,8 @@ export interface PeersDeps extends Pick<NodeIo, 'clock' | 'startMs' | 'disk' | '
   config: NodeConfig;
   identity: WalMetadata;
   state: StateMachine;
+  /** The changes that were only in the log at startup. Committing them may need a connection to their URLs. */
+  loggedUrls: readonly LoggedUrls[];
   logger: Logger;
   group(): RaftGroup;
   /** Called before another member's messages are handled. */
@@ -63,8 +72,9 @@ export class Peers {
       },
     };
     const listen = config.listenPeerUrls.map(parseUrl);
+    const stallTimeoutMs = Math.max(STALL_TIMEOUT_MS, 2 * config.electionTimeoutMs);
     this.transport = deps.network.open(
-      { self, listen, maxRequestBytes: config.maxRequestBytes, logger },
+      { self, listen, maxRequestBytes: config.maxRequestBytes, stallTimeoutMs, logger },
       this.#handler(),
     );
     this.calls = new PeerCalls(clock, (to, call) => this.transport.call(to, call));
@@ -114,7 +124,8 @@ export class Peers {
     this.#isLearner = members.some(({ ID, isLearner }) => ID === identity.memberId && isLearner);
     const peers = members.flatMap((member): PeerAddress[] => {
       const url = member.ID === identity.memberId ? undefined : this.#peerUrlOf(member);
-      return url === undefined ? [] : [{ id: member.ID, ...parseUrl(url) }];
+      const alternatives = this.#unappliedUrlsOf(member.ID).map(parseUrl);
+      return url === undefined ? [] : [{ id: member.ID, ...parseUrl(url), alternatives }];
     });
     this.transport.setPeers(peers);
     return true;
@@ -143,11 +154,20 @@ export class Peers {
     );
   }
 
-  /** Returns this member's peer URL from the replicated state, which may be newer than the flags. */
+  /** Returns this member's peer URL from the log or the state, which may be newer than the flags. */
   #ownPeerUrl(): string {
     const { state, identity, config } = this.#deps;
     const own = state.members().find(({ ID }) => ID === identity.memberId);
-    return (own && this.#peerUrlOf(own)) ?? (config.initialAdvertisePeerUrls[0] as string);
+    const url = this.#unappliedUrlsOf(identity.memberId)[0] ?? (own && this.#peerUrlOf(own));
+    return url ?? (config.initialAdvertisePeerUrls[0] as string);
+  }
+
+  /** Returns the member's peer URLs that are only in the log, newest first. */
+  #unappliedUrlsOf(id: bigint): string[] {
+    const { loggedUrls, state } = this.#deps;
+    return loggedUrls
+      .filter(({ memberId, index }) => memberId === id && index > state.appliedIndex)
+      .flatMap(({ peerUrls }) => this.#peerUrlOf({ peerURLs: peerUrls }) ?? []);
   }
 
   /**

@@ -18,6 +18,7 @@ import { createWal, openWal, walExists } from '../../wal/wal.ts';
 import { type NodeMarker, readMarker, writeMarker } from './data-dir.ts';
 import { checkHasData, forceNewCluster } from './force-new-cluster.ts';
 import { joinCluster } from './join.ts';
+import { loggedUrls } from './logged-urls.ts';
 import { selfId, whyForeign } from './ownership.ts';
 
 /** The only Raft group that a node currently runs. */
@@ -243,10 +244,15 @@ async function reopen(
       },
     );
   }
+  const group = recovery.groups.get(GROUP);
+  if (group === undefined) throw logMissing(walDir);
+  const logged = loggedUrls(group.entries, state.appliedIndex);
   const { memberId } = recovery.metadata;
   // The surviving folder is often recovered on another host, with other flags.
   const isForced = config.forceNewCluster || marker.forcing === true;
-  const foreign = isForced ? undefined : whyForeign(config, marker, memberId, state.members());
+  const foreign = isForced
+    ? undefined
+    : whyForeign(config, marker, memberId, state.members(), logged);
   if (foreign !== undefined) {
     await wal.close();
     throw new CodedError(
@@ -259,8 +265,6 @@ async function reopen(
     await wal.close();
     throw memberRemoved();
   }
-  const group = recovery.groups.get(GROUP);
-  if (group === undefined) throw logMissing(walDir);
   let restore = await reconcile(wal, group, state);
   if (isForced) {
     checkHasData(state);

@@ -10,6 +10,7 @@ export interface BenchArguments {
   abuse: boolean;
   idle: boolean;
   ways: boolean;
+  network: boolean;
   serverCost: boolean;
   scale: Scale;
   growthScale: GrowthScale;
@@ -51,6 +52,7 @@ export const HELP = `npm run bench -- [options]
   --abuse           measure a well-behaved client while another attacks the node; --only selects attacks
   --idle            measure the cost of an idle cluster, the time to replace a lost leader, and the app's cost
                     with each view open (--only window)
+  --network         measure three members with round trips of 2 and 20 ms, a first list, and private memory
   --ways            measure the time from adding a cluster to listing its first keys, per connection method
   --server-cost     measure the CPU time and memory that each scan and each open view costs etcd
   --before FILE     compare with another build of the node, given its main.js
@@ -109,6 +111,7 @@ export function parseArguments(args: string[]): BenchArguments {
       growth: { type: 'boolean', default: false },
       abuse: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
+      network: { type: 'boolean', default: false },
       ways: { type: 'boolean', default: false },
       'server-cost': { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
@@ -140,6 +143,7 @@ export function parseArguments(args: string[]): BenchArguments {
     abuse: values.abuse,
     idle: values.idle,
     ways: values.ways,
+    network: values.network,
     serverCost: values['server-cost'],
     scale: {
       ...base,

@@ -9,7 +9,8 @@ import { StatusRequest, StatusResponse } from '../../src-main/proto/etcd/rpc.ts'
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '../../src-main/supervisor/node-runtime.ts';
 import { type Address, callOnce } from './client/call.ts';
 import { framed, Path } from './client/messages.ts';
-import { cpuSeconds, proportionalMib, residentMib, wakeUps } from './processes.ts';
+import type { DelayedNetwork } from './delayed-network.ts';
+import { cpuSeconds, privateMib, proportionalMib, residentMib, wakeUps } from './processes.ts';
 
 /** A server to measure: its name in the tables and how to start a member. */
 export interface Engine {
@@ -61,6 +62,8 @@ export class Cluster {
   readonly #dir: string;
   readonly #basePort: number;
   readonly #processes: (ChildProcess | undefined)[];
+  /** The advertised peer ports, if they are those of relays. */
+  readonly #relayPorts: number[] = [];
 
   private constructor(engine: Engine, nodes: number, basePort: number) {
     this.engine = engine;
@@ -76,10 +79,14 @@ export class Cluster {
     process.on('exit', this.#abandon);
   }
 
-  /** Starts the members and resolves once a leader is serving. */
-  static async start(engine: Engine, nodes: number): Promise<Cluster> {
+  /** Starts the members and resolves once a leader is serving. With `network`, they reach each other through it. */
+  static async start(engine: Engine, nodes: number, network?: DelayedNetwork): Promise<Cluster> {
     const cluster = new Cluster(engine, nodes, await freeBasePort(2 * nodes));
     try {
+      if (network !== undefined) {
+        for (const { port } of cluster.addresses)
+          cluster.#relayPorts.push(await network.relay(port + 1));
+      }
       cluster.launch();
       await cluster.leader();
       return cluster;
@@ -92,8 +99,11 @@ export class Cluster {
   /** Starts every member that is not running. Stopped members keep their data. */
   launch(): void {
     const { secure = false } = this.engine;
-    const urlOf = (i: number) => `${secure ? 'https' : 'http'}://${HOST}:${this.#basePort + i}`;
-    const members = this.addresses.map((_, i) => `n${i}=${urlOf(2 * i + 1)}`).join();
+    const origin = `${secure ? 'https' : 'http'}://${HOST}`;
+    const urlOf = (i: number) => `${origin}:${this.#basePort + i}`;
+    const peerUrlOf = (i: number) =>
+      `${origin}:${this.#relayPorts[i] ?? this.#basePort + 2 * i + 1}`;
+    const members = this.addresses.map((_, i) => `n${i}=${peerUrlOf(i)}`).join();
     for (const [i, running] of this.#processes.entries()) {
       if (running !== undefined) continue;
       const { command, args, env = process.env } = this.engine;
@@ -102,7 +112,7 @@ export class Cluster {
         ...['--initial-cluster', members, '--quota-backend-bytes', String(QUOTA_BYTES)],
         ...['--listen-client-urls', urlOf(2 * i), '--advertise-client-urls', urlOf(2 * i)],
         ...['--listen-peer-urls', urlOf(2 * i + 1)],
-        ...['--initial-advertise-peer-urls', urlOf(2 * i + 1)],
+        ...['--initial-advertise-peer-urls', peerUrlOf(i)],
         ...(secure ? ['--auto-tls', '--peer-auto-tls'] : []),
       ];
       this.#processes[i] = spawn(command, [...args, ...flags], {
@@ -138,6 +148,11 @@ export class Cluster {
   /** Returns the largest resident memory of any member, in MiB. */
   residentMib(): number {
     return Math.max(...this.#pids().map(residentMib));
+  }
+
+  /** Returns the largest private memory of any member, in MiB. */
+  privateMib(): number {
+    return Math.max(...this.#pids().map(privateMib));
   }
 
   /** Returns the total memory of all members in MiB, counting shared pages once. */

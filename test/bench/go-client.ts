@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
+import type { Address } from './client/call.ts';
 import type { Cluster } from './cluster.ts';
 import { Histogram } from './measure/histogram.ts';
 import type { Sample } from './workloads.ts';
@@ -19,6 +20,8 @@ export interface GoLoad {
   clients: number;
   warmupMs: number;
   durationMs: number;
+  /** Derives one client's rate from its mean latency, for operations that are slow or have an untimed preparation. */
+  byLatency?: boolean;
 }
 
 /** Returns the programs of the newest etcd release, building them if necessary. Both are undefined without Go. */
@@ -37,9 +40,14 @@ export async function goPrograms(): Promise<Record<'etcd' | 'client', string | u
   };
 }
 
-/** Runs a load against all members. Rejects if any response was incorrect. */
-export async function runGoLoad(client: string, cluster: Cluster, load: GoLoad): Promise<Sample> {
-  const endpoints = cluster.addresses.map(({ host, port }) => `${host}:${port}`);
+/** Runs a load against all members, or the given addresses. Rejects if any response was incorrect. */
+export async function runGoLoad(
+  client: string,
+  cluster: Cluster,
+  load: GoLoad,
+  addresses: readonly Address[] = cluster.addresses,
+): Promise<Sample> {
+  const endpoints = addresses.map(({ host, port }) => `${host}:${port}`);
   const cpuBefore = cluster.cpuSeconds();
   const { stdout } = await promisify(execFile)(client, [JSON.stringify({ ...load, endpoints })], {
     maxBuffer: MAX_OUTPUT_BYTES,
@@ -51,8 +59,11 @@ export async function runGoLoad(client: string, cluster: Cluster, load: GoLoad):
   };
   const latencies = new Histogram();
   for (const us of latenciesUs) latencies.record(us / 1000);
+  const measuredUs = load.byLatency
+    ? latenciesUs.reduce((sum, us) => sum + us, 0)
+    : load.durationMs * 1000;
   return {
-    value: latencies.total / (load.durationMs / 1000),
+    value: latencies.total / (measuredUs / 1e6),
     p50Ms: latencies.percentile(0.5),
     p99Ms: latencies.percentile(0.99),
     cpuUsPerOperation: (cpuSeconds * 1e6) / succeeded,

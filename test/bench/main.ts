@@ -15,6 +15,7 @@ import { goPrograms } from './go-client.ts';
 import { runGrowth } from './growth.ts';
 import { runIdle } from './idle.ts';
 import { LoadGenerator } from './load-generator.ts';
+import { runNetwork } from './network.ts';
 import { abuseTable } from './report/abuse-table.ts';
 import { describeMachine, machineLine } from './report/machine.ts';
 import { compact, markdownTable, Results } from './report/table.ts';
@@ -61,6 +62,15 @@ async function main(args: string[]): Promise<void> {
       wants,
       say,
     });
+  }
+  if (wanted.network) {
+    if (go.client === undefined) throw new Error('--network needs Go on PATH');
+    if (tls || users) throw new Error('--network cannot be combined with --tls or --users');
+    const results = new Results();
+    await runNetwork({ engines, scale, results, wants, say }, go.client);
+    console.log(`\n${markdownTable(results, names)}`);
+    save(json, { machine, scale, samples: results.toJson() });
+    return;
   }
   if (wanted.idle) {
     const results = new Results();

@@ -85,7 +85,7 @@ async function runRound(
 
 /** Adds a sample to the results and prints it. */
 export function record(
-  plan: Plan,
+  plan: Pick<Plan, 'results' | 'say'>,
   measurement: Measurement,
   engine: Engine,
   round: number,

@@ -85,7 +85,7 @@ function cellOf({ unit }: Measurement, samples: Sample[]): string {
   if (samples.length === 0) return '';
   const values = valuesOf(samples);
   const figure = `${compact(median(values))}${unit.startsWith('/') ? '' : ' '}${unit}`;
-  const parts = [`${figure} ±${Math.round(spread(values) * 100)}%`];
+  const parts = [values.length === 1 ? figure : `${figure} ±${Math.round(spread(values) * 100)}%`];
   const of = (pick: (sample: Sample) => number | undefined): number =>
     median(samples.map((sample) => pick(sample) ?? Number.NaN));
   if (samples[0]?.p50Ms !== undefined) {

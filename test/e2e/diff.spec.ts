@@ -36,6 +36,7 @@ test('Changes lists what happened since a revision, and reverts a selection', as
   await goTo(page, 'diff');
   await page.getByTestId('diff-since').getByRole('radio', { name: '1 hour' }).click();
   await expect(page.getByTestId('diff-notice')).toContainText('etcd records no times');
+  await expect(page.getByTestId('diff-since').getByRole('radio', { checked: true })).toHaveCount(0);
   await screenshots(page, 'diff-just-connected');
   await page.getByTestId('diff-since-revision').fill(String(header?.revision));
   await page.keyboard.press('Enter');

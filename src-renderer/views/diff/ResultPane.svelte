@@ -1,6 +1,7 @@
 <script lang="ts">
 import type { DiffEntry } from '../../../src-main/contract/diff/diff.ts';
 import { DIFF_KINDS, type DiffKind } from '../../../src-main/contract/diff/kinds.ts';
+import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
 import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
 import type { ContractClient } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
@@ -39,8 +40,9 @@ const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[
 
 {#if result.total === 0}
   {@const isChanges = wording.verb === 'revert'}
+  {@const isPartial = Object.values(wording.clusters).some((one) => one?.unreadable || isUnreliable(one?.snapshot))}
   <EmptyState
-    title={w(isChanges ? 'noChanges' : 'noDifferences')}
+    title={w(isPartial ? 'noReadableDifferences' : isChanges ? 'noChanges' : 'noDifferences')}
     text={isChanges ? w('noChangesText') : undefined}
     testid="diff-none"
   />

@@ -9,10 +9,12 @@ interface Props {
   request: DiffRequest;
   /** A snapshot has no recent past, so only revisions are offered. */
   hasTimes: boolean;
+  /** The list covers another period than the requested one, so none is shown as selected. */
+  isOtherPeriod: boolean;
   onchoose: (since: string, prefix: string) => void;
 }
 
-const { request, hasTimes, onchoose }: Props = $props();
+const { request, hasTimes, isOtherPeriod, onchoose }: Props = $props();
 const app = useApp();
 const w = useMessages(diffMessages);
 
@@ -40,7 +42,7 @@ function onkeydown(event: KeyboardEvent): void {
 <div class="bar">
   <span class="dim sm">{w('since')}</span>
   <Segments
-    value={request.since}
+    value={isOtherPeriod ? '' : request.since}
     label={w('since')}
     {options}
     testid="diff-since"

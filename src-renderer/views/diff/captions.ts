@@ -46,8 +46,8 @@ export function captionsOf(
   const { revision, atMs, caveat } = past.start;
   const { bounds, timeline } = past.history;
   if (caveat !== null) {
-    const time = formatWhen(timeline[0]?.atMs ?? nowMs, nowMs);
-    notices.push({ text: w(caveat, { revision, time }), tone: 'plain' });
+    const time = formatWhen(atMs ?? nowMs, nowMs);
+    notices.push({ text: w(caveat, { revision, time }), tone: 'warn' });
   }
   const headline =
     atMs === null

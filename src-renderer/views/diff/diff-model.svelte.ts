@@ -87,11 +87,11 @@ export class DiffModel {
     { clusterId, prefix }: { clusterId: string; prefix: Uint8Array },
     signal: AbortSignal,
   ): Promise<History> {
-    const [bounds, samples] = await Promise.all([
-      this.#client.call('keys.bounds', { clusterId, prefix }, { signal }),
-      // Without samples, the changes are still shown by revision.
-      this.#client.call('storage.timeline', { clusterId }, { signal }).catch(() => []),
-    ]);
+    // Without samples, the changes are still shown by revision. They are read first, so that none is newer than the bounds.
+    const samples = await this.#client
+      .call('storage.timeline', { clusterId }, { signal })
+      .catch(() => []);
+    const bounds = await this.#client.call('keys.bounds', { clusterId, prefix }, { signal });
     const now = { atMs: Math.round(this.#nowMs()), revision: bounds.newest };
     return { bounds, timeline: [...samples, now], visit: this.#recordVisit(now) };
   }

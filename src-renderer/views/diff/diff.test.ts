@@ -25,9 +25,19 @@ describe('the start of Changes', () => {
   it('falls back to the retained history, and says why', () => {
     expect(start('10m', 5_250)).toEqual({ revision: 5_250, atMs: null, caveat: 'compacted' });
     expect(start('7', 5_250)).toMatchObject({ revision: 5_250, caveat: 'compacted' });
-    expect(start('1h', 0)).toEqual({ revision: 4_300, atMs: null, caveat: 'timeUnknown' });
-    expect(start('1h', 4_900)).toMatchObject({ revision: 4_900, caveat: 'timeUnknown' });
+    expect(start('1h', 5_050)).toMatchObject({ revision: 5_050, caveat: 'compacted' });
     expect(start('visit', 0, { visit: sample(1, 9_000) }).caveat).toBe('noVisit');
+  });
+
+  it('never precedes the first sample of this history, so that an edited key is not listed as added', () => {
+    expect(start('1h', 0)).toEqual({ ...sample(10, 5_000), caveat: 'timeUnknown' });
+    expect(start('visit', 0).revision).toBe(5_000);
+    expect(start('10m', 0, { timeline: [] }).revision).toBe(5_300);
+    const replaced = [sample(1, 2), sample(21, 9_000), sample(25, 5_290)];
+    expect(start('10m', 0, { timeline: replaced })).toEqual({
+      ...sample(25, 5_290),
+      caveat: 'timeUnknown',
+    });
   });
 
   it('gives a change a time only between two close samples', () => {

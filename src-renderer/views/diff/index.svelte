@@ -76,6 +76,7 @@ const accesses = {
 const wording = $derived({ ...named, directions: named.directions.map(withPermission) });
 const captions = $derived(captionsOf(w, model, wording, app.nowMs));
 const result = $derived(model.result?.isDone ? model.result : null);
+const isOtherPeriod = $derived(Boolean(model.past?.start.caveat));
 let choice = $state.raw<ApplyChoice | null>(null);
 /** The ZooKeeper or Consul side whose obstacles are listed before all differences are applied. */
 let checked = $state.raw<{ from: SideName; product: StoreProduct } | null>(null);
@@ -128,7 +129,11 @@ function startApply({ to }: Direction, entry?: DiffEntry): void {
   // A key may be missing from a damaged snapshot although it existed, so nothing is deleted or preselected.
   const effects = isUnreliable(source?.snapshot)
     ? { create: isPicked, overwrite: isPicked }
-    : { create: true, overwrite: true, ...(source?.unreadable ? {} : { delete: isPicked }) };
+    : {
+        create: true,
+        overwrite: true,
+        ...(source?.unreadable ? {} : { delete: isPicked && !isOtherPeriod }),
+      };
   choice = { to, selection: one ?? result.selection, effects, includesLeased: entry !== undefined };
 }
 
@@ -173,6 +178,7 @@ function closeDialog(hasWritten: boolean): void {
     <SinceBar
       {request}
       hasTimes={can(cluster, 'live')}
+      {isOtherPeriod}
       onchoose={(since, prefix) => go({ mode: 'changes', since, prefix })}
     />
   {:else}

@@ -38,7 +38,7 @@ const en = {
     other: '{n} keys are gone from {name} since this snapshot',
   },
   timeUnknown:
-    'etcd records no times, and Raftdeck has followed this cluster only since {time}. These are the changes since revision {revision}.',
+    'etcd records no times, and Raftdeck has followed this cluster only since {time}. For earlier changes, choose All history or enter a revision below {revision}.',
   noVisit:
     'This is your first visit to this screen. These are the changes since revision {revision}.',
   compacted:
@@ -79,6 +79,7 @@ const en = {
   failed: 'Cannot compare the keys',
   noChanges: 'No changes',
   noChangesText: 'A key that was changed back, or created and deleted again, is not listed.',
+  noReadableDifferences: 'No differences in the keys that could be read',
   noDifferences: 'No differences',
   noMatch: 'No differences match the filter',
   showAll: 'Show all differences',
@@ -208,7 +209,7 @@ export const diffMessages: Messages<typeof en> = {
     sayCompare: '{n} 个键不同，{same} 个相同',
     sayGone: '自此快照以来，{name} 中少了 {n} 个键',
     timeUnknown:
-      'etcd 不记录时间，而 Raftdeck 从 {time} 起才开始跟踪此集群。以下是修订版本 {revision} 之后的变更。',
+      'etcd 不记录时间，而 Raftdeck 从 {time} 起才开始跟踪此集群。如需查看更早的更改，请选择“全部历史”或输入小于 {revision} 的修订版本。',
     noVisit: '这是你第一次查看此页面。以下是修订版本 {revision} 之后的变更。',
     compacted: '更早的历史已被压缩。以下是现存最早的修订版本 {revision} 之后的变更。',
     reachAll: '历史完整，尚未压缩。',
@@ -239,6 +240,7 @@ export const diffMessages: Messages<typeof en> = {
     failed: '无法比较这些键',
     noChanges: '没有变更',
     noChangesText: '改回原值的键，以及创建后又被删除的键不会列出。',
+    noReadableDifferences: '可读取的键中没有差异',
     noDifferences: '没有差异',
     noMatch: '没有符合筛选条件的差异',
     showAll: '显示所有差异',

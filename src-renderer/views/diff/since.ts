@@ -3,8 +3,6 @@ import type { HistoryBounds } from '../../../src-main/contract/keys/past.ts';
 import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
 
 const AGES_MS: Readonly<Record<string, number>> = { '10m': 600_000, '1h': 3_600_000 };
-/** The number of revisions that stand in for an unknown time. */
-const FALLBACK_REVISIONS = 1_000;
 /** A change between two samples that are further apart than this has no known time. */
 const MAX_SAMPLE_GAP_MS = 90_000;
 
@@ -29,7 +27,11 @@ export function oldestOf({ compactedAt }: HistoryBounds): number {
 
 /** `since` is an age, 'visit', 'oldest' or a revision. */
 export function startOf(since: string, history: History, nowMs: number): Start {
-  const { bounds, timeline } = history;
+  const { bounds } = history;
+  // A sample with a later revision, and all before it, belong to a cluster that has been replaced since.
+  const timeline = history.timeline.slice(
+    history.timeline.findLastIndex(({ revision }) => revision > bounds.newest) + 1,
+  );
   const oldest = oldestOf(bounds);
   const at = (revision: number, caveat: Start['caveat']): Start => ({
     revision,
@@ -45,11 +47,10 @@ export function startOf(since: string, history: History, nowMs: number): Start {
   const visit = (history.visit?.revision ?? 0) <= bounds.newest ? history.visit : null;
   const wantedMs = nowMs - (AGES_MS[since] ?? 0);
   const sample = since === 'visit' ? visit : timeline.findLast(({ atMs }) => atMs <= wantedMs);
-  if (!sample) {
-    const recent = Math.min(timeline[0]?.revision ?? Infinity, bounds.newest - FALLBACK_REVISIONS);
-    return at(Math.max(oldest, recent), since === 'visit' ? 'noVisit' : 'timeUnknown');
-  }
-  return sample.revision < oldest ? at(oldest, 'compacted') : { ...sample, caveat: null };
+  // A guessed earlier start would list old keys as added, and reverting an edit of one would delete it.
+  const known = sample ?? timeline[0] ?? { revision: bounds.newest, atMs: nowMs };
+  if (known.revision < oldest) return at(oldest, 'compacted');
+  return { ...known, caveat: sample ? null : since === 'visit' ? 'noVisit' : 'timeUnknown' };
 }
 
 /** Returns about when a revision was written, or null if the app was not watching the cluster then. */

@@ -74,11 +74,11 @@ function crashed(title, reason) {
 }
 
 /** @param {'full' | '!full' | undefined} tags selects the test tier; see full.ts */
-async function suite(title, report, args, tags, countsOf) {
+async function suite(title, report, args, tags, countsOf, env) {
   writeFileSync(report, '');
   writeFileSync(unhandled, '[]');
   const ok = await run(title, (options) =>
-    spawnTool(args, { ...options, env: { ...process.env, ...around } }),
+    spawnTool(args, { ...options, env: { ...process.env, ...around, ...env } }),
   );
   try {
     const counts = countsOf(JSON.parse(readFileSync(report, 'utf8')));
@@ -103,20 +103,27 @@ function filesOf(tags) {
 /** The projects that start servers run together, so that the CPUs are not idle while one finishes. */
 const ON_SERVERS = ['integration', 'matrix'];
 
-async function vitest(projects, tags) {
-  const report = join(reports, `${projects[0]}.json`);
-  const args = [
-    'vitest',
-    ...filesOf(tags),
-    '--run',
-    ...projects.map((name) => `--project=${name}`),
-  ];
+/** The suites that stop and restart local clusters, for a second run in which every stop is a kill. */
+const WITH_KILLS = {
+  name: 'stop-is-kill',
+  files: [
+    'src-main/services/app/app-local.server.test.ts',
+    'src-main/services/clusters/cluster-clone.server.test.ts',
+    'src-main/services/clusters/cluster-security.server.test.ts',
+    'src-main/services/members/member-admin.server.test.ts',
+    'test/app/clusters.test.ts',
+  ],
+  env: { NODE_OPTIONS: `--import=${new URL('./stop-is-kill.mjs', import.meta.url)}` },
+};
+
+async function vitest(projects, tags, { name, files = filesOf(tags), env } = {}) {
+  const report = join(reports, `${name ?? projects[0]}.json`);
+  const args = ['vitest', ...files, '--run', ...projects.map((name) => `--project=${name}`)];
   if (tags) args.push(`--tags-filter=${tags}`);
   args.push('--reporter=default', '--reporter=json', `--outputFile.json=${report}`);
   args.push('--reporter=./test/support/unhandled-errors.mjs');
-  await suite(`${projects.join(' and ')} tests`, report, args, tags, (json) =>
-    countsOfVitest(root, json, tags),
-  );
+  const countsOf = (json) => countsOfVitest(root, json, tags);
+  await suite(`${name ?? projects.join(' and ')} tests`, report, args, tags, countsOf, env);
 }
 
 const PLAYWRIGHT = ['playwright', 'test', '-c', 'test/e2e/playwright.config.ts'];
@@ -178,6 +185,7 @@ async function testRest() {
   const added = etcdVersions().filter(({ version }) => !before.includes(version));
   process.env.NEW_ETCDS = added.map(({ version }) => version).join();
   await vitest(ON_SERVERS, 'full');
+  await vitest(['integration'], undefined, WITH_KILLS);
   await playwright('the page under load', 'full', ['--grep', LOADS, '--no-deps']);
 }
 

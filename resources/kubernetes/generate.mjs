@@ -19,6 +19,10 @@ const NEWEST_RELEASE = ['k8s.io/apiextensions-api', 'k8s.io/kube-aggregator'];
 /** Types with their own MarshalJSON. custom-types.ts converts them. */
 const CUSTOM =
   /\.(meta\.v1\.(Time|MicroTime|Duration|FieldsV1)|resource\.Quantity|intstr\.IntOrString|runtime\.RawExtension|apiextensions\.\w+\.JSON)$/;
+/** Types that replaced another type in a field, and lack some of its fields. */
+const PREDECESSORS = new Map([
+  ['k8s.io.api.core.v1.VolumeResourceRequirements', 'k8s.io.api.core.v1.ResourceRequirements'],
+]);
 const OBJECT_META = 'k8s.io.apimachinery.pkg.apis.meta.v1.ObjectMeta';
 
 const go = (...args) => {
@@ -33,10 +37,13 @@ function releases(newestMinor) {
   const { stdout, stderr } = go('list', '-m', '-versions', 'k8s.io/api');
   const byMinor = new Map();
   for (const [version, minor] of stdout.matchAll(/v0\.(\d+)\.\d+(?= |$)/g)) {
-    if (minor >= OLDEST_MINOR && minor <= newestMinor) byMinor.set(minor, version);
+    if (minor >= OLDEST_MINOR && minor <= newestMinor) byMinor.set(Number(minor), version);
   }
   if (byMinor.size === 0) throw new Error(`Found no release of k8s.io/api. ${stderr}`);
-  return [...byMinor.values()].reverse();
+  // A module proxy may list only the versions that it has cached.
+  const newest = Math.max(...byMinor.keys());
+  const minors = Array.from({ length: newest - OLDEST_MINOR + 1 }, (_, age) => newest - age);
+  return minors.map((minor) => byMinor.get(minor) ?? `v0.${minor}.0`);
 }
 
 /** Returns the API packages of one release. */
@@ -61,15 +68,18 @@ function readRelease(modules, version, warn) {
 function readAll(versions) {
   const messages = new Map();
   const kinds = new Map();
+  const addFields = (name, fields) => {
+    const newer = messages.get(name);
+    const removed = fields
+      .filter(({ number }) => !newer?.some((field) => field.number === number))
+      .map((field) => (newer === undefined ? field : { ...field, rule: '' }));
+    messages.set(name, [...(newer ?? []), ...removed]);
+  };
   for (const [age, version] of versions.entries()) {
     const modules = age === 0 ? [...EVERY_RELEASE, ...NEWEST_RELEASE] : EVERY_RELEASE;
     for (const found of readRelease(modules, version, age === 0 ? console.warn : () => {})) {
       for (const [name, fields] of found.messages) {
-        const newer = messages.get(name);
-        const removed = fields
-          .filter(({ number }) => !newer?.some((field) => field.number === number))
-          .map((field) => (newer === undefined ? field : { ...field, rule: '' }));
-        messages.set(name, [...(newer ?? []), ...removed]);
+        addFields(name, fields);
         const isKind = fields.some(({ type }) => type === OBJECT_META);
         const isNested = /(Spec|Meta|PersistentVolumeClaimTemplate)$/.test(name);
         if (isKind && !isNested && !name.includes('apimachinery')) {
@@ -78,6 +88,7 @@ function readAll(versions) {
       }
     }
   }
+  for (const [name, older] of PREDECESSORS) addFields(name, messages.get(older));
   return { messages, kinds };
 }
 

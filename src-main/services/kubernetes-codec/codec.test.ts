@@ -16,6 +16,20 @@ const codec = await loadCodec();
 const NAME = field(1, field(1, 'a'));
 const CBOR_TAG = Buffer.from('d9d9f7', 'hex');
 
+it.each([
+  ['Service', field(15, 'IPv4'), { ipFamily: 'IPv4' }],
+  [
+    'PersistentVolumeClaim',
+    field(2, field(3, field(1, 'a'))),
+    { resources: { claims: [{ name: 'a' }] } },
+  ],
+])('decodes a field that only older releases have in a %s', (kind, stored, spec) => {
+  expect(codec.decode(envelope('v1', kind, NAME, field(2, stored)))).toMatchObject({
+    isComplete: true,
+    object: { spec },
+  });
+});
+
 describe('stored objects', () => {
   // The API server does not serve its range allocations.
   it.each(storedObjects().filter(({ object }) => object !== null))(

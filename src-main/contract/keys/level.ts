@@ -51,4 +51,6 @@ export interface KeyLevel {
   revision: number;
   /** The start of the next page; null after the last one. A page may be shorter than the limit, or even empty. */
   next: Uint8Array | null;
+  /** ZooKeeper or Consul denied access to the folder, or to some of its entries. */
+  isPartial?: true;
 }

@@ -19,6 +19,8 @@ export interface KeyPage {
   revision: number;
   /** Pass as `after` for the next page; null at the end. */
   next: Uint8Array | null;
+  /** ZooKeeper or Consul denied access to some keys of the range. */
+  isPartial?: true;
 }
 
 export interface KeyDetail extends KeyRow {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
+import type { UnsearchedValues } from '../values/decoded.ts';
 import type { ValuePreview } from '../values/preview.ts';
 import type { KeyRow } from './rows.ts';
 
@@ -103,5 +104,9 @@ export interface SearchProgress {
   isMixed: boolean;
   /** The search stopped at MAX_SEARCH_HITS, and there are more matches. */
   isCapped: boolean;
+  /** The totals so far. Absent while every value was searched completely. */
+  unsearched?: UnsearchedValues;
+  /** ZooKeeper or Consul denied access to some keys of the ranges. */
+  isPartial?: true;
   isDone: boolean;
 }

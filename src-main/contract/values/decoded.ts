@@ -53,6 +53,23 @@ export interface DecodedValue {
   problems: Note[];
 }
 
+/** The numbers of values that did not match a search, but may contain a match. */
+export interface UnsearchedValues {
+  encrypted: number;
+  /** Damaged, or with unknown fields. */
+  undecoded: number;
+  /** Their secret data is left out on purpose. */
+  masked: number;
+}
+
+/** Returns why the text of a value is not all of its content, or null if it is. */
+export function searchGapOf(value: DecodedValue | null): keyof UnsearchedValues | null {
+  if (value === null) return null;
+  if (value.format === 'encrypted') return 'encrypted';
+  if (!value.isComplete) return 'undecoded';
+  return value.isMasked ? 'masked' : null;
+}
+
 /** A message type for all keys below a prefix. */
 export interface Assignment {
   prefix: Uint8Array;

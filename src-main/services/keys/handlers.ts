@@ -23,6 +23,7 @@ import type { PageEnds } from './page-ends.ts';
 import { addSampleKeys } from './sample-keys.ts';
 import { type KeyReader, readerOf } from './stale-reads.ts';
 import type { StoreKeys } from './store-keys.ts';
+import { markPartial } from './unreadable-keys.ts';
 
 type Names = keyof (typeof KEY_CALLS &
   typeof KEY_LEVEL_CALLS &
@@ -57,15 +58,24 @@ export function keyHandlers(
   const clock: ClusterLookup<Clock> = (input) => connection(input).times.clock;
   return {
     calls: {
-      'keys.list': (input, context) =>
-        listKeys(reader(input), input, context, connection(input).pageEnds),
+      'keys.list': async (input, context) => {
+        const source = connection(input);
+        return markPartial(await listKeys(reader(input), input, context, source.pageEnds), source, [
+          input,
+        ]);
+      },
       'keys.trash': (input, context) => keyTrash(etcd(input), input, context, clock(input)),
       'keys.bounds': (input, context) =>
         historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
       'keys.previews': (input, context) =>
         previewKeys(reader(input), connection(input).values, input, context),
       'keys.txn': (input, context) => runTxn(etcd(input), input, context),
-      'keys.level': (input, context) => keyLevel(reader(input), input, context, clock(input)),
+      'keys.level': async (input, context) => {
+        const source = connection(input);
+        const level = await keyLevel(reader(input), input, context, clock(input));
+        // A deeper subtree does not affect this level, so only the folder's own key is checked.
+        return markPartial(level, source, [{ prefix: input.prefix, rangeEnd: new Uint8Array() }]);
+      },
       'keys.countFolders': (input, context) => countFolders(reader(input), input, context),
       'keys.count': (input, context) =>
         countKeys(reader(input), input, context, connection(input).pageEnds),
@@ -90,12 +100,12 @@ export function keyHandlers(
       'keys.search': {
         mode: 'queue',
         weigh: weighSearch,
-        open: (input, sink) => openSearch(reader(input), input, sink, connection(input).values),
+        open: (input, sink) => openSearch(reader(input), input, sink, connection(input)),
       },
       'keys.sort': {
         mode: 'queue',
         weigh: weighSearch,
-        open: (input, sink) => openSearch(reader(input), input, sink, connection(input).values),
+        open: (input, sink) => openSearch(reader(input), input, sink, connection(input)),
       },
     },
   };

@@ -17,6 +17,8 @@ import { isBefore } from './key-seek.ts';
 import { toRow } from './keys.ts';
 import { PAGE_TIMEOUT_MS, type RangeReader, type ScanPage, scanPages } from './paged-scan.ts';
 import { type Match, RowMatcher, type SearchableValues } from './row-matcher.ts';
+import type { KeySource } from './stale-reads.ts';
+import { markPartial } from './unreadable-keys.ts';
 
 /** Approximate size of a hit, excluding its key. */
 const HIT_BYTES = 400;
@@ -98,7 +100,10 @@ async function* matchedPages(
       const { rows, revision, isMixed, isLast } = page;
       const total = looked + page.remaining;
       looked += rows.length;
-      yield { matches: await matcher.match(rows), looked, total, revision, isMixed, isLast };
+      const matches = await matcher.match(rows);
+      const matched: MatchedPage = { matches, looked, total, revision, isMixed, isLast };
+      if (matcher.unsearched !== null) matched.unsearched = { ...matcher.unsearched };
+      yield matched;
     }
   } finally {
     await matcher.close();
@@ -184,13 +189,18 @@ export function openSearch(
   etcd: RangeReader,
   search: KeySearch | KeySort,
   sink: StreamSink<SearchProgress>,
-  values?: SearchableValues,
+  source?: KeySource & { values: SearchableValues },
 ): StreamSource {
-  return pausable(sink, (signal) =>
-    'order' in search
-      ? sortKeys(etcd, search, signal, values)
-      : searchKeys(etcd, search, signal, values),
-  );
+  const ranges = [search, ...(search.moreRanges ?? [])];
+  return pausable(sink, async function* (signal): AsyncGenerator<SearchProgress, undefined> {
+    const items =
+      'order' in search
+        ? sortKeys(etcd, search, signal, source?.values)
+        : searchKeys(etcd, search, signal, source?.values);
+    for await (const item of items) {
+      yield source && item.isDone ? markPartial(item, source, ranges) : item;
+    }
+  });
 }
 
 export function weighSearch({ hits }: SearchProgress): Weight {

@@ -1,5 +1,6 @@
 import { startsWith } from '../../base/bytes.ts';
 import type { SearchHit } from '../../contract/keys/search.ts';
+import type { UnsearchedValues } from '../../contract/values/decoded.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import { responseBytesOf } from '../../remote/range-response.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
@@ -21,6 +22,8 @@ interface RowQuery extends Omit<MatchQuery, 'text'> {
 
 /** Finds the rows of a page in which every text of a query matches. The caller must close it. */
 export class RowMatcher {
+  /** The totals of all pages so far, or null if every value was searched completely. */
+  unsearched: UnsearchedValues | null = null;
   readonly #query: RowQuery;
   readonly #values: SearchableValues | undefined;
   readonly #terms: readonly MatchQuery[];
@@ -46,7 +49,7 @@ export class RowMatcher {
     const decoded = await this.#values?.searchable([...kvs]);
     let left = kvs.map((kv, i) => {
       const match: Match = { kv, inKey: null, inValue: null };
-      return { match, value: decoded?.[i] ?? kv.value };
+      return { match, value: decoded?.[i]?.bytes ?? kv.value, row: i };
     });
     for (const [index, term] of this.#terms.entries()) {
       if (left.length === 0) break;
@@ -60,6 +63,12 @@ export class RowMatcher {
         else if (inValue) match.inValue ??= inValue;
         return Boolean(inKey ?? inValue);
       });
+    }
+    const matched = new Set(left.map(({ row }) => row));
+    for (const [row, { gap }] of decoded?.entries() ?? []) {
+      if (gap === null || matched.has(row)) continue;
+      this.unsearched ??= { encrypted: 0, undecoded: 0, masked: 0 };
+      this.unsearched[gap] += 1;
     }
     return left.map(({ match }) => match);
   }

@@ -11,7 +11,9 @@ export function valueHandlers(
       'values.match': async (input) => {
         const text = input.text.toLowerCase();
         const values = await decoder(input).searchable(input.items);
-        return values.map((value) => new TextDecoder().decode(value).toLowerCase().includes(text));
+        return values.map(({ bytes }) =>
+          new TextDecoder().decode(bytes).toLowerCase().includes(text),
+        );
       },
       'values.encode': async (input) => ({
         value: await decoder(input).encode(input.type, input.json, input.base),

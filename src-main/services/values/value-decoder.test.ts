@@ -77,7 +77,7 @@ describe('Kubernetes objects', () => {
   });
 
   it.each(Object.entries(SECRETS))('never expose a secret until revealed: %s', async (_, one) => {
-    const searched = (await decoder.searchable([one])).map((bytes) =>
+    const searched = (await decoder.searchable([one])).map(({ bytes }) =>
       Buffer.from(bytes).toString(),
     );
     const [decoded] = await decoder.decode([one]);
@@ -130,7 +130,7 @@ describe('assignments', () => {
     const text = item('/x/text', 'plain text');
     expect(await decoder.decode([text])).toMatchObject([{ text: null, problems: [{}] }]);
     expect(await decoder.previews([text])).toMatchObject([{ kind: 'text', text: 'plain text' }]);
-    expect((await decoder.searchable([text]))[0]).toBe(text.value);
+    expect((await decoder.searchable([text]))[0]?.bytes).toBe(text.value);
   });
 
   it('stay as they were if the new ones are invalid', async () => {

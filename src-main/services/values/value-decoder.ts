@@ -11,6 +11,8 @@ import {
   type DecoderSettings,
   type SchemaFile,
   type StoredValue,
+  searchGapOf,
+  type UnsearchedValues,
 } from '../../contract/values/decoded.ts';
 import { plainPreview, type ValuePreview } from '../../contract/values/preview.ts';
 import { isSensitive } from '../../contract/values/sensitive.ts';
@@ -28,6 +30,12 @@ import { type SavedSchemas, SchemaStore } from './schema-store.ts';
 const VALUES_PER_TICK = 32;
 /** The number of unknown fields that a note lists. */
 const MAX_LISTED_FIELDS = 8;
+
+export interface Searchable {
+  bytes: Uint8Array;
+  /** Why `bytes` lacks some of the value's content. */
+  gap: keyof UnsearchedValues | null;
+}
 
 /** Loads the protobuf libraries on first use, because most clusters have no schemas. */
 async function compile(files: readonly SchemaFile[]): Promise<Schemas> {
@@ -73,12 +81,13 @@ export class ValueDecoder {
   }
 
   /** Returns the bytes that a search may match and quote: decoded and masked text, or the value itself. */
-  searchable(items: readonly StoredValue[]): Promise<Uint8Array[]> {
-    return this.#map(items, {}, (decoded, { value }) => {
-      if (decoded === null) return value;
-      const { text, isMasked, format, title } = print(decoded, false);
-      if (text !== null) return Buffer.from(text);
-      return isMasked || format === 'encrypted' ? Buffer.from(title) : value;
+  searchable(items: readonly StoredValue[]): Promise<Searchable[]> {
+    return this.#map(items, {}, (decoded, { value }): Searchable => {
+      if (decoded === null) return { bytes: value, gap: null };
+      const printed = print(decoded, false);
+      const { text, isMasked, format, title } = printed;
+      if (text === null && !isMasked && format !== 'encrypted') return { bytes: value, gap: null };
+      return { bytes: Buffer.from(text ?? title), gap: searchGapOf(printed) };
     });
   }
 

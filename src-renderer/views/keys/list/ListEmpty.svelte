@@ -70,7 +70,7 @@ $effect(() => {
   <EmptyState title={searchMessages('waitingTitle')} text={searchMessages('waitingText')} testid="find-waiting" />
 {:else if scan.state === 'done'}
   <EmptyState
-    title={searchMessages('none')}
+    title={searchMessages(scan.progress?.unsearched || scan.progress?.isPartial ? 'noneInPart' : 'none')}
     text={searchMessages(results.query.inValues ? 'noneInValues' : 'noneText', { n: scan.progress?.looked ?? 0 })}
     testid="keys-none"
   >

@@ -15,6 +15,13 @@ const w = useMessages(keysSearchMessages);
 const { state: stage, progress, hits, error } = $derived(results.scan);
 const counts = $derived({ looked: progress?.looked ?? 0, total: progress?.total ?? 0 });
 const isSort = $derived(plan.order !== null);
+const gaps = $derived([
+  ...(['encrypted', 'undecoded', 'masked'] as const).flatMap((gap) => {
+    const n = progress?.unsearched?.[gap] ?? 0;
+    return n === 0 ? [] : [w(gap, { n })];
+  }),
+  ...(progress?.isPartial ? [w('unreadable')] : []),
+]);
 
 const summary = $derived.by(() => {
   const n = hits.length;
@@ -32,6 +39,9 @@ const startLabel = $derived(
 </script>
 
 {#if progress?.isMixed}<Notice tone="warn">{w('mixed')}</Notice>{/if}
+{#if gaps.length > 0}
+  <Notice tone="warn" testid="find-incomplete">{gaps.join(' ')}</Notice>
+{/if}
 <!-- Without rows, the empty state explains a failure. -->
 {#if stage !== 'failed' || results.count > 0}
   <div class="status sm">

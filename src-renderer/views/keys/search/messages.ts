@@ -32,6 +32,20 @@ const en = {
   cappedSort: 'Showing the first {n} in this order, after reading all {total} keys.',
   mixed:
     'A compaction occurred during the search, so the matches come from more than one revision.',
+  encrypted: {
+    one: '1 encrypted value was not searched; open its key to load the decryption keys.',
+    other: '{n} encrypted values were not searched; open one to load the decryption keys.',
+  },
+  undecoded: {
+    one: '1 value could not be decoded and searched completely.',
+    other: '{n} values could not be decoded and searched completely.',
+  },
+  masked: {
+    one: 'The masked data of 1 Secret was not searched.',
+    other: 'The masked data of {n} Secrets was not searched.',
+  },
+  unreadable: 'Keys that you have no permission to read were not searched.',
+  noneInPart: 'No matches in the data that could be searched',
   none: 'No matches',
   noneText: { one: 'Searched the name of 1 key.', other: 'Searched the names of {n} keys.' },
   noneInValues: {
@@ -72,6 +86,11 @@ const zh: Translation<typeof en> = {
   capped: '显示前 {n} 个，还有更多：请缩小范围。',
   cappedSort: '已读取全部 {total} 个键，按此顺序显示前 {n} 个。',
   mixed: '其间发生了压缩：匹配来自多个修订版本。',
+  encrypted: '有 {n} 个加密的值未被搜索；请打开其中一个以加载解密密钥。',
+  undecoded: '有 {n} 个值无法完整解码和搜索。',
+  masked: '未搜索 {n} 个 Secret 中已遮盖的数据。',
+  unreadable: '未搜索你无权读取的键。',
+  noneInPart: '可搜索的数据中没有匹配',
   none: '没有匹配',
   noneText: '已搜索 {n} 个键的名称。',
   noneInValues: '已搜索 {n} 个键的名称和值。已遮盖的机密不在搜索范围内。',

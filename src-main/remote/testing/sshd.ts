@@ -1,17 +1,23 @@
 /** Runs a real local sshd, and provides an `ssh` wrapper with the test's own configuration. */
-import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdirSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { connect } from 'node:net';
-import { tmpdir, userInfo } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { has, programPath } from '../../../test/support/programs/find.mjs';
+import {
+  giveToServerUser,
+  SERVER_USER,
+  serverProgram,
+  serverUserName,
+} from '../../../test/support/programs/unprivileged.ts';
 import { freePorts } from '../../base/testing/free-ports.ts';
-import { until } from '../../base/testing/wait.ts';
+import { TestServer } from './server.ts';
 
-const SSHD = '/usr/sbin/sshd';
-const SSH = '/usr/bin/ssh';
-export const hasSshd = existsSync(SSHD) && existsSync(SSH);
-if (!hasSshd) console.warn(`SKIPPED: tests of SSH. There is no ${SSHD} or no ${SSH}.`);
+export const hasSshd: boolean = has('sshd', 'ssh');
+
+/** Since 9.8, sshd runs these helpers from a fixed path, which an unpacked package does not have. */
+const HELPERS = { SshdSessionPath: 'sshd-session', SshdAuthPath: 'sshd-auth' };
 
 export interface TestSshd {
   /**
@@ -25,11 +31,20 @@ export interface TestSshd {
 }
 
 export async function startSshd(): Promise<TestSshd> {
+  const [ssh, sshd] = [programPath('ssh'), serverProgram('sshd')];
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-sshd-'));
   const file = (name: string) => join(dir, name);
   const [port = 0] = await freePorts(1);
   const key = (name: string, passphrase = '') =>
-    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', passphrase, '-f', file(name)]);
+    execFileSync(join(dirname(ssh), 'ssh-keygen'), [
+      '-q',
+      '-t',
+      'ed25519',
+      '-N',
+      passphrase,
+      '-f',
+      file(name),
+    ]);
   key('host');
   key('plain');
   key('locked', 'word');
@@ -46,8 +61,13 @@ export async function startSshd(): Promise<TestSshd> {
     ],
     ...['StrictModes no', 'PasswordAuthentication no', 'KbdInteractiveAuthentication no'],
   ];
+  for (const [setting, name] of Object.entries(HELPERS)) {
+    const path = join(sshd, '../../root/usr/lib/openssh', name);
+    if (existsSync(path)) settings.push(`${setting} "${path}"`);
+  }
   await writeFile(file('sshd_config'), `${settings.join('\n')}\n`);
-  const { username } = userInfo();
+  giveToServerUser(dir, ...readdirSync(dir).map(file));
+  const username = serverUserName();
   const host = (name: string, identity: string) =>
     `Host ${name}\n  HostName 127.0.0.1\n  Port ${port}\n  User ${username}\n  IdentityFile ${file(identity)}\n` +
     `  IdentitiesOnly yes\n  UserKnownHostsFile ${file(`known-${name}`)}\n`;
@@ -57,28 +77,16 @@ export async function startSshd(): Promise<TestSshd> {
     host('bastion', 'plain') + host('locked', 'locked') + host('restricted', 'restricted') + slow,
   );
   mkdirSync(file('bin'));
-  await writeFile(file('bin/ssh'), `#!/bin/sh\nexec ${SSH} -F ${file('ssh_config')} "$@"\n`);
+  await writeFile(file('bin/ssh'), `#!/bin/sh\nexec "${ssh}" -F ${file('ssh_config')} "$@"\n`);
   await chmod(file('bin/ssh'), 0o755);
-  // As root, sshd needs this folder, which the system normally creates at boot.
-  if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true });
-  const child = spawn(SSHD, ['-D', '-e', '-f', file('sshd_config')], { stdio: 'ignore' });
-  await until('sshd answers', () => answers(port));
+  const server = new TestServer([sshd], ['-D', '-e', '-f', file('sshd_config')], SERVER_USER);
+  await server.says('Server listening');
   return {
     dir,
     path: [file('bin'), process.env.PATH].join(delimiter),
     close: async () => {
-      child.kill();
+      server.signal('SIGTERM');
       await rm(dir, { recursive: true, force: true });
     },
   };
-}
-
-function answers(port: number): Promise<true | undefined> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', () => resolve(undefined));
-  });
 }

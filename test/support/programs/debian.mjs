@@ -10,7 +10,7 @@ import { DEBIAN_BUNDLES } from './registry.mjs';
 
 const TIMEOUT_MS = 600_000;
 /** The C library must match the system's dynamic loader. */
-const NEVER_UNPACKED = /^(libc6|libc-|locales)/;
+const NEVER_UNPACKED = /^(libc6|libc-bin|locales)/;
 
 /** Variables that a launcher sets if its bundle has these folders. */
 const SEARCH_PATHS = {

@@ -27,7 +27,6 @@ export const DEBIAN_BUNDLES = {
   },
   curl: { packages: ['curl'], files: ['usr/bin/curl'] },
   etcd: { packages: ['etcd-server', 'etcd-client'], files: ['usr/bin/etcd*'] },
-  java: { packages: ['default-jre-headless'], files: ['usr/lib/jvm/*/bin/java'] },
   nghttp: { packages: ['nghttp2-client'], files: ['usr/bin/nghttp', 'usr/bin/h2load'] },
   openssl: { packages: ['openssl'], files: ['usr/bin/openssl'] },
   pgbouncer: { packages: ['pgbouncer'], files: ['usr/sbin/pgbouncer'] },
@@ -46,7 +45,10 @@ export const DEBIAN_BUNDLES = {
     files: ['usr/bin/python3'],
   },
   ssh: { packages: ['openssh-server', 'openssh-client'], files: ['usr/sbin/sshd', 'usr/bin/ssh*'] },
-  zookeeper: { packages: ['libzookeeper-java', 'libslf4j-java'], files: [] },
+  zookeeper: {
+    packages: ['libzookeeper-java', 'libslf4j-java', 'default-jre-headless'],
+    files: ['usr/lib/jvm/*/bin/java'],
+  },
   zsh: { packages: ['zsh'], files: ['bin/zsh', 'usr/bin/zsh'] },
 };
 
@@ -105,7 +107,7 @@ export const PROGRAMS = {
   gofmt: { sibling: 'go' },
   h2load: { debian: 'nghttp' },
   // macOS has a placeholder that fails.
-  java: { probe: { args: ['-version'], needs: 'a Java runtime' }, debian: 'java' },
+  java: { probe: { args: ['-version'], needs: 'a Java runtime' }, debian: 'zookeeper' },
   'kube-apiserver': { conda: ['kubernetes', 'kubernetes-server'], isFullOnly: true },
   'kube-controller-manager': { conda: ['kubernetes', 'kubernetes-server'], isFullOnly: true },
   // The version should match the API server's.

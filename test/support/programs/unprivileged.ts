@@ -1,4 +1,4 @@
-/** Runs servers as `nobody` if the tests run as root: PostgreSQL refuses root, and sshd would need a system account. */
+/** Runs servers as another user if the tests run as root: PostgreSQL refuses root, and sshd would need its own account. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   chownSync,
@@ -13,18 +13,23 @@ import { tmpdir, userInfo } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { type ProgramName, programPath } from './find.mjs';
 
-const NOBODY = 65_534;
+/** Not `nobody`, which sshd rejects where systemd defines that user. */
+const NAME = 'daemon';
 const IS_ROOT = process.getuid?.() === 0;
+
+const idOf = (flag: string): number => Number(execFileSync('id', [flag, NAME]));
 
 /** Options for `spawn`. */
 export const SERVER_USER: { uid?: number; gid?: number } = IS_ROOT
-  ? { uid: NOBODY, gid: NOBODY }
+  ? { uid: idOf('-u'), gid: idOf('-g') }
   : {};
 
-export const serverUserName = (): string => (IS_ROOT ? 'nobody' : userInfo().username);
+export const serverUserName = (): string => (IS_ROOT ? NAME : userInfo().username);
 
 export function giveToServerUser(...paths: string[]): void {
-  for (const path of IS_ROOT ? paths : []) chownSync(path, NOBODY, NOBODY);
+  const { uid, gid } = SERVER_USER;
+  if (uid === undefined || gid === undefined) return;
+  for (const path of paths) chownSync(path, uid, gid);
 }
 
 /**
@@ -37,7 +42,7 @@ export function serverProgram(name: ProgramName): string {
     return path;
   const prefix = dirname(dirname(path));
   if (!['root', 'conda-meta'].some((marker) => existsSync(join(prefix, marker)))) {
-    throw new Error(`The user nobody cannot run ${path}. Move it, or run the tests without root.`);
+    throw new Error(`The user ${NAME} cannot run ${path}. Move it, or run the tests without root.`);
   }
   const copy = join(tmpdir(), `rd-${name}-${lstatSync(prefix).mtimeMs}`);
   if (!existsSync(copy)) copyForEveryone(prefix, copy);

@@ -22,8 +22,6 @@ import {
 
 const PROGRAM = builtEtcd('3.7.4');
 export const hasRecentEtcd: boolean = PROGRAM !== undefined;
-if (!hasRecentEtcd)
-  console.warn('SKIPPED: the claims about etcd, because etcd 3.7.4 is not built.');
 
 const command = [PROGRAM ?? ''] as const;
 const DEFAULT_TIMING = ['--heartbeat-interval', '100', '--election-timeout', '1000'];

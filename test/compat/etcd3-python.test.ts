@@ -1,35 +1,34 @@
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import { inFull } from '../support/full.ts';
-import { type Compat, compatSuite } from './support/compat.ts';
-import { HTTP_PYTHON, PYTHON, runOverHttp, runSection } from './support/python.ts';
+import { compatSuite } from './support/compat.ts';
+import { runOverHttp, runSection } from './support/python.ts';
 
 const SECTIONS = ['kv', 'transactions', 'lease', 'lock', 'watch', 'members', 'errors'];
 
-/** Defines a client's tests if its package is installed. */
-function suite(name: string, python: string | undefined, define: (compat: Compat) => void): void {
-  if (python !== undefined)
-    compatSuite(`the Python package ${name}`, [], define, { options: inFull });
-  else it.skip(`SKIPPED: Python has no package ${name} here (Debian: python3-${name})`);
-}
+compatSuite(
+  'the Python package etcd3',
+  [],
+  (compat) => {
+    for (const section of SECTIONS) {
+      compat(section, async ({ address }) => {
+        const seen = await runSection(address, section);
+        expect(seen).toBeInstanceOf(Array);
+        return seen;
+      });
+    }
+  },
+  { needs: ['python3-etcd3'], options: inFull },
+);
 
-suite('etcd3', PYTHON, (compat) => {
-  for (const section of SECTIONS) {
-    compat(section, async ({ address }) => {
-      const seen = await runSection(address, section);
-      expect(seen).toBeInstanceOf(Array);
-      return seen;
-    });
-  }
-});
-
-suite('etcd3gw', HTTP_PYTHON, (compat) => {
-  compat(
-    'over HTTP',
-    async ({ address }) => {
+compatSuite(
+  'the Python package etcd3gw',
+  [],
+  (compat) => {
+    compat('over HTTP', async ({ address }) => {
       const seen = await runOverHttp(address);
       expect(seen).toBeInstanceOf(Array);
       return seen;
-    },
-    inFull,
-  );
-});
+    });
+  },
+  { needs: ['python3-etcd3gw'], options: inFull },
+);

@@ -1,27 +1,22 @@
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { type AlarmResponse, AlarmType } from '../../src-main/proto/etcd/rpc.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type CtlResult, EtcdctlSession, etcdctl, etcdctlJson } from './support/etcdctl.ts';
 import { call, withClients } from './support/grpc.ts';
 
-if (!has('etcdctl')) {
-  it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
-} else {
-  compatSuite(
-    'etcdctl: leases, locks, elections, alarms, endpoints',
-    [],
-    (compat) => {
-      defineLeases(compat);
-      defineLocks(compat);
-      defineHousekeeping(compat);
-    },
-    { withCurrent: false, options: inFull },
-  );
-}
+compatSuite(
+  'etcdctl: leases, locks, elections, alarms, endpoints',
+  [],
+  (compat) => {
+    defineLeases(compat);
+    defineLocks(compat);
+    defineHousekeeping(compat);
+  },
+  { needs: ['etcdctl'], withCurrent: false, options: inFull },
+);
 
 /** Masks the IDs, addresses and times that differ between clusters. */
 function hide({ code, stdout, error }: CtlResult): CtlResult {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import {
   DeleteRangeResponse,
   PutResponse,
@@ -7,27 +7,22 @@ import {
 } from '../../src-main/proto/etcd/rpc.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { EtcdctlSession, etcdctl } from './support/etcdctl.ts';
 import { withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';
 
-if (!has('etcdctl')) {
-  it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
-} else {
-  compatSuite(
-    'etcdctl: get, put, del, txn, watch, compact',
-    [],
-    (compat) => {
-      defineReads(compat);
-      defineWrites(compat);
-      defineWatches(compat);
-      defineCompact(compat);
-    },
-    { withCurrent: false, options: inFull },
-  );
-}
+compatSuite(
+  'etcdctl: get, put, del, txn, watch, compact',
+  [],
+  (compat) => {
+    defineReads(compat);
+    defineWrites(compat);
+    defineWatches(compat);
+    defineCompact(compat);
+  },
+  { needs: ['etcdctl'], withCurrent: false, options: inFull },
+);
 
 function revisionOf(target: TestMember): Promise<number> {
   return withClients(target, (clients) => clients.revision());

@@ -9,7 +9,7 @@ import {
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
-import { etcdWanted, raftdeckWanted } from './support/compat.ts';
+import { etcdWanted, NOT_COMPARED, raftdeckWanted } from './support/compat.ts';
 
 /** The default timeouts of 2 and 5 s expire on a busy machine. */
 const etcdctl = (endpoints: string[], ...args: string[]) =>
@@ -201,13 +201,13 @@ describe.runIf(has('etcdctl'))('etcdctl on three members', inFull, () => {
   afterAll(async () => {
     for (const cluster of clusters.values()) await cluster.stop();
   });
-  if (!etcdWanted) it.skip('COMPARISON WITH THE REAL etcd SKIPPED: it is not installed');
   for (const [name, run] of cases) {
-    it(name, async () => {
+    it(name, async ({ skip }) => {
       const [ours, theirs] = [clusters.get('raftdeck'), clusters.get('etcd')];
       const expected = theirs && (await run(theirs));
       const actual = ours && (await run(ours));
-      if (ours !== undefined && theirs !== undefined) expect(actual).toEqual(expected);
+      skip(theirs === undefined, NOT_COMPARED);
+      if (ours !== undefined) expect(actual).toEqual(expected);
     });
   }
 });

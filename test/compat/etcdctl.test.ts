@@ -1,16 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import type { TestMember } from '../support/cluster.ts';
-import { has } from '../support/programs/find.mjs';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { etcdctl, etcdctlJson, etcdctlLines } from './support/etcdctl.ts';
 import { mask } from './support/mask.ts';
 
-if (!has('etcdctl')) {
-  console.warn('no etcdctl here: the proof by a client that we did not write does not run');
-  it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
-} else {
-  compatSuite('etcdctl', [], defineCases);
-}
+compatSuite('etcdctl', [], defineCases, { needs: ['etcdctl'] });
 
 async function put(target: TestMember, ...pairs: [string, string][]): Promise<void> {
   for (const [key, value] of pairs) {

@@ -4,7 +4,7 @@ import { until } from '../../src-main/base/testing/wait.ts';
 import type { LeaseKeepAliveResponse } from '../../src-main/proto/etcd/rpc.ts';
 import { type Engine, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { etcdWanted, raftdeckWanted } from './support/compat.ts';
+import { etcdWanted, NOT_COMPARED, raftdeckWanted } from './support/compat.ts';
 import { failure, type GrpcClients, type GrpcFailure, WatchCall } from './support/grpc.ts';
 import { bytes } from './support/ops.ts';
 
@@ -109,11 +109,12 @@ async function withoutQuorum(kind: Engine): Promise<unknown> {
 test.runIf(raftdeckWanted)(
   'streams that require a leader end when the member has none',
   inFull,
-  async () => {
+  async ({ skip }) => {
     const both = [withoutQuorum('raftdeck'), ...(etcdWanted ? [withoutQuorum('etcd')] : [])];
     // Waits for both, so that a failure of one does not leave the other running.
     await Promise.allSettled(both);
     const [ours, theirs] = await Promise.all(both);
-    if (etcdWanted) expect(ours).toEqual(theirs);
+    skip(!etcdWanted, NOT_COMPARED);
+    expect(ours).toEqual(theirs);
   },
 );

@@ -126,7 +126,6 @@ async function proveRestored(
 }
 
 const here = has('etcd') && has('etcdctl');
-if (!here) console.warn('snapshots are not restored: there is no etcd or no etcdctl here');
 
 describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by etcd', () => {
   it('of an empty store', inFull, async () => {

@@ -22,7 +22,7 @@ import {
   tempDir,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { etcdWanted } from './support/compat.ts';
+import { etcdWanted, NOT_COMPARED } from './support/compat.ts';
 
 const DAY_MS = 86_400_000;
 const dir = tempDir();
@@ -85,8 +85,10 @@ async function status(port: number, { cert, key }: { cert?: string; key?: string
   }
 }
 
-describe.each(['etcd', 'raftdeck'] as const)('%s', (engine: Engine) => {
-  if (engine === 'etcd' && !etcdWanted) return;
+describe.runIf(etcdWanted)('etcd', () => checkClients('etcd'));
+describe('raftdeck', () => checkClients('raftdeck'));
+
+function checkClients(engine: Engine): void {
   let member: TestMember;
   let port: number;
   beforeAll(async () => {
@@ -118,14 +120,14 @@ describe.each(['etcd', 'raftdeck'] as const)('%s', (engine: Engine) => {
     expect(await health(port, version('TLSv1.1'))).toBeUndefined();
     expect(await health(port, version('TLSv1.2'))).toBe(200);
   });
-});
+}
 
 describe('flags that do not fit are refused at the start, as by etcd', inFull, () => {
   const [, cert = '', , key = ''] = certFlags('', undefined, 'start-');
   const other = file('other.pem', makeCertificate(LOCAL).keyPem);
   const pair = ['--cert-file', cert, '--key-file', key];
   const peers = ['--peer-cert-file', cert, '--peer-key-file', key];
-  it.each([
+  it.for<[string[]]>([
     [[]],
     [['--cert-file', cert]],
     [['--cert-file', cert, '--key-file', other]],
@@ -133,14 +135,14 @@ describe('flags that do not fit are refused at the start, as by etcd', inFull, (
     [[...pair, '--trusted-ca-file', join(dir, 'none')]],
     [[...pair, '--cipher-suites', 'TLS_NONSENSE']],
     [[...pair, ...peers, '--peer-cert-allowed-cn=a', '--peer-cert-allowed-hostname=b']],
-  ])('%j', async (flags) => {
+  ])('%j', async ([flags], { skip }) => {
     const all = ['--listen-client-urls', 'https://127.0.0.1:0', ...flags];
     const start = async () => {
       const { clientTls } = parseNodeFlags(all) as NodeConfig;
       await new CredentialFiles(clientTls, silentLogger).check();
     };
     await expect(start()).rejects.toThrow(CodedError);
-    if (!etcdWanted) return;
+    skip(!etcdWanted, NOT_COMPARED);
     const urls = ['--advertise-client-urls', 'https://127.0.0.1:0'];
     const peerUrls = ['--listen-peer-urls', 'http://127.0.0.1:0'];
     const place = ['--data-dir', join(dir, 'refused')];

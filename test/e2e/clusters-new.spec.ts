@@ -8,8 +8,6 @@ import { freeBasePort, RAFTDECK } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { endpoints, expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
-if (!hasEtcd) console.warn('SKIPPED: a local cluster of etcd. It is not on PATH.');
-
 /** Runs the displayed command and stops it. Returns its first endpoint and its exit code. */
 async function runShown(command: string): Promise<{ endpoint: string; code: number | null }> {
   const [, ...args] = command.split(' ');

@@ -1,21 +1,13 @@
-import { TestClient } from '../support/client.ts';
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
 import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
 
-const hasEtcdctl = has('etcdctl');
+test.skip(!has('etcdctl'), 'etcdctl was not found');
 
-/** Writes a key, with etcdctl if it is installed. */
-async function put(endpoint: string, key: string, value: string): Promise<void> {
-  if (hasEtcdctl) {
-    expect(etcdctl([endpoint], 'put', key, value)).toMatchObject({ code: 0, stdout: 'OK\n' });
-    return;
-  }
-  const client = new TestClient(`http://${endpoint}`);
-  await client.put(key, value);
-  client.close();
+function put(endpoint: string, key: string, value: string): void {
+  expect(etcdctl([endpoint], 'put', key, value)).toMatchObject({ code: 0, stdout: 'OK\n' });
 }
 
 test('what a client puts through any node shows in the watch panel, once and in order', async ({
@@ -28,14 +20,14 @@ test('what a client puts through any node shows in the watch panel, once and in 
   await page.getByTestId('watch-key').fill('/live/');
   await page.getByTestId('watch-start').click();
   await expect(page.getByTestId('watch-status')).toBeVisible();
-  for (const [i, node] of nodes.entries()) await put(node, `/live/${i}`, `through node ${i}`);
+  for (const [i, node] of nodes.entries()) put(node, `/live/${i}`, `through node ${i}`);
   const events = page.getByTestId('watch-event');
   await expect(events).toHaveCount(3);
   for (let i = 0; i < 3; i++) await expect(events.filter({ hasText: `/live/${i}` })).toHaveCount(1);
   await screenshots(page, 'watch');
 
   await page.getByTestId('watch-pause').click();
-  await put(nodes[0] as string, '/live/held', 'x');
+  put(nodes[0] as string, '/live/held', 'x');
   await expect(page.getByTestId('watch-held')).toContainText('1');
   await page.getByTestId('watch-pause').click();
   await expect(events).toHaveCount(4);
@@ -65,11 +57,9 @@ test('keys: create, find by prefix, edit, delete; every node has what was writte
   await expect(page.getByTestId('review-diff')).toContainText('5');
   await page.getByTestId('draft-confirm').click();
   await expect(page.getByTestId('value-pane')).toContainText('5');
-  if (hasEtcdctl) {
-    for (const node of nodes) {
-      const { stdout } = etcdctl([node], 'get', '/app/settings.json', '--print-value-only');
-      expect(stdout.trim()).toBe('{"retries": 5}');
-    }
+  for (const node of nodes) {
+    const { stdout } = etcdctl([node], 'get', '/app/settings.json', '--print-value-only');
+    expect(stdout.trim()).toBe('{"retries": 5}');
   }
   await page.getByTestId('keys-search').fill('/config/');
   await expect(page.getByTestId('key-row').filter({ hasText: '/config/0' })).toBeVisible();
@@ -87,13 +77,13 @@ test('keys: create, find by prefix, edit, delete; every node has what was writte
 
 test('a value that changed meanwhile is never overwritten silently', async ({ page }) => {
   const [node] = (await endpoints(page)) as [string];
-  await put(node, '/shared', 'first');
+  put(node, '/shared', 'first');
   await goTo(page, 'keys');
   await page.getByTestId('keys-search').fill('/shared');
   await page.getByTestId('key-row').filter({ hasText: '/shared' }).click();
   await page.getByTestId('key-edit').click();
   await page.getByTestId('draft-input').fill('mine');
-  await put(node, '/shared', 'theirs');
+  put(node, '/shared', 'theirs');
   await page.getByTestId('draft-save').click();
   await page.getByTestId('draft-confirm').click();
   await expect(page.getByTestId('key-conflict')).toBeVisible();
@@ -102,9 +92,7 @@ test('a value that changed meanwhile is never overwritten silently', async ({ pa
   await page.getByTestId('merge-take').getByRole('radio').nth(1).click();
   await page.getByTestId('merge-save').click();
   await expect(page.getByTestId('key-conflict')).toBeHidden();
-  if (hasEtcdctl) {
-    expect(etcdctl([node], 'get', '/shared', '--print-value-only').stdout.trim()).toBe('mine');
-  }
+  expect(etcdctl([node], 'get', '/shared', '--print-value-only').stdout.trim()).toBe('mine');
 });
 
 test('leases: grant, see it count down with its key, revoke', inFull, async ({ page }) => {
@@ -117,12 +105,10 @@ test('leases: grant, see it count down with its key, revoke', inFull, async ({ p
   const row = page.getByTestId('lease-row');
   await expect(row).toHaveCount(1);
   const id = (await row.getAttribute('data-id')) as string;
-  if (hasEtcdctl) {
-    expect(etcdctl([node], 'put', '/leased', 'v', `--lease=${id}`).stdout).toBe('OK\n');
-  }
+  expect(etcdctl([node], 'put', '/leased', 'v', `--lease=${id}`).stdout).toBe('OK\n');
   await row.click();
   await expect(page.getByTestId('lease-drawer')).toBeVisible();
-  if (hasEtcdctl) await expect(page.getByTestId('lease-keys')).toContainText('/leased');
+  await expect(page.getByTestId('lease-keys')).toContainText('/leased');
   await screenshots(page, 'leases');
   await page
     .getByTestId('lease-drawer')
@@ -132,5 +118,5 @@ test('leases: grant, see it count down with its key, revoke', inFull, async ({ p
   await expectAccessible(page, 'revoke-dialog');
   await page.getByTestId('revoke-submit').click();
   await expect(page.getByTestId('leases-empty')).toBeVisible();
-  if (hasEtcdctl) expect(etcdctl([node], 'get', '/leased').stdout).toBe('');
+  expect(etcdctl([node], 'get', '/leased').stdout).toBe('');
 });

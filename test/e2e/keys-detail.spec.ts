@@ -363,6 +363,7 @@ test.describe('the detail of a key', () => {
     'what is done can be copied as etcdctl and as TypeScript',
     inFull,
     async ({ page, etcd3: client }) => {
+      test.skip(!has('etcdctl'), 'etcdctl was not found');
       await client.put('/c/it').value("it's");
       await show(page, '/c/it');
       // The page has no clipboard permission here. The script is a string because it uses the page's globals.
@@ -374,7 +375,7 @@ test.describe('the detail of a key', () => {
       await screenshots(page, 'detail-copy');
       await page.getByTestId('menu-read-etcdctl').click();
       await expect.poll(copied).toMatch(/^etcdctl --endpoints=\S+ get \/c\/it$/);
-      if (has('etcdctl')) expect(inShell(await copied())).toBe("/c/it\nit's\n");
+      expect(inShell(await copied())).toBe("/c/it\nit's\n");
       await page.getByTestId('key-edit').click();
       await write(page, 'draft-input', 'a "new" one');
       await page.getByTestId('draft-copy-as').click();
@@ -383,15 +384,13 @@ test.describe('the detail of a key', () => {
       await page.getByTestId('draft-copy-as').click();
       await page.getByTestId('menu-save-etcdctl').click();
       await expect.poll(copied).toMatch(/etcdctl .*txn/s);
-      if (has('etcdctl')) {
-        // Like a save, the command succeeds once and does not overwrite a newer value.
-        const line = await copied();
-        expect(inShell(line)).toContain('SUCCESS');
-        expect(await client.get('/c/it')).toBe('a "new" one');
-        await client.put('/c/it').value('theirs');
-        expect(inShell(line)).toContain('FAILURE');
-        expect(await client.get('/c/it')).toBe('theirs');
-      }
+      // Like a save, the command succeeds once and does not overwrite a newer value.
+      const line = await copied();
+      expect(inShell(line)).toContain('SUCCESS');
+      expect(await client.get('/c/it')).toBe('a "new" one');
+      await client.put('/c/it').value('theirs');
+      expect(inShell(line)).toContain('FAILURE');
+      expect(await client.get('/c/it')).toBe('theirs');
     },
   );
 });

@@ -5,6 +5,7 @@ import { asProgram, expect, goTo, healthy, inShell, screenshots, test } from './
 
 test.describe('transactions', () => {
   test('are built, run, copied and run again', async ({ page, etcd3: client }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-say')).toContainText('no keys', { ignoreCase: true });
     await page.keyboard.press('x');
@@ -34,12 +35,10 @@ test.describe('transactions', () => {
 
     // The generated command and program have the same effect.
     const code = (await page.getByTestId('txn-code').locator('code').textContent()) ?? '';
-    if (has('etcdctl')) {
-      expect(inShell(code)).toContain('FAILURE');
-      await client.delete().key('/lock');
-      expect(inShell(code)).toContain('SUCCESS');
-      expect(await client.get('/lock')).toBe('me "1"');
-    }
+    expect(inShell(code)).toContain('FAILURE');
+    await client.delete().key('/lock');
+    expect(inShell(code)).toContain('SUCCESS');
+    expect(await client.get('/lock')).toBe('me "1"');
     await page.evaluate(
       'navigator.clipboard.writeText = async (text) => { globalThis.copied = text; }',
     );
@@ -67,6 +66,7 @@ test.describe('transactions', () => {
     'compare values and versions, read and delete by prefix',
     inFull,
     async ({ page, target: { nodes }, etcd3: client }) => {
+      test.skip(!has('etcdctl'), 'etcdctl was not found');
       await goTo(page, 'keys');
       for (const i of [1, 2, 3]) await client.put(`/p/${i}`).value(`v${i}`);
       await client.put('/p/1').value('\u0000bin');
@@ -92,9 +92,7 @@ test.describe('transactions', () => {
       await expect(outcomes.first()).toContainText('3 keys');
       await expect(outcomes.first()).toContainText('v3');
       await expect(outcomes.last()).toContainText('3 keys deleted');
-      if (has('etcdctl')) {
-        expect(etcdctl(nodes, 'get', '--prefix', '/p/').stdout).toBe('');
-      }
+      expect(etcdctl(nodes, 'get', '--prefix', '/p/').stdout).toBe('');
     },
   );
 

@@ -5,8 +5,6 @@ import { inFull } from '../support/full.ts';
 import { addRemote, expect, healthy, screenshots, test } from './fixtures.ts';
 import { savedBy } from './saved.ts';
 
-if (!hasEtcd) console.warn('SKIPPED: connections in a file. etcd is not on PATH.');
-
 test(
   'connections go to a file without secrets, and come back from it',
   inFull,

@@ -67,11 +67,9 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   copyFileSync(saved.path, file);
   await expect(page.getByTestId('snapshot-done')).toBeInViewport();
   expect(readFileSync(file).length % 512).toBe(32);
-  if (has('etcdctl')) {
-    const { stdout, code } = etcdctl([], 'snapshot', 'status', file, '-w', 'json');
-    expect(code).toBe(0);
-    expect(JSON.parse(stdout)).toMatchObject({ revision: 61 });
-  }
+  const { stdout, code } = etcdctl([], 'snapshot', 'status', file, '-w', 'json');
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({ revision: 61 });
   await screenshots(page, 'storage-tools');
   // In a short window, the result would appear below the fold.
   await page.setViewportSize({ width: 640, height: 400 });
@@ -98,9 +96,7 @@ async function compactTo(page: Page, nodes: string[]): Promise<void> {
   await screenshots(page, 'storage-compact');
   await page.getByTestId('compact-submit').click();
   await expect(page.getByTestId('storage-compacted')).toContainText('61');
-  if (has('etcdctl')) {
-    expect(etcdctl(nodes, 'get', '/config/0', '--rev=60').stderr).toContain('compacted');
-  }
+  expect(etcdctl(nodes, 'get', '/config/0', '--rev=60').stderr).toContain('compacted');
 }
 
 /** Checks that a corrupt snapshot is rejected, and that an intact one restores to a cluster with all its data. */
@@ -132,6 +128,7 @@ test.describe('the storage of a cluster', () => {
     'space, comparison, snapshot, compaction to a time, restore',
     ownApp,
     async ({ page, target: { nodes, client } }, info) => {
+      test.skip(!has('etcdctl'), 'etcdctl was not found');
       await fill(client);
       const file = info.outputPath('saved.db');
       await useTools(page, nodes.length, file);
@@ -144,6 +141,7 @@ test.describe('the storage of a cluster', () => {
 test('storage: sizes against the quota, compact to a revision, defragment', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page, target: { nodes, client } }) => {
+  test.skip(!has('etcdctl'), 'etcdctl was not found');
   for (let i = 0; i < 20; i++) await client.put('/same', `v${i}`);
   await goTo(page, 'storage');
   await expect(page.getByTestId('storage-revision')).toContainText('21');
@@ -152,9 +150,7 @@ test('storage: sizes against the quota, compact to a revision, defragment', {
   await page.getByTestId('compact-submit').click();
   await expect(page.getByTestId('compact-dialog')).toBeHidden();
   await expect(page.getByTestId('storage-compacted')).toContainText('15');
-  if (has('etcdctl')) {
-    expect(etcdctl(nodes, 'get', '/same', '--rev=10').stderr).toContain('compacted');
-  }
+  expect(etcdctl(nodes, 'get', '/same', '--rev=10').stderr).toContain('compacted');
   await screenshots(page, 'storage');
   await page.getByRole('button', { name: /^Defragment/ }).click();
   await expectAccessible(page, 'defrag-dialog');

@@ -1,5 +1,6 @@
 /** Runs versions × connection setups × checks, with one cluster for each version and setup. */
 import { afterAll, beforeAll, describe, it } from 'vitest';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { inFull } from '../support/full.ts';
 import { type Check, isFor } from './checks.ts';
 import { CLUSTER_CHECKS } from './cluster-checks.ts';
@@ -33,15 +34,12 @@ export function matrixOf(
   others: readonly WayName[] = [],
 ): void {
   const server = findServer(name);
-  describe(name, () => {
-    if (server === undefined) {
-      it.skip(`LEFT OUT: ${name} is not on this machine`);
-      return;
-    }
+  // Some setups need etcdctl, or etcd as a proxy.
+  describe.skipIf(server === undefined || !hasEtcd)(name, () => {
     const ways = [...new Set([...short, ...others])];
     const seen = NEW_ETCDS.includes(name) ? [] : short;
     for (const way of ways)
-      describe(way, seen.includes(way) ? {} : inFull, () => checksOf(server, way));
+      describe(way, seen.includes(way) ? {} : inFull, () => checksOf(server as Server, way));
   });
 }
 

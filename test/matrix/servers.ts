@@ -1,4 +1,6 @@
 /** The servers that the matrix runs against: the Raftdeck node and every etcd version on this machine. */
+
+import { ETCD } from '../../src-main/remote/testing/etcd.ts';
 import type { Command } from '../../src-main/remote/testing/server.ts';
 import { NODE_MAIN } from '../support/cluster.ts';
 import { builtEtcd, installedEtcd } from '../support/etcd-versions.mjs';
@@ -15,8 +17,7 @@ export interface Server {
 export function findServer(name: string): Server | undefined {
   const installed = installedEtcd()?.path;
   if (name === 'raftdeck') {
-    if (installed === undefined) return undefined;
-    return { name, command: [process.execPath, NODE_MAIN], front: [installed] };
+    return { name, command: [process.execPath, NODE_MAIN], front: [ETCD] };
   }
   const path = name === 'installed' ? installed : builtEtcd(name);
   return path === undefined ? undefined : { name, command: [path], front: [path] };

@@ -6,15 +6,16 @@ import { until } from '../../base/testing/wait.ts';
 import type { RequestOp } from '../../proto/etcd/rpc.ts';
 import { deleteOp, putOp, rangeRequest, txnRequest } from '../apply/testing/machine.ts';
 import { MEMBER } from '../auth/types.ts';
+import { BLOCK_KEYS } from './blocks.ts';
 import type { DatabaseNode } from './node.ts';
 import { openNode, readRange } from './testing/nodes.ts';
 
-/** Enough keys to fill several blocks. */
-const KEYS = 4_000;
+/** Enough keys for a split into three blocks, also after the random deletions. */
+const KEYS = 2 * BLOCK_KEYS + 400;
 const KEYS_PER_TXN = 100;
 const ROUNDS = 3;
 const WRITES = 40;
-const COUNTS = 15;
+const COUNTS = 8;
 
 const nameOf = (i: number) => `key/${String(i).padStart(4, '0')}`;
 

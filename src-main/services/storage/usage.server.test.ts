@@ -1,5 +1,5 @@
 /** Checks the usage scan against known workloads on real servers. */
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import {
   type ClusterOptions,
   removeDir,
@@ -127,59 +127,58 @@ describe('one key with 60 large versions among 18 MiB of other keys', () => {
   );
 });
 
-describe.each(['raftdeck', ...(hasEtcd ? ['etcd' as const] : [])] as const)(
-  'a scan of %s',
-  (engine) => {
-    it('handles an empty store, a prefix, a compaction and a cancellation', inFull, async () => {
-      const { etcd, put, scan } = await start({ engine });
-      expect(await scan()).toEqual(emptyTotals());
-      for (const key of ['/a/1', '/a/1', '/a/2']) await put(key, 100);
-      await etcd.deleteRange({ key: Buffer.from('/a/2') });
-      const revision = await put('/b', 100);
-      // The last change of the prefix is a deletion, and not the last revision.
-      const totals = { keys: 1, versions: 4, currentBytes: 100, historyBytes: 204 };
-      expect(await scan({ prefix: bytes('/a/') })).toMatchObject(totals);
-      expect(await scan({ prefix: bytes('/none/') })).toEqual(emptyTotals());
+describe.each(['raftdeck', 'etcd'] as const)('a scan of %s', (engine) => {
+  beforeEach(({ skip }) => skip(engine === 'etcd' && !hasEtcd));
 
-      const controller = new AbortController();
-      const cancelled = scan({ signal: controller.signal, onProgress: () => controller.abort() });
-      await expect(cancelled).rejects.toMatchObject({ name: 'AbortError' });
+  it('handles an empty store, a prefix, a compaction and a cancellation', inFull, async () => {
+    const { etcd, put, scan } = await start({ engine });
+    expect(await scan()).toEqual(emptyTotals());
+    for (const key of ['/a/1', '/a/1', '/a/2']) await put(key, 100);
+    await etcd.deleteRange({ key: Buffer.from('/a/2') });
+    const revision = await put('/b', 100);
+    // The last change of the prefix is a deletion, and not the last revision.
+    const totals = { keys: 1, versions: 4, currentBytes: 100, historyBytes: 204 };
+    expect(await scan({ prefix: bytes('/a/') })).toMatchObject(totals);
+    expect(await scan({ prefix: bytes('/none/') })).toEqual(emptyTotals());
 
-      // The pace pauses the scan after the large values, and the compaction happens in that pause.
-      for (let i = 0; i < 3; i++) await put(`/c/${i}`, MIB);
-      await etcd.compact({ revision: revision + 3, physical: true });
-      await put('/c/0', 100);
-      const newest = await put('/c/1', 100);
-      let compaction: Promise<unknown> | undefined;
-      const clock = {
-        nowMs: () => 0,
-        setTimer: (delayMs: number, callback: () => void) => {
-          compaction ??= etcd.compact({ revision: newest, physical: true });
-          let cancel = () => {};
-          void compaction.then(() => (cancel = systemClock.setTimer(delayMs, callback)));
-          return () => cancel();
-        },
-      };
-      expect(await scan({ isPaced: true, clock })).toMatchObject({ keys: 5, historyBytes: 0 });
-    });
+    const controller = new AbortController();
+    const cancelled = scan({ signal: controller.signal, onProgress: () => controller.abort() });
+    await expect(cancelled).rejects.toMatchObject({ name: 'AbortError' });
 
-    it(
-      'counts each version once in a long history and in a fragmented revision',
-      inFull,
-      async () => {
-        const { etcd, put, scan } = await start({ engine });
-        const write = async (writer: number) => {
-          for (let i = 0; i < 90; i++) await put(`/${writer}/${i % 30}`.padEnd(700, 'k'), 800);
-        };
-        await Promise.all(Array.from({ length: 100 }, (_, writer) => write(writer)));
-        await etcd.deleteRange({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') });
-        const historyBytes = 9_000 * 800 + 3_000 * 700;
-        expect(await scan({ isPaced: true })).toMatchObject({
-          keys: 0,
-          versions: 12_000,
-          historyBytes,
-        });
+    // The pace pauses the scan after the large values, and the compaction happens in that pause.
+    for (let i = 0; i < 3; i++) await put(`/c/${i}`, MIB);
+    await etcd.compact({ revision: revision + 3, physical: true });
+    await put('/c/0', 100);
+    const newest = await put('/c/1', 100);
+    let compaction: Promise<unknown> | undefined;
+    const clock = {
+      nowMs: () => 0,
+      setTimer: (delayMs: number, callback: () => void) => {
+        compaction ??= etcd.compact({ revision: newest, physical: true });
+        let cancel = () => {};
+        void compaction.then(() => (cancel = systemClock.setTimer(delayMs, callback)));
+        return () => cancel();
       },
-    );
-  },
-);
+    };
+    expect(await scan({ isPaced: true, clock })).toMatchObject({ keys: 5, historyBytes: 0 });
+  });
+
+  it(
+    'counts each version once in a long history and in a fragmented revision',
+    inFull,
+    async () => {
+      const { etcd, put, scan } = await start({ engine });
+      const write = async (writer: number) => {
+        for (let i = 0; i < 90; i++) await put(`/${writer}/${i % 30}`.padEnd(700, 'k'), 800);
+      };
+      await Promise.all(Array.from({ length: 100 }, (_, writer) => write(writer)));
+      await etcd.deleteRange({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') });
+      const historyBytes = 9_000 * 800 + 3_000 * 700;
+      expect(await scan({ isPaced: true })).toMatchObject({
+        keys: 0,
+        versions: 12_000,
+        historyBytes,
+      });
+    },
+  );
+});

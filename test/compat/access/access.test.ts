@@ -13,6 +13,7 @@ import { ElectionService } from '../../../src-main/proto/etcd/v3election.ts';
 import { startMember, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
+import { NOT_COMPARED } from '../support/compat.ts';
 import { AnyCaller } from './caller.ts';
 import { bytes, moveIn } from './people.ts';
 import { ALL_ROWS, CHAIR, LEASES, leaseOf, OWN_ROWS, ROWS, type Row } from './rows.ts';
@@ -20,7 +21,6 @@ import { ALL_ROWS, CHAIR, LEASES, leaseOf, OWN_ROWS, ROWS, type Row } from './ro
 const CHEAP = ['--bcrypt-cost', '4'];
 /** Older versions are more permissive. `npm run test:all` builds this version. */
 const NEW_ETCD = builtEtcd('3.7.4');
-if (NEW_ETCD === undefined) console.warn('SKIPPED: the comparison of rights with etcd 3.7.4');
 
 /** The intentional differences from etcd, with their reasons. */
 const DIFFERENCES: Readonly<Record<string, string>> = {
@@ -120,7 +120,7 @@ describe.each([
   ['the edges that matter most', ROWS, {}],
   ['all edges in all places', ALL_ROWS, inFull],
 ] as const)('%s', (_, rows, options) => {
-  it('everybody gets what etcd answers', options, async () => {
+  it('everybody gets what etcd answers', options, async ({ skip }) => {
     const [ours, theirs] = await Promise.all([
       askOurs(rows),
       NEW_ETCD === undefined ? undefined : askEtcd(NEW_ETCD, rows),
@@ -130,7 +130,7 @@ describe.each([
       const isOpen = /Health|Auth\/Auth(enticate|Status)|Maintenance\/Status/.test(name);
       if (!isOpen) expect([outcomes.nobody, outcomes['a stranger']], name).not.toContain('ok');
     }
-    if (theirs === undefined) return;
+    if (theirs === undefined) return skip(NOT_COMPARED);
     const compared = rows.filter(({ name }) => DIFFERENCES[name] === undefined);
     const differences = compared.flatMap(({ name }) => {
       const [one, other] = [ours[name] ?? {}, theirs[name] ?? {}];

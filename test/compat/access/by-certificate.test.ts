@@ -8,7 +8,7 @@ import { makeCertificate } from '../../../src-main/certificates/certificate.ts';
 import { KVService, RangeRequest } from '../../../src-main/proto/etcd/rpc.ts';
 import { type Engine, removeDir, TestCluster, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { etcdWanted } from '../support/compat.ts';
+import { etcdWanted, NOT_COMPARED } from '../support/compat.ts';
 import { AnyCaller } from './caller.ts';
 import { bytes, logIn, moveIn } from './people.ts';
 
@@ -65,7 +65,7 @@ async function outcomes(engine: Engine): Promise<Record<string, string>> {
   return found;
 }
 
-it('has the rights of the user of its name', inFull, async () => {
+it('has the rights of the user of its name', inFull, async ({ skip }) => {
   const [ours, theirs] = await Promise.all([outcomes('raftdeck'), etcdWanted && outcomes('etcd')]);
   expect(ours).toMatchObject({
     'reader of a key reads k': 'ok',
@@ -73,5 +73,6 @@ it('has the rights of the user of its name', inFull, async () => {
     'ghost reads k': '7 etcdserver: permission denied',
     'a gateway of root': '3 etcdserver: user name is empty',
   });
-  if (theirs) expect(ours).toEqual(theirs);
+  skip(!theirs, NOT_COMPARED);
+  expect(ours).toEqual(theirs);
 });

@@ -1,8 +1,7 @@
 /** Runs all of etcdctl's user and role commands, and its other commands as an authenticated user. */
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import type { TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
 import { compatSuite } from '../support/compat.ts';
 import { type CtlResult, etcdctl } from '../support/etcdctl.ts';
 
@@ -74,8 +73,10 @@ const COMMANDS: readonly string[][] = [
   ['get', 'x1'],
 ];
 
-if (has('etcdctl')) {
-  compatSuite('etcdctl with users', ['--bcrypt-cost', '4'], (compat) => {
+compatSuite(
+  'etcdctl with users',
+  ['--bcrypt-cost', '4'],
+  (compat) => {
     const all = async (target: TestMember) => {
       const results: Record<string, CtlResult> = {};
       for (const [i, command] of COMMANDS.entries()) {
@@ -83,7 +84,7 @@ if (has('etcdctl')) {
       }
       return results;
     };
-    compat('all commands for users, roles and access control', all, inFull);
+    compat('all commands for users, roles and access control', all);
 
     const password = async (target: TestMember) => {
       const results = [
@@ -94,8 +95,7 @@ if (has('etcdctl')) {
       expect(results[1]).toMatchObject({ code: 0 });
       return results;
     };
-    compat('a password from the standard input', password, inFull);
-  });
-} else {
-  it.skip('SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
-}
+    compat('a password from the standard input', password);
+  },
+  { needs: ['etcdctl'], options: inFull },
+);

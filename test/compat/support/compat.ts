@@ -10,11 +10,15 @@ import {
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { hasPostgres } from '../../support/postgres.ts';
+import { has, type ProgramName } from '../../support/programs/find.mjs';
 
 /** Whether to compare with a real etcd. COMPAT_TARGETS=raftdeck skips it. */
 export const etcdWanted = wanted('etcd') && hasEtcd;
 export const raftdeckWanted = wanted('raftdeck');
 const databaseWanted = process.env.COMPAT_TARGETS !== undefined && wanted('database');
+
+/** A comparison that could check only our side is skipped, not passed. */
+export const NOT_COMPARED = 'there is no etcd to compare with';
 
 /** The etcd release that our node reports. `npm run test:all` builds it. */
 export const CURRENT_ETCD: string | undefined = wanted('etcd')
@@ -75,6 +79,8 @@ export interface SuiteOptions {
   withInstalled?: boolean;
   /** False if `npm run test:all` does not also compare with the current etcd. */
   withCurrent?: boolean;
+  /** The clients that the cases run. Without them the suite is skipped. */
+  needs?: ProgramName[];
   /** Applies to the whole suite, for example `inFull`. */
   options?: TestOptions;
 }
@@ -89,30 +95,34 @@ export function compatSuite(
   flags: string[],
   define: (compat: Compat) => void,
   {
+    needs = [],
     onDatabase = false,
     withInstalled = true,
     withCurrent = true,
     options: suiteOptions = {},
   }: SuiteOptions = {},
 ): void {
+  const skip = !has(...needs);
   const cases: NamedCase[] = [];
   define((name, run, options = {}) => cases.push({ name, options, run }));
   if (!databaseWanted && withInstalled)
-    describe(title, suiteOptions, () => compare(title, 'raftdeck', flags, cases));
+    describe.skipIf(skip)(title, suiteOptions, () => compare(title, 'raftdeck', flags, cases));
   if (!databaseWanted && withCurrent) {
-    describe.skipIf(CURRENT_ETCD === undefined)(
+    describe.skipIf(skip || CURRENT_ETCD === undefined)(
       `${title}, against etcd ${ETCD_RELEASE}`,
       inFull,
       () => compare(title, 'raftdeck', flags, cases, CURRENT_ETCD),
     );
   }
-  if (!withInstalled || !hasPostgres || !(databaseWanted || onDatabase)) return;
+  if (!withInstalled || !(databaseWanted || onDatabase)) return;
   const possible = cases.filter(({ name }) => !OTHERWISE_ON_A_DATABASE.has(name));
   if (possible.length === 0 || flags.some((flag) => flag.startsWith('--enable-v2'))) {
     it.skip(`${title}: not available on a database`);
     return;
   }
-  describe(`${title}, on PostgreSQL`, inFull, () => compare(title, 'database', flags, possible));
+  describe.skipIf(skip || !hasPostgres)(`${title}, on PostgreSQL`, inFull, () =>
+    compare(title, 'database', flags, possible),
+  );
 }
 
 function compare(
@@ -140,20 +150,17 @@ function compare(
     await etcd?.dispose();
     await own?.dispose();
   });
-  if (!hasReference) {
-    console.warn(`${title}: no etcd here, so ours is held to the cases' own assertions alone`);
-    it.skip('COMPARISON WITH THE REAL etcd SKIPPED: it is not installed (Debian: etcd-server)');
-  }
   if (!isWanted) it.skip('OURS SKIPPED by COMPAT_TARGETS');
   for (const {
     name,
     options: { currentOnly = false, ...options },
     run,
   } of cases) {
-    it(name, options, async () => {
+    it(name, options, async ({ skip }) => {
       const [theirs, ours] = await together(etcd && run(etcd), own && run(own));
       if (currentOnly && current === undefined) return;
-      if (etcd !== undefined && own !== undefined) expect(ours).toEqual(theirs);
+      skip(etcd === undefined, NOT_COMPARED);
+      if (own !== undefined) expect(ours).toEqual(theirs);
     });
   }
 }

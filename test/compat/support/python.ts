@@ -7,7 +7,7 @@ const SCRIPT_TIMEOUT_MS = 60_000;
 
 export const PYTHON: string | undefined = findProgram('python3-etcd3');
 /** A Python with etcd3gw, which uses JSON over HTTP. */
-export const HTTP_PYTHON: string | undefined = findProgram('python3-etcd3gw');
+const HTTP_PYTHON: string | undefined = findProgram('python3-etcd3gw');
 /** A Python with python-etcd, which uses etcd's v2 API. */
 export const V2_PYTHON: string | undefined = findProgram('python3-etcd');
 

@@ -1,5 +1,5 @@
-# Packages for every system and processor, each built and tried on a machine of its own. They are attached, with checksums, to
-# a draft: it is a release once somebody publishes it.
+# Runs the gate, then builds and tests the packages for each system and architecture. They are attached, with checksums, to a
+# draft release.
 name: Release
 on:
   push:
@@ -9,7 +9,11 @@ permissions:
   contents: read
 
 jobs:
+  gate:
+    uses: ./.github/workflows/test.yml
+
   package:
+    needs: gate
     strategy:
       fail-fast: false
       matrix:

@@ -19,11 +19,13 @@ extraMetadata:
 files:
   - package.json
   - LICENSE
+  - dist/THIRD-PARTY-NOTICES.txt
   - dist/main/{app,cli,node}/*
   - dist/renderer/**/*
   - bin/{raftdeck,needs-node.js,package.json}
   - resources/icons/icon.png
   - resources/{notes,scenarios}/**/*
+  - '!**/.vite{,/*}'
   - '!**/*.map'
   - from: dist/modules/${os}-${arch}/node_modules
     to: node_modules

@@ -4,8 +4,9 @@
 import '../../bin/needs-node.js';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { noticesOf, shippedPackages } from './notices.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 const stamp = join(root, 'dist', 'built');
@@ -36,5 +37,5 @@ rmSync(stamp, { force: true });
 rmSync(join(root, 'dist', 'main', 'cache'), { recursive: true, force: true });
 const results = await Promise.all(['build:main', 'build:renderer'].map(run));
 if (results.includes(false)) process.exit(1);
-mkdirSync(join(root, 'dist'), { recursive: true });
+writeFileSync(join(root, 'dist', 'THIRD-PARTY-NOTICES.txt'), noticesOf(shippedPackages()));
 writeFileSync(stamp, '');

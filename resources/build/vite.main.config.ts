@@ -88,7 +88,7 @@ export default defineConfig(({ mode }): UserConfig => {
           comments: false,
         },
       },
-      license: { fileName: 'licenses.md' },
+      license: { fileName: '.vite/licenses.json' },
     },
     ssr: { noExternal: true, external: ['electron', 'lmdb', 'pino'] },
   };

@@ -11,7 +11,7 @@ export default defineConfig({
     emptyOutDir: true,
     target: 'es2022',
     sourcemap: true,
-    license: { fileName: 'licenses.md' },
+    license: { fileName: '.vite/licenses.json' },
     // The security policy allows fonts only from files, so small ones must not be inlined as data: URLs.
     assetsInlineLimit: 0,
     rolldownOptions: { checks: { pluginTimings: false } },

@@ -29,6 +29,7 @@ describe('the npm package', () => {
       cwd: ROOT,
     });
     const [{ size }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ size: number }];
+    expect(stdout).toContain('dist/THIRD-PARTY-NOTICES.txt');
     expect(size).toBeLessThan(3_600_000);
   });
   afterAll(() => removeDir(home));

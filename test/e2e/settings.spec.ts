@@ -84,11 +84,13 @@ test('diagnostics are listed, saved, and free of secrets', async ({ page, dataDi
   expect(all).not.toContain(token);
 });
 
-test('about tells the versions that a report needs', inFull, async ({ page }) => {
+test('About shows the versions and the third-party licences', inFull, async ({ page }) => {
   await runFromPalette(page, 'About');
   const about = page.getByTestId('about');
   await expect(about).toContainText(`Node.js`);
   await expect(about).toContainText('MIT');
+  await about.getByText('Third-party licences').click();
+  await expect(about.getByRole('textbox')).toHaveValue(/Kubernetes Authors.*\nsvelte \d/s);
   await expectAccessible(page, 'about');
   await screenshots(page, 'about');
 });

@@ -121,10 +121,7 @@ function checkPackage(system: System, cpu: Cpu): void {
   it('has the licences of all that is in it', () => {
     const files = asar.listPackage(archive, { isPack: false });
     const licences = ['node_modules/lmdb/LICENSE', 'node_modules/pino/LICENSE', 'LICENSE'];
-    const ofBundled = ['main/app', 'main/cli', 'main/node', 'renderer'].map(
-      (part) => `dist/${part}/licenses.md`,
-    );
-    const expected = [...licences, ...ofBundled].map((file) => `/${file}`);
+    const expected = [...licences, 'dist/THIRD-PARTY-NOTICES.txt'].map((file) => `/${file}`);
     expect(expected.filter((file) => !files.includes(file))).toEqual([]);
     // electron-builder moves the licenses into the bundle only if it downloaded Electron itself.
     if (system === 'mac') return;

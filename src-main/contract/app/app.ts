@@ -35,6 +35,12 @@ export const APP_CALLS = {
     output: gives<About>(),
     effect: 'app',
   },
+  /** The licence texts of the included software. */
+  'app.notices': {
+    input: none,
+    output: gives<{ text: string }>(),
+    effect: 'app',
+  },
   /** Brings the desktop window to the front, for example after a click on a notification. */
   'app.showWindow': {
     input: none,

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { access, constants } from 'node:fs/promises';
+import { access, constants, readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { About } from '../../contract/app/app.ts';
+import { packageRoot } from './package-root.ts';
 
 const TIMEOUT_MS = 3_000;
 
@@ -27,6 +28,11 @@ export async function about(
     etcd: await findEtcd(env),
     licence: 'MIT',
   };
+}
+
+/** Returns the licence texts that the build has collected. */
+export function readNotices(): Promise<string> {
+  return readFile(join(packageRoot(), 'dist', 'THIRD-PARTY-NOTICES.txt'), 'utf8');
 }
 
 /** Returns the first etcd on PATH that reports its version. */

@@ -1,7 +1,7 @@
 import type { AppInfo } from '../../contract/app/app.ts';
 import type { ClustersService } from '../clusters/clusters.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
-import { about } from './about.ts';
+import { about, readNotices } from './about.ts';
 import type { AppLog } from './app-log.ts';
 import type { Commands } from './commands.ts';
 import { collectDiagnostics } from './diagnostics.ts';
@@ -26,6 +26,7 @@ export function appHandlers(
     calls: {
       'app.info': () => info,
       'app.about': () => about(info.version),
+      'app.notices': async () => ({ text: await readNotices() }),
       'app.newVersion': async () => {
         const releases = settings.get().tellNewVersion ? info.releases : null;
         return { found: releases === null ? null : await findNewer(releases, info.version) };

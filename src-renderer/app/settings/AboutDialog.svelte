@@ -16,12 +16,14 @@ const w = useMessages(aboutAppMessages);
 
 let about = $state.raw<About | null>(null);
 let failure = $state<string | null>(null);
+let showsNotices = $state(false);
 const open = $derived(app.dialog === 'about');
 
 // Reloads each time the dialog opens, because etcd may have been installed in the meantime.
 $effect(() => {
   if (!open) return;
   failure = null;
+  showsNotices = false;
   app.client.call('app.about', {}).then(
     (found) => {
       about = found;
@@ -61,7 +63,7 @@ function close(): void {
   {open}
   title={w('about')}
   intro={w('aboutText')}
-  width="480px"
+  width={showsNotices ? '720px' : '480px'}
   testid="about"
   onclose={close}
 >
@@ -77,6 +79,16 @@ function close(): void {
       <a href="https://raft.github.io/" target="_blank" rel="noreferrer">{w('raftSite')}</a>
     </dd>
   </dl>
+  <details bind:open={showsNotices}>
+    <summary>{w('notices')}</summary>
+    {#if showsNotices}
+      {#await app.client.call('app.notices', {}) then { text }}
+        <textarea class="mono" readonly lang="en" aria-label={w('notices')} value={text}></textarea>
+      {:catch error}
+        <Notice tone="danger">{errorText(error)}</Notice>
+      {/await}
+    {/if}
+  </details>
   {#snippet footer()}
     <CopyButton
       text={() => rows.map(([label, value]) => `${label}: ${value}`).join('\n')}
@@ -103,6 +115,21 @@ function close(): void {
   dd {
     min-width: 0;
     overflow-wrap: anywhere;
+  }
+  summary {
+    padding-block: var(--s-1);
+    font-size: var(--text-sm);
+    cursor: pointer;
+  }
+  textarea {
+    width: 100%;
+    height: 30vh;
+    padding: var(--s-3);
+    border: 1px solid var(--line-1);
+    background: none;
+    color: inherit;
+    font-size: var(--text-xs);
+    resize: none;
   }
   .links {
     display: flex;

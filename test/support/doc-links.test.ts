@@ -3,7 +3,13 @@ import { dirname, join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { ROOT } from './cluster.ts';
 
-const pages = ['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', ...filesOf('docs', '.md')];
+const pages = [
+  'README.md',
+  'ARCHITECTURE.md',
+  'CHANGELOG.md',
+  'SECURITY.md',
+  ...filesOf('docs', '.md'),
+];
 
 function filesOf(folder: string, ending: string): string[] {
   const names = readdirSync(join(ROOT, folder)).filter((name) => name.endsWith(ending));

@@ -96,6 +96,13 @@ function harmsOf(scene: Scene): Harm[] {
   const [mute, isolate, full] = ours as [Harm, Harm, Harm];
   const harms: Harm[] = [
     kill,
+    (i) =>
+      forAWhile(
+        'gap: bytes dropped',
+        i,
+        () => proxies[i]?.discard(),
+        () => {},
+      ),
     stop,
     (i) =>
       forAWhile(
@@ -122,7 +129,8 @@ function harmsOf(scene: Scene): Harm[] {
     () => everywhere('lossy: links break', (proxy) => proxy.lose(() => random.below(LOSS) === 0)),
     () => fillQuota(scene),
   ];
-  return engine === 'raftdeck' ? harms : harms.filter((harm) => !ours.includes(harm));
+  if (engine !== 'raftdeck') return harms.filter((harm) => !ours.includes(harm));
+  return network.canMute ? harms : harms.filter((harm) => harm !== mute && harm !== isolate);
 }
 
 /**

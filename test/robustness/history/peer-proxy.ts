@@ -3,8 +3,10 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 /** The current network conditions. */
 interface Weather {
   delayMs(): number;
-  /** Whether to drop this chunk. A stream with a gap is useless, so the connection is closed. */
+  /** Whether to drop this chunk and close the connection. */
   loses(): boolean;
+  /** Whether to discard bytes and keep the connection open, as a faulty relay does. */
+  discards(): boolean;
   isHeld(): boolean;
 }
 
@@ -14,16 +16,21 @@ class Lane {
   readonly #to: Socket;
   readonly #underway: { chunk: Buffer; arrivesAtMs: number }[] = [];
 
-  constructor(from: Socket, to: Socket, { delayMs, loses, isHeld }: Weather) {
+  constructor(from: Socket, to: Socket, { delayMs, loses, discards, isHeld }: Weather) {
     this.#from = from;
     this.#to = to;
-    from.on('data', (chunk) => {
+    let isInGap = false;
+    from.on('data', (received: Buffer) => {
       if (loses()) {
         from.destroy();
         return;
       }
+      if (isInGap && discards()) return;
+      isInGap = discards();
+      // A gap starts inside a chunk, so that it damages a frame or a TLS record.
+      const chunk = isInGap ? received.subarray(0, received.length >> 1) : received;
       const arrivesAtMs = performance.now() + delayMs();
-      this.#underway.push({ chunk: chunk as Buffer, arrivesAtMs });
+      this.#underway.push({ chunk, arrivesAtMs });
       if (this.#underway.length === 1) this.#deliver();
     });
     to.on('drain', () => isHeld() || from.resume());
@@ -49,22 +56,26 @@ export class PeerProxy {
   readonly #server: Server;
   readonly #pairs = new Set<[Socket, Socket]>();
   readonly port: number;
+  readonly #latencyMs: number;
+  #isDiscarding = false;
   #isCut = false;
   #isStalled = false;
   #delayMs: () => number = () => 0;
   #loses: () => boolean = () => false;
 
-  private constructor(server: Server, port: number) {
+  private constructor(server: Server, port: number, latencyMs: number) {
+    this.#latencyMs = latencyMs;
     this.#server = server;
     this.port = port;
   }
 
-  static async start(toPort: number): Promise<PeerProxy> {
+  /** `latencyMs` delays each direction permanently. */
+  static async start(toPort: number, latencyMs = 0): Promise<PeerProxy> {
     const server = createServer({ noDelay: true });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const address = server.address();
     const port = typeof address === 'object' && address !== null ? address.port : 0;
-    const proxy = new PeerProxy(server, port);
+    const proxy = new PeerProxy(server, port, latencyMs);
     server.on('connection', (from) => proxy.#join(from, toPort));
     return proxy;
   }
@@ -91,8 +102,14 @@ export class PeerProxy {
     this.#loses = loses;
   }
 
+  /** Discards all bytes in both directions, without closing a connection. */
+  discard(): void {
+    this.#isDiscarding = true;
+  }
+
   /** Removes all faults. */
   mend(): void {
+    this.#isDiscarding = false;
     this.#isCut = false;
     this.#delayMs = () => 0;
     this.#loses = () => false;
@@ -120,7 +137,11 @@ export class PeerProxy {
       to.destroy();
     };
     for (const socket of pair) socket.on('error', end).on('close', end);
-    const weather = { delayMs: () => this.#delayMs(), loses: () => this.#loses() };
+    const weather = {
+      delayMs: () => this.#latencyMs + this.#delayMs(),
+      loses: () => this.#loses(),
+      discards: () => this.#isDiscarding,
+    };
     new Lane(from, to, { ...weather, isHeld: () => this.#isStalled });
     new Lane(to, from, { ...weather, isHeld: () => false });
     if (this.#isStalled) from.pause();

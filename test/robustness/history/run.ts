@@ -10,7 +10,7 @@ import { TestPostgres } from '../../support/postgres.ts';
 import { Calls, type Target, unary } from './calls.ts';
 import { doHarm, type Scene } from './faults.ts';
 import { QUOTA_BYTES } from './fill.ts';
-import { Network } from './network.ts';
+import { Network, type NetworkOptions } from './network.ts';
 import { hashOf, observe } from './observer.ts';
 import { Recorder } from './recorder.ts';
 import { doUpkeep } from './upkeep.ts';
@@ -31,10 +31,12 @@ const LAST_KEY = 'k2';
 const FLAGS = ['--experimental-watch-progress-notify-interval', '300ms'];
 /** The snapshot count is low enough that members need a snapshot after being down. */
 const STATE_FLAGS = ['--snapshot-count', '500', '--quota-backend-bytes', String(QUOTA_BYTES)];
+const LOCAL: NetworkOptions = { peerTls: false, latencyMs: 0 };
+const DISTANT: NetworkOptions = { peerTls: true, latencyMs: 5 };
 const ALL = { key: '\0', end: '\0', startRevision: 1, noPut: false, noDelete: false };
 
 export interface RunOptions {
-  /** Determines the faults, their targets and the clients' operations. */
+  /** Determines the faults, their targets and the clients' operations. An even seed adds peer TLS and latency. */
   seed: number;
   seconds: number;
   /** Extends the run until this many calls are acknowledged, which can be necessary on a busy machine. */
@@ -55,16 +57,12 @@ export async function runRealCluster(options: RunOptions): Promise<Run> {
   const { seed, engine } = options;
   const recorder = new Recorder(seed, engine);
   recorder.history.quotaBytes = QUOTA_BYTES;
-  const network = new Network(engine === 'raftdeck');
+  const network = new Network(seed % 2 === 0 ? DISTANT : LOCAL);
   const postgres = engine === 'database' && !ENGINE_URL ? await TestPostgres.start() : undefined;
-  const cluster = await TestCluster.prepare({
-    fastElections: true,
-    count: MEMBERS,
-    engine,
-    ...(engine === 'database'
-      ? { flags: FLAGS, ...(postgres && { postgres }) }
-      : { flags: [...FLAGS, ...STATE_FLAGS], advertisePeer: (url) => network.before(url) }),
-  });
+  const common = { fastElections: true, count: MEMBERS, engine };
+  const cluster = await (engine === 'database'
+    ? TestCluster.prepare({ ...common, flags: FLAGS, ...(postgres && { postgres }) })
+    : network.prepare({ ...common, flags: [...FLAGS, ...STATE_FLAGS] }));
   let failure: string | undefined;
   try {
     await cluster.start();

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../src-main/remote/testing/etcd.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
@@ -31,11 +31,11 @@ const gigabyteLine = () =>
 const doublingAliases = () =>
   Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join('');
 
-describe.skipIf(!hasEtcd)('keys import refuses', inFull, () => {
+describe('keys import refuses', inFull, () => {
   let etcd: TestMember;
   beforeAll(async () => {
     requireBuild();
-    etcd = await startMember('etcd');
+    etcd = await startMember(ANY_ENGINE);
   });
   afterAll(() => etcd?.dispose());
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { passes, until } from '../../src-main/base/testing/wait.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../src-main/remote/testing/etcd.ts';
 import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { BIN, type Exit, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
@@ -97,9 +97,9 @@ it('commands can read what another one prints, while no app is open', inFull, as
   expect(stdout).toBe(`${'x'.repeat(1_000)}\n`.repeat(11));
 });
 
-describe.runIf(hasEtcd)('an operation', inFull, () => {
+describe('an operation', inFull, () => {
   it('is cancelled by Ctrl-C or from another shell, and resumes', async () => {
-    const etcd = await startMember('etcd');
+    const etcd = await startMember(ANY_ENGINE);
     onTestFinished(() => etcd.dispose());
     const { dir, run } = await terminal({ ETCDCTL_ENDPOINTS: etcd.address });
     const entry = (i: number) => `${JSON.stringify({ key: `/a/${i}`, value: 'x'.repeat(500) })}\n`;

@@ -8,7 +8,7 @@ import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
 import { passes, until } from '../../src-main/base/testing/wait.ts';
 import { type ContractClient, clientOf } from '../../src-main/hosts/control/client.ts';
 import { ControlServer } from '../../src-main/hosts/control/server.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../src-main/remote/testing/etcd.ts';
 import type { App } from '../../src-main/services/app/app.ts';
 import { openApp } from '../../src-main/services/testing/client.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
@@ -66,10 +66,10 @@ async function killImport(...flags: string[]): Promise<void> {
   await writer.close();
 }
 
-describe.skipIf(!hasEtcd)('no copy of an imported file remains', inFull, () => {
+describe('no copy of an imported file remains', inFull, () => {
   beforeAll(async () => {
     requireBuild();
-    etcd = await startMember('etcd');
+    etcd = await startMember(ANY_ENGINE);
   });
   afterAll(() => etcd?.dispose());
   beforeEach(async () => {

@@ -5,17 +5,17 @@ import { until } from '../../base/testing/wait.ts';
 import type { SshQuestion } from '../../contract/clusters/ssh.ts';
 import { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
-import { hasEtcd } from '../testing/etcd.ts';
+import { ANY_ENGINE } from '../testing/etcd.ts';
 import { hasSshd, startSshd, type TestSshd } from '../testing/sshd.ts';
 import { Ssh } from './ssh.ts';
 import { SshTunnel } from './ssh-tunnel.ts';
 
-describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => {
+describe.skipIf(!hasSshd)('a cluster behind a host with SSH', () => {
   let etcd: TestMember;
   let sshd: TestSshd;
   const { PATH } = process.env;
   beforeAll(async () => {
-    [etcd, sshd] = await Promise.all([startMember('etcd'), startSshd()]);
+    [etcd, sshd] = await Promise.all([startMember(ANY_ENGINE), startSshd()]);
     process.env.PATH = sshd.path;
   });
   afterAll(async () => {

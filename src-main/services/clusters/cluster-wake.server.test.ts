@@ -4,7 +4,7 @@ import { systemClock } from '../../base/clock.ts';
 import { until } from '../../base/testing/wait.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { type WatchReport, WatchSubscription } from '../../remote/watch.ts';
 import { Cable } from '../testing/cable.ts';
 import { Cluster } from './cluster.ts';
@@ -14,8 +14,8 @@ const TRAITS = {
   ...{ color: null, group: null },
 };
 
-it.skipIf(!hasEtcd)('after a sleep a watch goes on at once, without a gap', async () => {
-  const etcd = await startMember('etcd');
+it('after a sleep a watch goes on at once, without a gap', async () => {
+  const etcd = await startMember(ANY_ENGINE);
   const cable = new Cable(etcd.clientUrl);
   // A keepalive ping would only detect the failure after an hour.
   const access = new Access({ keepAliveMs: 3_600_000 });
@@ -46,8 +46,8 @@ it.skipIf(!hasEtcd)('after a sleep a watch goes on at once, without a gap', asyn
   }
 });
 
-it.skipIf(!hasEtcd)('new connections are no change of the leader', async () => {
-  const etcd = await startMember('etcd');
+it('new connections are no change of the leader', async () => {
+  const etcd = await startMember(ANY_ENGINE);
   const profile = { id: 'far', endpoints: [etcd.clientUrl], access: new Access() };
   const times = { clock: systemClock, wallClockMs: Date.now };
   const cluster = Cluster.remote(profile, () => TRAITS, etcd.dir, times);

@@ -7,7 +7,7 @@ import type { DiffProgress } from '../../contract/diff/diff.ts';
 import { DIFF_KINDS } from '../../contract/diff/kinds.ts';
 import type { StreamInput } from '../../contract/streams.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
@@ -16,7 +16,7 @@ import { Comparison } from './comparison.ts';
 const filter = { kinds: [...DIFF_KINDS], text: '' };
 const selection = { filter, isAll: true, folders: [], indexes: [] };
 
-describe.runIf(hasEtcd)('a comparison', () => {
+describe('a comparison', () => {
   const dataDir = tempDir();
   const ids = { one: '', two: '', again: '' };
   let members: TestMember[];
@@ -25,7 +25,7 @@ describe.runIf(hasEtcd)('a comparison', () => {
   let app: App;
   let client: TestClient;
   beforeAll(async () => {
-    members = await Promise.all([startMember('etcd'), startMember('raftdeck')]);
+    members = await Promise.all([startMember(ANY_ENGINE), startMember('raftdeck')]);
     const [first, second] = members.map(({ address }) => `http://${address}`) as [string, string];
     [one, two] = [new EtcdClient(first), new EtcdClient(second)];
     app = await openApp(dataDir);

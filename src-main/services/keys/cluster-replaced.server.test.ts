@@ -5,7 +5,7 @@ import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import type { BulkProgress } from '../../contract/keys/bulk.ts';
 import type { ImportCheck } from '../../contract/keys/transfer.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { MAX_BULK_OPS } from './bulk/bulk-change.ts';
@@ -15,7 +15,7 @@ import { NO_END, RangeCursor } from './range-cursor.ts';
 const ALL = { key: Buffer.from([0]), rangeEnd: NO_END };
 const REPLACED = /restored or re-created during this operation/;
 
-describe.runIf(hasEtcd)('when the cluster is re-created', () => {
+describe('when the cluster is re-created', () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   const fill = async () => {
@@ -27,7 +27,7 @@ describe.runIf(hasEtcd)('when the cluster is re-created', () => {
     await server.start('--initial-cluster-token', token);
   }
   beforeEach(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterEach(async () => {

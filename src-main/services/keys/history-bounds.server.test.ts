@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { historyBounds } from './history-bounds.ts';
 
-describe.skipIf(!hasEtcd)('the bounds of the history', () => {
+describe('the bounds of the history', () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -5,7 +5,7 @@ import type { BulkProgress } from '../../contract/keys/bulk.ts';
 import { type KeyOperation, MAX_EDITS_KEPT } from '../../contract/keys/operations.ts';
 import { KVService } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { newFolder } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { BulkOperations } from './bulk/bulk-operations.ts';
@@ -41,9 +41,9 @@ async function remove(key: string): Promise<string | undefined> {
   return (await removeKeys({ etcd, bulk }, input)).undoId;
 }
 
-describe.skipIf(!hasEtcd)('undoing a change to one key', () => {
+describe('undoing a change to one key', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

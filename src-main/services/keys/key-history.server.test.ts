@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { PutRequest } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { keyDeletions, keyHistory } from './key-history.ts';
 
 let server: TestMember;
@@ -29,9 +29,9 @@ const del = async (key: string) => {
   return header?.revision ?? 0;
 };
 
-describe.skipIf(!hasEtcd)('the history of a key', () => {
+describe('the history of a key', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

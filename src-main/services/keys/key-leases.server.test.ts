@@ -4,7 +4,7 @@ import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '../../contr
 import { type RangeRequest, RangeRequest_SortTarget } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
@@ -42,9 +42,9 @@ const names = (rows: readonly { key: Uint8Array; lease: string | null }[]) =>
 const leased = async () =>
   (await etcd.range(ALL)).kvs.filter((kv) => kv.lease === lease).map((kv) => `${kv.key}`);
 
-describe.skipIf(!hasEtcd)('leases of keys that are read without their values', () => {
+describe('leases of keys that are read without their values', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new NewerEtcd([server.clientUrl]);
     lease = (await etcd.leaseGrant({ ID: 0n, TTL: 600 })).ID;
   });

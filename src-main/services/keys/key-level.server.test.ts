@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { creations } from '../testing/bulk.ts';
 import { runBulk } from './bulk/bulk-runner.ts';
 import { keyLevel } from './key-level.ts';
@@ -59,9 +59,9 @@ async function level(prefix: string | Buffer, ask: Ask = {}): Promise<string[]> 
   return names;
 }
 
-describe.skipIf(!hasEtcd)('a level of the key space', () => {
+describe('a level of the key space', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import type { ImportCheck } from '../../contract/keys/transfer.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { runBulk } from './bulk/bulk-runner.ts';
@@ -16,10 +16,10 @@ const LARGE = 'x'.repeat(3 * 1024 * 1024);
 let server: TestMember;
 let etcd: EtcdConnection;
 
-describe.skipIf(!hasEtcd)('a server with limits of its own', () => {
+describe('a server with limits of its own', () => {
   beforeAll(async () => {
     const args = ['--max-txn-ops', '20', '--max-request-bytes', '4194304'];
-    server = await startMember('etcd', args);
+    server = await startMember(ANY_ENGINE, args);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { KeyLookup } from './key-lookup.ts';
 
 const KEYS = 3_000;
 const AT_ONCE = 100;
 
-describe.skipIf(!hasEtcd)('keys looked up by their names', () => {
+describe('keys looked up by their names', () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   let ranges = 0;
   const name = (i: number) => `/k/${String(i).padStart(6, '0')}`;
 
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
     for (let at = 0; at < KEYS; at += AT_ONCE) {
       const success = Array.from({ length: AT_ONCE }, (_, i) => {

@@ -3,7 +3,7 @@ import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { MAX_SEARCH_HITS, type SearchProgress } from '../../contract/keys/search.ts';
 import { PutRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
 import { previewKeys } from './key-previews.ts';
@@ -43,9 +43,9 @@ async function search(wanted: KeySearch | KeySort, reader: RangeReader = etcd) {
   return { reports, hits, names, last: reports.at(-1) };
 }
 
-describe.skipIf(!hasEtcd)('a search through keys', () => {
+describe('a search through keys', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
     const kinds = ['alpha', 'Beta', 'gamma'];
     await puts(6_000, (i) => [

@@ -5,7 +5,7 @@ import { MAX_TRASH } from '../../contract/keys/trash.ts';
 import { PutRequest, type RequestOp, type WatchResponse } from '../../proto/etcd/rpc.ts';
 import type { EndpointChannel } from '../../remote/channel.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { keyTrash } from './key-trash.ts';
 
@@ -23,9 +23,9 @@ const del = async (key: string, rangeEnd = '') => {
   return (await etcd.deleteRange(range)).header?.revision ?? 0;
 };
 
-describe.skipIf(!hasEtcd)('keys that were deleted', () => {
+describe('keys that were deleted', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { getKey, putKey } from './keys.ts';
 
 const clusterId = 'c';
 
-describe.skipIf(!hasEtcd)('an edit that started before the cluster was restored', () => {
+describe('an edit that started before the cluster was restored', () => {
   let lives: TestMember[];
   let before: EtcdConnection;
   let after: EtcdConnection;
 
   beforeAll(async () => {
-    lives = await Promise.all([startMember('etcd'), startMember('etcd')]);
+    lives = await Promise.all([startMember(ANY_ENGINE), startMember(ANY_ENGINE)]);
     [before, after] = lives.map((life) => new EtcdConnection([life.clientUrl])) as [
       EtcdConnection,
       EtcdConnection,

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { addSampleKeys } from './sample-keys.ts';
 
 const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
@@ -9,9 +9,9 @@ const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
 let server: TestMember;
 let etcd: EtcdConnection;
 
-describe.skipIf(!hasEtcd)('sample keys', () => {
+describe('sample keys', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -5,13 +5,13 @@ import { systemClock } from '../../base/clock.ts';
 import type { OrphanCheck } from '../../contract/leases/leases.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { LeaseInspector } from './leases.ts';
 
-describe.skipIf(!hasEtcd)('many leases', inFull, () => {
+describe('many leases', inFull, () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   let leases: LeaseInspector;
@@ -23,7 +23,7 @@ describe.skipIf(!hasEtcd)('many leases', inFull, () => {
   };
 
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
     leases = new LeaseInspector(etcd, systemClock);
   });

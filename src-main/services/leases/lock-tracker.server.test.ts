@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vites
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { LockTracker } from './lock-tracker.ts';
 
@@ -30,9 +30,9 @@ async function update(): Promise<Record<string, string[]>> {
   );
 }
 
-describe.skipIf(!hasEtcd)('the lock tracker', () => {
+describe('the lock tracker', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startMember } from '../../../test/support/cluster.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
 import { ENCRYPTION_CONFIGURATION } from './testing/secrets.ts';
 
-it.skipIf(!hasEtcd)('keeps schemas across a restart, but not decryption keys', async () => {
+it('keeps schemas across a restart, but not decryption keys', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-values-'));
-  const etcd = await startMember('etcd');
+  const etcd = await startMember(ANY_ENGINE);
   let app = await openApp(dir);
   onTestFinished(async () => {
     await app.close();

@@ -5,7 +5,7 @@ import { until } from '../../../base/testing/wait.ts';
 import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { creations, newBulk } from '../../testing/bulk.ts';
 import { Cable } from '../../testing/cable.ts';
@@ -95,10 +95,10 @@ const run = async (action: BulkAction) => {
 const undo = (id: string, onItem?: (item: BulkProgress) => void) =>
   last((sink) => bulk.undo({ id }, sink), onItem);
 
-describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
+describe('an operation on many keys that is disturbed', () => {
   let before: Record<string, string>;
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new ShakyConnection([server.clientUrl]);
   });
   afterAll(async () => {

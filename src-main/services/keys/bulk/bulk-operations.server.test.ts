@@ -7,7 +7,7 @@ import type {
   BulkScope,
 } from '../../../contract/keys/bulk.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { newBulk } from '../../testing/bulk.ts';
@@ -72,9 +72,9 @@ async function undo(id: string): Promise<BulkProgress> {
   return (await gather<BulkProgress>((sink) => bulk.undo({ id }, sink))).at(-1) as BulkProgress;
 }
 
-describe.skipIf(!hasEtcd)('operations on many keys', () => {
+describe('operations on many keys', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

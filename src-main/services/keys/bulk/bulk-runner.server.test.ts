@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { type BulkChange, type BulkStep, MAX_BULK_BYTES, MAX_BULK_OPS } from './bulk-change.ts';
 import {
@@ -47,9 +47,9 @@ const run = (steps: Iterable<BulkStep>, options: BulkOptions = {}) =>
   runBulk(etcd, steps, { journal, ...options });
 const undo = (): Promise<RunProgress> => runBulk(etcd, undoSteps(journal));
 
-describe.skipIf(!hasEtcd)('bulk changes', () => {
+describe('bulk changes', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

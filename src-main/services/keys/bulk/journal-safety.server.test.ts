@@ -6,7 +6,7 @@ import { startMember, type TestMember } from '../../../../test/support/cluster.t
 import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation } from '../../../contract/keys/operations.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
 import { RecordFile } from '../../shared/record-file.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
@@ -59,9 +59,9 @@ async function recreate(token = 'etcd-cluster'): Promise<void> {
   await server.start();
 }
 
-describe.skipIf(!hasEtcd)('the journal of an operation', () => {
+describe('the journal of an operation', () => {
   beforeAll(async () => {
-    server = await startMember('etcd', ['--heartbeat-interval=20', '--election-timeout=100']);
+    server = await startMember(ANY_ENGINE, ['--heartbeat-interval=20', '--election-timeout=100']);
   });
   afterAll(() => server?.dispose());
   beforeEach(async () => {

@@ -7,7 +7,7 @@ import type { BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { ExportFormat } from '../../../contract/keys/file-formats.ts';
 import type { ImportCheck } from '../../../contract/keys/transfer.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
 import { newBulk, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
 import { keyWriter } from '../files/write-keys.ts';
@@ -66,7 +66,7 @@ it('a file that could not be taken is told, and the next one is taken', async ()
   expect(readFileSync((await staging.read(next)).path, 'utf8')).toBe('{"key":"x","value":"y"}\n');
 });
 
-describe.skipIf(!hasEtcd)('keys to a file and back', () => {
+describe('keys to a file and back', () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   let bulk: BulkOperations;
@@ -99,7 +99,7 @@ describe.skipIf(!hasEtcd)('keys to a file and back', () => {
   ) => lastItem<BulkProgress>((sink) => bulk.runImport({ id, overwrite, except, revision }, sink));
 
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

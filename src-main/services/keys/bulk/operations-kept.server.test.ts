@@ -5,7 +5,7 @@ import { until } from '../../../base/testing/wait.ts';
 import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
 import type { StreamSink } from '../../session/stream.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
@@ -52,9 +52,9 @@ async function killedAfter(transactions: number, action: BulkAction): Promise<Ke
   return (await list())[0] as KeyOperation;
 }
 
-describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
+describe('an operation on many keys that was cut off', () => {
   beforeAll(async () => {
-    server = await startMember('etcd');
+    server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {
@@ -192,7 +192,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
 
   it('is put away, and is not done to another cluster behind the same address', async () => {
     const { id } = await killedAfter(1, { kind: 'delete' });
-    const other = await startMember('etcd');
+    const other = await startMember(ANY_ENGINE);
     const moved = new EtcdConnection([other.clientUrl]);
     const elsewhere = new BulkOperations(moved, folder);
     const goOn = lastItem<BulkProgress>((sink) => elsewhere.resume({ id }, sink));

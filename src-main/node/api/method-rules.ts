@@ -76,6 +76,12 @@ const RULES: Readonly<Record<string, MethodRule>> = {
   // A hash reveals less than a snapshot, and shows which survivor to take it from.
   '/etcdserverpb.Maintenance/Hash': { callers: 'root', needs: 'barrierOrNoUsers' },
   '/etcdserverpb.Maintenance/HashKV': { callers: 'root', needs: 'barrierOrNoUsers' },
+  // A full disk may be why the quorum is lost, and defragmenting neither reveals nor changes a key.
+  '/etcdserverpb.Maintenance/Defragment': {
+    callers: 'root',
+    needs: 'catchUp',
+    acceptsStale: () => true,
+  },
   '/etcdserverpb.Auth/Authenticate': { callers: 'anybody', needs: 'catchUp' },
   // Needs no login, but an invalid token is an error.
   '/etcdserverpb.Auth/AuthStatus': { callers: 'keys', needs: 'barrier' },

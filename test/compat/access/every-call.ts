@@ -27,13 +27,13 @@ const METHODS: Readonly<Record<Kind, string>> = {
   probe: 'Health/Check Health/Watch',
   status: 'Maintenance/Status',
   login: 'Auth/Authenticate Auth/AuthStatus',
-  stale: 'Inspect/Raft FaultLab/Get FaultLab/Set',
+  stale: 'Maintenance/Defragment Inspect/Raft FaultLab/Get FaultLab/Set',
   running: '',
   open: 'Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV Lease/LeaseLeases Watch/Watch',
   current: `KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact
     Lease/LeaseGrant Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseTimeToLive
     Cluster/MemberAdd Cluster/MemberRemove Cluster/MemberUpdate Cluster/MemberPromote Cluster/MemberList
-    Maintenance/Alarm Maintenance/Defragment Maintenance/MoveLeader
+    Maintenance/Alarm Maintenance/MoveLeader
     Maintenance/Downgrade FaultLab/Step Auth/AuthEnable Auth/AuthDisable
     Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole
     Auth/RoleAdd Auth/RoleGet Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission

@@ -269,7 +269,7 @@ test.runIf(NEW_ETCD)('etcd 3.7 without a quorum differs as the manual says', inF
   const calls = CALLS.filter(({ path }) => path !== undefined && !path.includes('raftdeck'));
   // etcd also counts a transaction that only compares as serializable.
   const isLocal = ({ kind, name }: Call) =>
-    !['current', 'login'].includes(kind) || /Defragment|Txn comparing/.test(name);
+    !['current', 'login'].includes(kind) || /Txn comparing/.test(name);
   const allowed = async (some: readonly Call[], ms: number) =>
     (await decided(member, some, {}, ms)).flatMap(({ name, outcome }) =>
       outcome === 'ok' ? [name] : [],

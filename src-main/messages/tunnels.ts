@@ -23,6 +23,14 @@ export const tunnelMessage = defineMessages('tunnels', {
     en: 'Check that the proxy is running. To bypass a proxy from the environment, add the host to no_proxy.',
     zh: '请确认代理正在运行。如需绕过环境变量中的代理，请将主机加入 no_proxy。',
   },
+  bothRoutesFailed: {
+    en: 'the direct connection failed ({direct}), and {proxied}',
+    zh: '直接连接失败（{direct}），且{proxied}',
+  },
+  bothRoutesFailedHint: {
+    en: 'Check that the server is running at this address. If it needs a proxy, check {variable}.',
+    zh: '请确认服务器正在该地址上运行。如果需要代理，请检查 {variable}。',
+  },
   invalidProxy: { en: '"{text}" is not a proxy URL', zh: '“{text}”不是有效的代理 URL' },
   invalidProxyHint: {
     en: 'Use http://host:port or socks5://host:port.',

@@ -3,9 +3,9 @@ import type { Disposable } from '../base/disposable.ts';
 import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback } from './endpoint.ts';
+import { tunnelThrough } from './fallback-tunnel.ts';
 import { PortForwarder } from './port-forwarder.ts';
 import { environmentProxy } from './proxy-env.ts';
-import { ProxyTunnel } from './proxy-tunnel.ts';
 import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls-material.ts';
 import type { Tunnel } from './tunnel.ts';
 
@@ -55,7 +55,7 @@ export class Access implements Disposable {
     if (proxy === null) return null;
     const known = this.#proxies.get(proxy.url);
     if (known !== undefined) return known;
-    const forwarder = new PortForwarder(new ProxyTunnel(proxy.url, proxy.variable));
+    const forwarder = new PortForwarder(tunnelThrough(proxy, this.clock));
     this.#proxies.set(proxy.url, forwarder);
     return forwarder;
   }

@@ -11,10 +11,19 @@ it('names the variable that the proxy comes from', () => {
   ).toEqual({
     url: 'http://box:3128',
     variable: 'HTTPS_PROXY',
+    isFallback: false,
   });
-  const ignored = { ALL_PROXY: 'socks5://box', HTTP_PROXY: 'http://box', HTTPS_PROXY: ' ' };
-  expect(environmentProxy('etcd:2379', ignored)).toBeNull();
-  expect(environmentProxy('api:8080', ignored, 'HTTP_PROXY')?.url).toBe('http://box');
+  const others = { ALL_PROXY: 'socks5://box', HTTP_PROXY: 'http://box', HTTPS_PROXY: ' ' };
+  expect(environmentProxy('etcd:2379', others)).toMatchObject({
+    variable: 'HTTP_PROXY',
+    isFallback: true,
+  });
+  expect(environmentProxy('etcd:2379', { all_proxy: 'socks5://box' })?.isFallback).toBe(true);
+  expect(environmentProxy('etcd:2379', { grpc_proxy: 'box', no_grpc_proxy: 'etcd' })).toBeNull();
+  expect(environmentProxy('api:8080', others, 'HTTP_PROXY')).toMatchObject({
+    url: 'http://box',
+    isFallback: false,
+  });
 });
 
 it.each([

@@ -6,7 +6,12 @@ export interface EnvironmentProxy {
   url: string;
   /** The variable that sets the proxy, for error messages. */
   variable: string;
+  /** The proxy applies only if a direct connection fails. */
+  isFallback: boolean;
 }
+
+/** The variables to try if Go's is unset, in the order in which Raftdeck 0.2.0 read them. */
+const FALLBACKS = ['GRPC_PROXY', 'HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'];
 
 /** Returns the proxy for a host:port, or null if none applies. gRPC uses HTTPS_PROXY even without TLS. */
 export function environmentProxy(
@@ -14,12 +19,15 @@ export function environmentProxy(
   env: NodeJS.ProcessEnv = process.env,
   variable: 'HTTPS_PROXY' | 'HTTP_PROXY' = 'HTTPS_PROXY',
 ): EnvironmentProxy | null {
-  const found = readVariable(variable, env);
+  const standard = readVariable(variable, env);
+  const found = standard ?? FALLBACKS.map((name) => readVariable(name, env)).find(Boolean);
   if (found === undefined) return null;
-  const exceptions = readVariable('NO_PROXY', env);
+  const isFallback = standard === undefined;
+  const exceptions =
+    (isFallback && readVariable('NO_GRPC_PROXY', env)) || readVariable('NO_PROXY', env);
   if (exceptions !== undefined && isExcepted(address, exceptions.value)) return null;
   const { name, value } = found;
-  return { url: value.includes('://') ? value : `http://${value}`, variable: name };
+  return { url: value.includes('://') ? value : `http://${value}`, variable: name, isFallback };
 }
 
 function readVariable(

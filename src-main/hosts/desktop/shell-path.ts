@@ -15,7 +15,7 @@ const QUIET = { TERM: 'dumb', DISABLE_AUTO_UPDATE: 'true', ZSH_TMUX_AUTOSTART: '
 
 /** The variables of kubectl and its credential plugins, of proxies and of trust stores. */
 const IMPORTED =
-  /^((KUBE|AWS_|AZURE_|AAD_|CLOUDSDK_|GOOGLE_|USE_GKE_|OCI_|TELEPORT_|VAULT_|SSL_CERT_)\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS)$/i;
+  /^((KUBE|AWS_|AZURE_|AAD_|CLOUDSDK_|GOOGLE_|USE_GKE_|OCI_|TELEPORT_|VAULT_|SSL_CERT_)\w+|(HTTPS?|ALL|GRPC|NO|NO_GRPC)_PROXY|NODE_EXTRA_CA_CERTS)$/i;
 
 /** Every shell sets SHLVL, so its absence means that the app was not started from a terminal. */
 export function lacksShellPath(platform: NodeJS.Platform, env: NodeJS.ProcessEnv): boolean {

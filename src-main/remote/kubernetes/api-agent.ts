@@ -4,6 +4,7 @@ import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { isLoopback } from '../endpoint.ts';
+import { tunnelThrough } from '../fallback-tunnel.ts';
 import { environmentProxy } from '../proxy-env.ts';
 import { ProxyTunnel } from '../proxy-tunnel.ts';
 import { clientTlsContext } from '../tls-context.ts';
@@ -65,5 +66,5 @@ function proxyTo(server: URL, port: number, given: string | null | undefined): T
     process.env,
     server.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY',
   );
-  return found === null ? null : new ProxyTunnel(found.url, found.variable);
+  return found === null ? null : tunnelThrough(found);
 }

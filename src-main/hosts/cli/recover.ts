@@ -10,7 +10,7 @@ import { findLocal, overviewWhere, waitForLeader } from './cluster-state.ts';
 import { type CommonOptions, printStatus } from './clusters.ts';
 import { withDataFolder } from './data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
-import { rejectCredentials } from './security.ts';
+import { requireOwner } from './security.ts';
 
 export interface RecoverOptions extends CommonOptions {
   node?: string;
@@ -26,7 +26,7 @@ export async function recoverCluster(
   const recovered = await withDataFolder(options, async (client) => {
     const cluster = await findLocal(client, wanted);
     const { id } = cluster;
-    rejectCredentials(cluster);
+    await requireOwner(client, cluster);
     const overview = await overviewWhere(client, id, SURVIVORS_TIMEOUT_MS, areSurvivorsKnown);
     const { nodes } = overview;
     const running = survivors(nodes).map(({ name }) => name);

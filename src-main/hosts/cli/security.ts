@@ -1,10 +1,13 @@
 /** Implements `raftdeck clusters secure` and `unsecure`. */
 import type { ConnectedProgram } from '../../contract/clusters/local.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import type { ContractClient } from '../control/client.ts';
 import { findLocal, waitForLeader } from './cluster-state.ts';
 import { type CommonOptions, printStatus } from './clusters.ts';
 import { withDataFolder } from './data-folder.ts';
-import { credentialsOf } from './keys/credentials.ts';
+import { type Credentials, credentialsOf } from './keys/credentials.ts';
+import { applicableEnv, isAnonymous } from './keys/inherited.ts';
+import { mergedAccess, testLogin } from './keys/saved-access.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
 
 export interface SecureOptions extends CommonOptions {
@@ -21,7 +24,7 @@ export async function setSecure(
   const overview = await withDataFolder(options, async (client) => {
     const cluster = await findLocal(client, wanted);
     const { id } = cluster;
-    rejectCredentials(cluster);
+    await requireOwner(client, cluster);
     if (options.yes !== true) {
       const programs = await client.call('clusters.programs', { clusterId: id });
       const effect = isSecure
@@ -37,15 +40,30 @@ export async function setSecure(
   return EXIT_OK;
 }
 
-/** These commands act as the app, so they cannot honor another user or client certificate. */
-export function rejectCredentials({ id, certificates }: ClusterSummary): void {
-  const { user, cert } = credentialsOf({}, process.env);
+/** These commands act as the app, so a login in the environment must be valid and have the root role. Throws UsageError. */
+export async function requireOwner(client: ContractClient, cluster: ClusterSummary): Promise<void> {
+  if (isAnonymous(cluster)) return;
+  const { id, certificates, endpoints } = cluster;
+  const given = credentialsOf({}, applicableEnv(process.env, {}, endpoints, cluster));
+  const { user, cert } = given;
   const isOtherCertificate = cert?.kind === 'file' && cert.path !== certificates?.client;
-  if (user === undefined && !isOtherCertificate) return;
+  if (user === undefined ? !isOtherCertificate : await isRoot(client, cluster, given)) return;
   throw new UsageError(
-    `this command acts as the owner of ${id} and cannot use the credentials in the environment`,
+    `this command acts as the owner of ${id}, and cannot confirm that the credentials in the environment have the root role`,
     'unset ETCDCTL_USER, ETCDCTL_PASSWORD, ETCDCTL_CERT and ETCDCTL_KEY',
   );
+}
+
+async function isRoot(
+  client: ContractClient,
+  cluster: ClusterSummary,
+  given: Credentials,
+): Promise<boolean> {
+  const loginOnly = { ...given, ca: undefined, cert: undefined, key: undefined };
+  const login = await testLogin(client, cluster.id, await mergedAccess(client, cluster, loginOnly));
+  if (login !== 'accepted') return login === 'authOff';
+  const { users } = await client.call('users.table', { clusterId: cluster.id });
+  return users.some(({ name, roles }) => name === given.user?.name && roles.includes('root'));
 }
 
 function connectedText(programs: readonly ConnectedProgram[] | null): string {

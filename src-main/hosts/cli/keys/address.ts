@@ -3,7 +3,7 @@ import { readAddress } from '../../../contract/clusters/address.ts';
 import { discover, type LookUp } from '../../../remote/discovery.ts';
 import { parseEndpoint } from '../../../remote/endpoint.ts';
 import { UsageError } from '../output.ts';
-import { booleanOf, type CredentialFlags, credentialsOf, hasCertificates } from './credentials.ts';
+import { booleanOf, type CredentialFlags } from './credentials.ts';
 
 export interface AddressFlags extends CredentialFlags {
   endpoints?: string;
@@ -31,7 +31,7 @@ export async function addressOf(
   // As in etcdctl, an address without a scheme uses TLS if there are certificates.
   const isSecure =
     booleanOf(env, 'ETCDCTL_INSECURE_TRANSPORT') === false ||
-    hasCertificates(credentialsOf(flags, env));
+    Boolean(flags.cacert || flags.cert || env.ETCDCTL_CACERT || env.ETCDCTL_CERT);
   const typed = given.map((text) => (isSecure && !text.includes('://') ? `https://${text}` : text));
   const urlOf = (text: string) => parseEndpoint(text).url;
   return {

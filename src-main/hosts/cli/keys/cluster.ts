@@ -20,6 +20,7 @@ import {
   tlsOf,
 } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';
+import { applicableEnv } from './inherited.ts';
 import { warnBeforeWrites } from './kubernetes-warning.ts';
 import {
   addressFolder,
@@ -128,7 +129,10 @@ async function onSaved<T>(
 ): Promise<Rest<T>> {
   const { flags, output } = command;
   const { id, name, product } = cluster;
-  const given = product === undefined ? etcdCredentials(flags) : storeCredentials(product, flags);
+  const given =
+    product === undefined
+      ? etcdCredentials(flags, cluster.endpoints, cluster)
+      : storeCredentials(product, flags);
   flags.onSaved?.(id);
   const word = shellQuote(flags.cluster ?? id) + dataDirArgument(flags);
   const endpoints = can(cluster, 'processes')
@@ -163,8 +167,7 @@ function atAddresses<T>(
   command: Command<T>,
 ): Promise<T> {
   const { flags } = command;
-  const given = etcdCredentials(flags);
-  requireTls(given, endpoints);
+  const given = etcdCredentials(flags, endpoints);
   const access = { endpoints, tls: tlsOf(given), user: given.user };
   const named = flags.endpoints === undefined ? '' : ` --endpoints ${shellQuote(flags.endpoints)}`;
   const again = named + dataDirArgument(flags) + credentialArguments(flags, given);
@@ -192,8 +195,13 @@ function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): 
   return work(target).catch(explain).finally(report);
 }
 
-function etcdCredentials(flags: ClusterFlags): Credentials {
-  return credentialsOf(flags, flags.env ?? process.env);
+function etcdCredentials(
+  flags: ClusterFlags,
+  endpoints: readonly string[],
+  saved?: ClusterSummary,
+): Credentials {
+  requireTls(flags, endpoints);
+  return credentialsOf(flags, applicableEnv(flags.env ?? process.env, flags, endpoints, saved));
 }
 
 function dataDirArgument({ dataDir }: ClusterFlags): string {

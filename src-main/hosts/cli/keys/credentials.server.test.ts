@@ -166,10 +166,11 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
       await app.client.call('users.goOnAsRoot', { clusterId: id });
       expect(await put('/secret/x', files(client))).toMatchObject({ code: 0 });
       expect(await put('/secret/x', files(program))).toMatchObject({ code: 1 });
-      const unsecure = await run(['clusters', 'unsecure', id, '--yes'], {
-        ETCDCTL_USER: 'nobody:wrong',
-      });
-      expect(unsecure).toMatchObject({ code: 2 });
+      const codes = { 'root:wrong': 2, 'somebody:word': 2, 'root:secret': 0 };
+      for (const [ETCDCTL_USER, code] of Object.entries(codes)) {
+        const unsecure = await run(['clusters', 'unsecure', id, '--yes'], { ETCDCTL_USER });
+        expect(unsecure, ETCDCTL_USER).toMatchObject({ code });
+      }
     },
   );
 
@@ -201,13 +202,12 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     [['--user', ':secret'], {}],
     [['--user', 'root'], { ETCDCTL_PASSWORD: '' }],
     [['--user', 'root', '--password', ''], {}],
-    [[], { ETCDCTL_PASSWORD: 'secret' }],
-    [[], { ETCDCTL_AUTH_JWT_TOKEN: 'token' }],
+    [['--password', 'secret'], {}],
+    [[], { ETCDCTL_USER: 'somebody' }],
     [['--cacert', ''], {}],
-    [[], { ETCDCTL_KEY: 'key.pem' }],
-    [[], { ETCDCTL_CERT: 'cert.pem' }],
-    [[], { ETCDCTL_CACERT: 'ca.pem' }],
-    [[], { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: 'yes' }],
+    [['--key', 'key.pem'], {}],
+    [['--cert', 'cert.pem'], {}],
+    [['--cacert', 'ca.pem'], {}],
   ])('are rejected if they cannot be used: %j %j', async (flags, env) => {
     for (const target of [
       ['--cluster', 'saved'],
@@ -216,6 +216,20 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
       expect(await put('k', [...target, ...flags], env)).toMatchObject({ code: 2 });
     }
   });
+
+  it.each<[Variables, number]>([
+    [{ ETCDCTL_CACERT: 'ca.pem', ETCDCTL_KEY: 'key.pem' }, 0],
+    [{ ETCDCTL_PASSWORD: 'other' }, 0],
+    [{ ETCDCTL_USER: 'root' }, 0],
+    [{ ETCDCTL_AUTH_JWT_TOKEN: 'token' }, 2],
+  ])(
+    'are ignored if they cannot apply, unless they name another identity: %j',
+    async (env, code) => {
+      const login = { clusterId: saved.id, name: 'root', password: 'secret' };
+      await app.client.call('users.logIn', login);
+      expect(await put('k', ['--cluster', 'saved'], env)).toMatchObject({ code });
+    },
+  );
 
   it('are rejected in a URL, without being printed', async () => {
     const { code, stderr } = await put('k', [

@@ -75,7 +75,7 @@ export function booleanOf(env: NodeJS.ProcessEnv, name: string): boolean | undef
   throw new UsageError(`${name} is "${text}", which is not a boolean`, 'set it to true or false');
 }
 
-export function hasCertificates({ ca, cert }: Credentials): boolean {
+function hasCertificates({ ca, cert }: Credentials): boolean {
   return ca !== undefined || cert !== undefined;
 }
 
@@ -86,13 +86,13 @@ export function tlsOf(given: Credentials): AccessInput['tls'] {
   return { ca, cert, key, passphrase, skipVerify };
 }
 
-/** Throws UsageError if a plain-text endpoint would ignore the given certificates. */
-export function requireTls(given: Credentials, endpoints: readonly string[]): void {
+/** Throws UsageError if a plain-text endpoint would ignore the certificates in the flags. */
+export function requireTls({ cacert, cert }: CredentialFlags, endpoints: readonly string[]): void {
   const plain = endpoints.find((url) => !url.startsWith('https://'));
-  if (plain === undefined || !hasCertificates(given)) return;
+  if (plain === undefined || !(cacert || cert)) return;
   throw new UsageError(
     `certificates were given, but ${plain} does not use TLS`,
-    'use an https:// address, or remove --cacert, --cert, --key and their ETCDCTL_ variables',
+    'use an https:// address, or remove --cacert, --cert and --key',
   );
 }
 

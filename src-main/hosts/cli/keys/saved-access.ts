@@ -8,7 +8,7 @@ import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { type Output, UsageError } from '../output.ts';
-import { type Credentials, type Login, requireTls, tlsOf } from './credentials.ts';
+import { type Credentials, type Login, tlsOf } from './credentials.ts';
 
 export interface AccessRequest {
   client: ContractClient;
@@ -29,7 +29,6 @@ export async function separateAccess(request: AccessRequest): Promise<AccessInpu
   const { client, cluster, given, isOwn } = request;
   const { user } = given;
   if (cluster.product !== undefined) return storeAccess(request);
-  requireTls(given, cluster.endpoints);
   const access = await mergedAccess(client, cluster, given);
   if (isSameTls(cluster, given)) {
     if (user !== undefined && (await canShareLogin(request, access, user))) return null;
@@ -150,7 +149,7 @@ function skipsVerification({ skipVerify, ca }: Credentials, saved: boolean): boo
 }
 
 /** Returns the saved route and TLS settings, with each given credential in place of the saved one. */
-async function mergedAccess(
+export async function mergedAccess(
   client: ContractClient,
   cluster: ClusterSummary,
   given: Credentials,

@@ -31,8 +31,28 @@ export const importsMessage = defineMessages('imports', {
     en: 'the file has too many keys to check at once; split it',
     zh: '文件中的键太多，无法一次检查，请拆分文件',
   },
+  otherReading: {
+    en: 'The file also fits another format, which gives different keys or values: {others}.',
+    zh: '该文件也符合另一种格式，按其读取会得到不同的键或值：{others}。',
+  },
+  mayBeKeysOnly: {
+    en: 'The file may list keys without their values, as etcdctl get --keys-only does, so it can only create keys.',
+    zh: '该文件可能只有键而没有值（如 etcdctl get --keys-only 的输出），因此只能用于创建键。',
+  },
+  mayBeError: {
+    en: 'The file may be an error response, so it can only create keys unless you choose its format.',
+    zh: '该文件可能是错误响应，因此除非指定其格式，否则只能用于创建键。',
+  },
 
   // Errors
+  createOnly: {
+    en: 'this file can only create keys, but it would overwrite existing values; nothing was written',
+    zh: '该文件只能用于创建键，但导入会覆盖现有的值；未写入任何内容',
+  },
+  createOnlyHint: {
+    en: 'Keep the existing values, or import a file that states each value, such as a Raftdeck export.',
+    zh: '请保留现有的值，或导入明确给出每个值的文件，例如 Raftdeck 导出的文件。',
+  },
   noKeys: { en: 'the file contains no keys', zh: '文件中没有键' },
   unknownEncoding: {
     en: 'the file is not valid UTF-8; choose its encoding (--encoding), or save it as UTF-8',

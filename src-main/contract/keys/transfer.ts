@@ -136,6 +136,8 @@ export interface ImportedFile {
   warnings: string[];
   /** The number of keys that had a lease. They would become permanent. */
   leased: number;
+  /** The file may be the result of a mistake, which a warning names. An import that would overwrite a value fails. */
+  isCreateOnly?: boolean;
 }
 
 export interface ImportCheck {

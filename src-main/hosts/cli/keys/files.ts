@@ -9,6 +9,7 @@ import {
   type ImportedFile,
   MAX_IMPORT_CHUNK_BYTES,
 } from '../../../contract/keys/transfer.ts';
+import { importsMessage } from '../../../messages/imports.ts';
 import { explainFullDisk, writeAt } from '../../../services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
@@ -91,14 +92,23 @@ async function importStaged(
     output,
   );
   // An ambiguous file may have keys in another format.
-  if (check.total === 0 && !check.file?.choices.length && !check.file?.leased) throw noKeys(check);
-  if (check.file !== null)
+  const isEmpty = check.total === 0 && !check.file?.choices.length && !check.file?.leased;
+  if (isEmpty && check.faultCount > 0) throw noValidKeys(check);
+  if (isEmpty) output.err('Warning: the input contains no keys.\n');
+  else if (check.file !== null)
     output.err(`${[describeFormat(check.file), ...notesOn(check.file, flags)].join('\n')}\n`);
   if (check.faultCount > 0) {
     if (!skipFaults) throw invalidFile(check);
     output.err(`Skipped: ${errorsOf(check)}\n`);
   }
   if (flags.dryRun === true) {
+    const overwrites = overwrite
+      ? check.changes - except.length
+      : Math.min(check.kept, except.length);
+    if (check.file?.isCreateOnly && overwrites > 0) {
+      const hint = importsMessage('createOnlyHint');
+      throw new CodedError('InvalidArgument', importsMessage('createOnly'), { hint });
+    }
     output.out(flags.json === true ? jsonLine(planJson(check)) : planText(check, flags));
     return EXIT_OK;
   }
@@ -108,9 +118,8 @@ async function importStaged(
   const chosen = overwrite ? 0 : except.length;
   const kept = Math.max(0, check.kept - chosen);
   if (kept > 0) {
-    output.err(
-      `Skipped ${countKeys(kept)} with a different existing value. Add --overwrite to replace existing values.\n`,
-    );
+    const advice = check.file?.isCreateOnly ? '' : ' Add --overwrite to replace existing values.';
+    output.err(`Skipped ${countKeys(kept)} with a different existing value.${advice}\n`);
   }
   const plan: OperationPlan = { total: adds + changes + chosen, places: 1, done: 'written', kept };
   return runOperation(target, 'keys.importRun', { ...input, fileName }, plan, flags, output);
@@ -128,10 +137,9 @@ function unreadable(error: unknown): never {
   throw new CodedError('FileUnreadable', errorMessage(error));
 }
 
-function noKeys(check: ImportCheck): CodedError {
-  const message = check.faultCount > 0 ? errorsOf(check) : 'the input contains no keys';
+function noValidKeys(check: ImportCheck): CodedError {
   const hint = 'nothing was written; check the file, or the command that produced it';
-  return new CodedError('InvalidArgument', message, { hint });
+  return new CodedError('InvalidArgument', errorsOf(check), { hint });
 }
 
 const FORMATS: Readonly<Record<ImportFormat, string>> = {

@@ -231,14 +231,21 @@ describe.runIf(hasEtcd)('bulk operations', () => {
     }
   });
 
-  it('imports nothing from a file without keys or without values', async () => {
+  it('overwrites nothing from a file without keys or without values', async () => {
     await imported(file({ '/v/a': '1', '/v/b': '2' }));
     const dump = (...args: string[]) =>
       etcdctl('--endpoints', etcd?.address ?? '', 'get', '--prefix', ...args);
     const empty = ['', '\n', dump('/none/', '-w', 'json')];
     const keysOnly = [dump('/v/', '--keys-only'), dump('/v/', '--keys-only', '-w', 'json')];
     const lists = [await result('list', '/v/'), await result('list', '/v/', '--json')];
-    for (const text of [...empty, ...keysOnly, ...lists]) {
+    for (const text of empty) expect(await imported(text), text).toMatchObject({ code: 0 });
+    for (const flags of [
+      ['--except', '/v/a'],
+      ['--overwrite', '--dry-run'],
+    ]) {
+      expect((await imported('/v/a\n\n', ...flags)).stderr).toContain('would overwrite');
+    }
+    for (const text of [...keysOnly, ...lists]) {
       const outcome = await imported(text, '--overwrite', '--skip-errors');
       expect(outcome, text).toMatchObject({ code: 1, stdout: '' });
     }

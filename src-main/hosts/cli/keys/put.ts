@@ -2,7 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 import { CodedError } from '../../../base/errors.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
-import { type ClusterFlags, withCluster } from './cluster.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { jsonLine } from './read.ts';
 import { parseArgument, type Spelling } from './spelling.ts';
 
@@ -27,14 +27,20 @@ export async function putKey(
   output: Output,
 ): Promise<number> {
   const key = parseArgument(word, flags);
-  const bytes = value === undefined ? await readStandardInput() : parseArgument(value, flags);
-  const { ttl, ifRev } = flags;
-  return withCluster(flags, output, async ({ client, clusterId }) => {
+  const bytes = value === undefined ? await buffer(process.stdin) : parseArgument(value, flags);
+  const { ttl } = flags;
+  return withCluster(flags, output, async (target) => {
+    const { client, clusterId } = target;
+    const isInputEmpty = value === undefined && bytes.length === 0;
+    const emptyAt = isInputEmpty ? await requireNoValue(target, key) : undefined;
+    const ifRev = flags.ifRev ?? emptyAt;
     const granted =
       ttl === undefined ? null : await client.call('leases.grant', { clusterId, ttl });
     const lease = granted?.id ?? flags.lease;
     const input = {
-      ...{ clusterId, key, value: bytes },
+      clusterId,
+      key,
+      value: bytes,
       ...(lease === undefined ? {} : { lease }),
       ...(ifRev === undefined ? {} : { expectModRevision: ifRev }),
     };
@@ -53,12 +59,15 @@ export async function putKey(
   });
 }
 
-/** Rejects empty input, as etcdctl does: a failed command in a pipe must not erase the value. */
-async function readStandardInput(): Promise<Buffer> {
-  const bytes = await buffer(process.stdin);
-  if (bytes.length > 0) return bytes;
+/**
+ * Returns the mod revision of an empty key, or 0 for a missing one. Throws UsageError if the key has a value, which a
+ * failed command in a pipe must not erase.
+ */
+async function requireNoValue({ client, clusterId }: Target, key: Uint8Array): Promise<number> {
+  const found = await client.call('keys.get', { clusterId, key });
+  if (found === null || found.value.length === 0) return found?.modRevision ?? 0;
   throw new UsageError(
     'standard input is empty, so nothing was written',
-    "to write an empty value, pass it as an argument: raftdeck keys put KEY ''",
+    "to erase the existing value, pass an empty argument: raftdeck keys put KEY ''",
   );
 }

@@ -22,7 +22,7 @@ import type { AppliedEdit } from '../key-edit.ts';
 import type { BulkChange } from './bulk-change.ts';
 import { checkBulk, type PlanEtcd } from './bulk-plan.ts';
 import { type RunProgress, runBulk } from './bulk-runner.ts';
-import { checkReading, firstKey, readAndCheck } from './import-check.ts';
+import { checkCreateOnly, checkReading, firstKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import type { ImportChoice } from './key-import.ts';
 import type { OperationFile, Work } from './operation-file.ts';
@@ -112,6 +112,7 @@ export class BulkOperations implements Disposable {
     return this.#start(sink, stays, () =>
       this.imports.beginOperation(id, async (file) => {
         checkReading(file, skipFaults);
+        await checkCreateOnly(this.#etcd, file, choice);
         const { path, count, isNew } = file;
         const work: Work = { kind: 'import', format: 'jsonl', count, isNew, ...choice };
         return this.#create(work, await firstKey(path), path);

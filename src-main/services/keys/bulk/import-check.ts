@@ -1,13 +1,14 @@
 /** Parses a staged file and compares it with the cluster. By default, a file with errors cannot be imported. */
 import { type Clock, settlesWithin } from '../../../base/clock.ts';
 import type { ImportCheck } from '../../../contract/keys/transfer.ts';
+import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
-import { checkImport } from './key-import.ts';
+import { checkImport, type ImportChoice, importSteps } from './key-import.ts';
 
 const PROGRESS_EVERY_MS = 100;
 const NOTHING_READ: ImportCheck = {
@@ -44,6 +45,24 @@ export function checkReading({ choices, faults, faultCount }: StagedKeys, skipFa
       ? keysMessage('fileErrors', { ...place, n: faultCount })
       : keysMessage('fileError', { ...place });
   throw failure('InvalidArgument', message, keysMessage('fixOrSkip'));
+}
+
+/** Throws InvalidArgument if a file that may only create keys would overwrite a value. */
+export async function checkCreateOnly(
+  etcd: PlanEtcd,
+  { path, count, isNew, isCreateOnly }: StagedKeys,
+  choice: ImportChoice,
+): Promise<void> {
+  if (!isCreateOnly) return;
+  const work = { ...choice, count, isNew, done: 0 };
+  for await (const { changes } of importSteps(etcd, path, work, new AbortController().signal)) {
+    if (changes.every(({ old }) => old === null)) continue;
+    throw failure(
+      'InvalidArgument',
+      importsMessage('createOnly'),
+      importsMessage('createOnlyHint'),
+    );
+  }
 }
 
 /** Returns the first key of a staged file, or an empty buffer if it has none. */

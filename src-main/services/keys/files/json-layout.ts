@@ -12,7 +12,8 @@ export type JsonLayout =
   | { kind: 'wrapped'; field: string }
   /** A response of etcd's v2 API: a tree of nodes. */
   | { kind: 'v2' }
-  | { kind: 'nested' | 'manifest' | 'error' };
+  /** `error` is an error response of etcd. `status` has a code and a message, and may be an error or data. */
+  | { kind: 'nested' | 'manifest' | 'error' | 'status' };
 
 export interface JsonShape {
   layout: JsonLayout;
@@ -74,7 +75,14 @@ function layoutOf({ fields, records, hasEtcdHeader, isOnly }: Survey): JsonLayou
   if (KEY_FIELDS.some(isText) && (hasValue || isBare || !isOnly)) return { kind: 'records' };
   const isError =
     isText('message') && ['code', 'errorCode'].some((name) => /^\d/.test(fields.get(name) ?? ''));
-  if (isError && names.every((name) => ERROR_FIELDS.includes(name))) return { kind: 'error' };
+  if (isError && names.every((name) => ERROR_FIELDS.includes(name))) {
+    const message = fields.get('message') ?? '';
+    const isFromEtcd =
+      /^"(etcdserver|auth|rpc error):/.test(message) ||
+      fields.get('error') === message ||
+      (fields.has('errorCode') && fields.has('index'));
+    return { kind: isFromEtcd ? 'error' : 'status' };
+  }
   const lists = [...records].filter(([, record]) => VALUE_FIELDS.some((name) => name in record));
   return lists.length === 1 ? { kind: 'wrapped', field: lists[0]?.[0] ?? '' } : { kind: 'nested' };
 }

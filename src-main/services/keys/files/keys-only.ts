@@ -3,7 +3,7 @@ import type { FileEntry } from './entry.ts';
 
 const SLASH = 0x2f;
 
-/** Call `add` with every entry of a file in order, then read `isKeysOnly`. */
+/** Call `add` with every entry of a file in order, then read the results. */
 export class KeysOnlyDetector {
   readonly #isText: boolean;
   #first: FileEntry | null = null;
@@ -30,7 +30,13 @@ export class KeysOnlyDetector {
     });
   }
 
-  get isKeysOnly(): boolean {
+  /** Whether the file is a list of several paths, so that its "values" are almost certainly keys. */
+  get isPathList(): boolean {
+    return this.#isText && this.#isPathList && this.#count > 1;
+  }
+
+  /** Whether the values may be missing. A dump in which every value is empty looks the same. */
+  get mayBeKeysOnly(): boolean {
     if (this.#first === null) return false;
     if (!this.#hasValue) return true;
     if (!this.#isText || !this.#isPathList) return false;

@@ -142,14 +142,13 @@ it.each([
   ['Setting,Value\nhost,db1\n', 'csv', 'rows'],
   ['Schlüssel;Wert\nhost;db1\n', 'csv', 'rows'],
   ['Sleutel;Waarde\nhost;db1\n', 'csv', 'rows'],
-  ['path,data\nhost,db1\n', 'csv', 'rows'],
+  ['key,default\nhost,db1\n', 'csv', 'rows'],
   ['host,db1\nkey,data\nuser,ann\n', 'csv', 'rows'],
   [json({ key: base64('/a'), value: base64(Buffer.from([0, 255])) }), 'jsonl', 'etcdctl'],
-  [json([{ key: 'a', flags: 3, value: base64('text') }]), 'jsonl', 'consul'],
   [json({ total: 1, list: [{ key: '/apisix/routes/1', value: { uri: '/' } }] }), 'jsonl', 'json'],
   ['DB_URL=jdbc\\:pg\\://h\n', 'env', 'properties'],
   [`A=${PADDING}\nNAME=M\\u00FCller\n`, 'env', 'properties'],
-  ['a.b: x # y\n', 'yaml', 'properties'],
+  ['a.b: x\nc.d=y\n', 'yaml', 'properties'],
   ['color blue\nsize large\n', 'lines', 'properties'],
 ])('asks how to read file %#', (content, ...choices) => {
   expect(read(content).choices).toEqual(choices);
@@ -168,14 +167,34 @@ it.each<[string | Buffer, number, RegExp]>([
   ['; settings\n[database]\nhost=db\n', 1, /INI and TOML/],
   ['debug=1\n[database]\nhost=db\n', 2, /INI and TOML/],
   [json({ error: 'no', code: 16, message: 'no' }), 1, /error response/],
-  [json({ header: { revision: 4 } }), 1, /contains no keys/],
-  ['# only a comment\nkey,value\n', 1, /contains no keys/],
+  [json({ code: 3, message: 'etcdserver: key is not provided' }), 1, /error response/],
+  [json({ tls: {} }), 1, /contains no keys/],
   [`${CONFIG_MAP}data:\n  a: {b: c}\n`, 5, /"a" is not a string/],
   ['{"a":"\\ud800"}', 1, /not a valid Unicode/],
   [latin1('key,value\n/a,\xd6\xd0\xce\xc4\n'), 2, /choose its encoding/],
   [Buffer.concat([Buffer.from('A=ä\n'), latin1('B=\xe4\n')]), 2, /choose its encoding/],
 ])('rejects file %#, naming the line', (content, line, message) => {
   expect(read(content).faults).toEqual([{ line, message: expect.stringMatching(message) }]);
+});
+
+it.each([
+  ['path,data\nhost,db1\n', 'csv', 'rows'],
+  ['Shop,2024\nkey,value\nhost,db1\n', 'csv', 'rows'],
+  ['item,apple\nprice,3\n', 'rows', 'csv'],
+  [json([{ key: 'a', value: base64('text'), flags: 3 }]), 'consul', 'jsonl'],
+  [json({ kvs: [{ key: base64('/a'), value: base64('1') }] }), 'etcdctl', 'jsonl'],
+  [json({ name: 'x', tags: [{ key: 'env', value: 'prod' }] }), 'json', 'jsonl'],
+  ['db.name: "shop"\n', 'yaml', 'properties'],
+  ['user:1\nfirst user\n', 'lines', 'properties'],
+])('reads %j as %s, and warns that %s also fits', (content, format, other) => {
+  const warnings = [expect.stringContaining(`: ${other}`)];
+  expect(read(content)).toMatchObject({ format, choices: [], faults: [], warnings });
+});
+
+it('lets a possible error response overwrite keys only if its format is given', () => {
+  const text = json({ code: 404, message: 'Not Found' });
+  expect(read(text)).toMatchObject({ count: 2, isCreateOnly: true });
+  expect(read(text, 'json')).toMatchObject({ count: 2, isCreateOnly: false });
 });
 
 it('reads the encoding that the user names', () => {

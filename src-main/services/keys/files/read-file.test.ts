@@ -207,12 +207,18 @@ describe('a file without values', () => {
     ['etcdctl get --keys-only', '/shop/a\n\n/shop/b\n\n'],
     ['the same with one key', 'a\n\n'],
     ['the same without its last empty line', '/shop/a\n\n/shop/b\n'],
-    ['the same without empty lines', '/a/1\n/b/1\n/c/1\n/d/1\n'],
     ['the same with an odd number of keys', '/shop/a\n/shop/b\n/shop/c\n'],
     ['etcdctl get --keys-only -w json', JSON.stringify({ header: {}, kvs: bare, count: 2 })],
     ['the same through jq', bare.map((one) => JSON.stringify(one)).join('\n')],
     ['the same, cut off', JSON.stringify({ header: {}, kvs: bare }).slice(0, -9)],
-  ])('yields a fault and no keys: %s', (_, text) => {
+  ])('can only create keys: %s', (_, text) => {
+    const warnings = [expect.stringContaining('without their values')];
+    expect(read(text)).toMatchObject({ isCreateOnly: true, warnings });
+  });
+
+  it('yields no keys for a list of paths, unless the format is given', () => {
+    const text = '/a/1\n/b/1\n/c/1\n/d/1\n';
+    expect(read(text, 'lines')).toMatchObject({ count: 2, isCreateOnly: true });
     const fault = { line: 1, message: expect.stringContaining('keys without values') };
     expect(read(text)).toMatchObject({ keys: [], faults: [fault] });
   });
@@ -225,7 +231,7 @@ describe('a file without values', () => {
     ['key,value\n/a,\n', 1],
     ['A=\n', 1],
   ])('is distinguished from %j', (text, count) => {
-    expect(read(text)).toMatchObject({ count, faults: [] });
+    expect(read(text)).toMatchObject({ count, faults: [], isCreateOnly: false });
   });
 });
 

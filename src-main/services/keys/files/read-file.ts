@@ -9,10 +9,12 @@ import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import type { FileEntry } from './entry.ts';
 import { EntryWriter } from './entry-writer.ts';
+import { jsonShape } from './json-layout.ts';
 import { KeysOnlyDetector } from './keys-only.ts';
 import { DEFAULT_REQUEST_BYTES } from './limits.ts';
-import { formatsOf, readAs } from './recognize.ts';
+import { formatsOf, isValidAs, readAs } from './recognize.ts';
 import { openText, ParseError, type TextFile } from './text.ts';
+import { usualFormat } from './usual-format.ts';
 import { isDecodedExport } from './write-decoded.ts';
 
 const PIECE_BYTES = 256 * 1024;
@@ -55,7 +57,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     if (isDecodedExport(file.head)) {
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
     }
-    const formats = job.format === null ? fitting(file, formatsOf(file)) : [job.format];
+    const formats = job.format === null ? detect(file, notes) : [job.format];
     const [format = 'jsonl'] = formats;
     found.format = format;
     if (formats.length > 1) found.choices = [...formats];
@@ -71,7 +73,8 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
       }
     }
     const isBarren = writer.count + writer.faultCount + notes.leased === 0;
-    if (isBarren && file.head.trim() !== '')
+    // An export of no keys is valid, but a file whose content was all left out is not.
+    if (isBarren && notes.hasLeftOutContent)
       writer.add({ line: 1, message: importsMessage('noKeys').text });
   } catch (error) {
     if (!(error instanceof ParseError)) throw error;
@@ -81,8 +84,10 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     closeSync(source);
     writer.close();
   }
+  const isPathList = detector?.isPathList === true && job.format === null;
+  if (detector?.mayBeKeysOnly && !isPathList) notes.forbidOverwriting('mayBeKeysOnly');
   const file = { ...found, encoding, ...notes.summary() };
-  if (detector?.isKeysOnly) {
+  if (isPathList) {
     // All keys are dropped, so that skipping faults does not write them either.
     truncateSync(job.to);
     return { ...file, count: 0, faults: [{ line: 1, message: KEYS_ONLY }], faultCount: 1 };
@@ -91,17 +96,38 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
   return { ...file, count, faults, faultCount };
 }
 
+/** Returns the format of the file, or several if the user must choose. Throws ParseError. */
+function detect(file: TextFile, notes: Notes): readonly ImportFormat[] {
+  const formats = fitting(file, formatsOf(file));
+  if (formats[0] === 'json' && jsonShape(file).layout.kind === 'status') {
+    notes.forbidOverwriting('mayBeError');
+  }
+  const usual = usualFormat(file, formats);
+  if (usual === null || !isValidAs(file, usual)) return formats;
+  const others = formats.filter((format) => format !== usual).join(', ');
+  notes.warnings.add(importsMessage('otherReading', { others }).text);
+  return [usual];
+}
+
 /** Collects what an import cannot carry over. */
 class Notes {
   readonly warnings = new Set<string>();
   leased = 0;
+  hasLeftOutContent = false;
+  #isCreateOnly = false;
   readonly #named = new Set<string>();
   readonly #columns: string[] = [];
   #unnamed = 0;
   readonly #oversized = { n: 0, line: 0 };
 
+  forbidOverwriting(reason: 'mayBeKeysOnly' | 'mayBeError'): void {
+    this.#isCreateOnly = true;
+    this.warnings.add(importsMessage(reason).text);
+  }
+
   leaveOut(what: string, column?: string): void {
     if (column !== undefined) this.#columns.push(column);
+    else this.hasLeftOutContent = true;
     if (this.#named.size < MAX_NAMED) this.#named.add(what);
     else if (!this.#named.has(what)) this.#unnamed++;
   }
@@ -113,7 +139,7 @@ class Notes {
     this.#oversized.line ||= line;
   }
 
-  summary(): Pick<ImportedFile, 'leftOut' | 'omitted' | 'warnings' | 'leased'> {
+  summary(): Pick<ImportedFile, 'leftOut' | 'omitted' | 'warnings' | 'leased' | 'isCreateOnly'> {
     const others = this.#unnamed === 0 ? [] : [importsMessage('others', { n: this.#unnamed }).text];
     const oversized =
       this.#oversized.n === 0 ? [] : [importsMessage('oversized', this.#oversized).text];
@@ -123,6 +149,7 @@ class Notes {
       omitted,
       warnings: [...this.warnings, ...oversized],
       leased: this.leased,
+      isCreateOnly: this.#isCreateOnly,
     };
   }
 }

@@ -33,6 +33,8 @@ export interface TableShape {
   isRegular: boolean;
   /** Null if the first row may or may not be a header. */
   hasHeader: boolean | null;
+  /** The far more likely reading of a row that may be a header, if there is one. */
+  usual: 'csv' | 'rows' | null;
   /** The row to take as the header if there is one. */
   header: Row | undefined;
 }
@@ -86,14 +88,29 @@ function detectShape(file: TextFile): TableShape | null {
   const rows = isSpaced ? firstRows(file, delimiter) : sample.rows;
   const certain = rows.find(isCertainHeader);
   const header = certain ?? rows.find((row) => widthOf(row) > 1);
-  const isPossible =
-    header !== undefined && mayBeHeader(header, rows.slice(rows.indexOf(header) + 1));
+  const isPossible = header !== undefined && (hasHeadWord(header) || standsOut(header, rows));
   const isRegular = named !== null || certain !== undefined || isEven(rows);
   // A title is narrower than its table. Below a row of the same width, the names may be an ordinary entry.
   const isCertain =
     certain !== undefined &&
     rows.every((row) => row.line >= certain.line || widthOf(row) !== widthOf(certain));
-  return { delimiter, isRegular, header, hasHeader: isCertain ? true : isPossible ? null : false };
+  const hasHeader = isCertain ? true : isPossible ? null : false;
+  const usual = header === undefined ? null : usualReading(header, rows);
+  return { delimiter, isRegular, header, hasHeader, usual };
+}
+
+function usualReading(row: Row, rows: readonly Row[]): TableShape['usual'] {
+  const heads = headsOf(row);
+  if (columnsOf(row) !== null) {
+    const isFirst = row === rows.find((one) => widthOf(one) > 1);
+    return isFirst || heads.filter((head) => CERTAIN.test(head)).length > 1 ? 'csv' : null;
+  }
+  // "item,apple" and "key,a1b2" are entries whose key happens to be a word of headers.
+  const [key = '', value = ''] = heads;
+  const mayNameValues = CERTAIN.test(key)
+    ? /^\p{L}+$/u.test(value)
+    : isHeadWord(value) || VALUE_HEADS.includes(value);
+  return mayNameValues || standsOut(row, rows) ? null : 'rows';
 }
 
 function keyLength(rows: readonly Row[]): number {
@@ -139,13 +156,17 @@ function isCertainHeader(row: Row): boolean {
   return columnsOf(row) !== null && headsOf(row).some((head) => CERTAIN.test(head));
 }
 
-/** Returns whether a row has the names of columns, or looks unlike all the rows below it. */
-function mayBeHeader(row: Row, below: readonly Row[]): boolean {
-  if (
-    columnsOf(row) !== null ||
-    headsOf(row).some((head) => CERTAIN.test(head) || HEAD_WORDS.test(head))
-  )
-    return true;
+function isHeadWord(head: string): boolean {
+  return CERTAIN.test(head) || HEAD_WORDS.test(head);
+}
+
+function hasHeadWord(row: Row): boolean {
+  return columnsOf(row) !== null || headsOf(row).some(isHeadWord);
+}
+
+/** Returns whether a row looks unlike all the rows below it. */
+function standsOut(row: Row, rows: readonly Row[]): boolean {
+  const below = rows.slice(rows.indexOf(row) + 1);
   const differs = (column: number, pattern: RegExp) =>
     !pattern.test(row.cells[column] ?? '') &&
     below.every(({ cells }) => pattern.test(cells[column] ?? ''));

@@ -79,14 +79,28 @@ function jsonFormats(file: TextFile): ImportFormat[] {
   const { layout, record } = jsonShape(file);
   if (layout.kind === 'error') throw new ParseError(1, importsMessage('errorResponse').text);
   if (layout.kind === 'manifest') return ['kubernetes'];
-  if (layout.kind === 'nested') return ['json'];
+  if (layout.kind === 'nested' || layout.kind === 'status') return ['json'];
   if (layout.kind === 'v2') return ['jsonl'];
   const format = record && formatOfRecord(record);
   if (format) return [format];
   if (layout.kind === 'wrapped')
     return layout.field === 'kvs' ? ['etcdctl', 'jsonl'] : ['jsonl', 'json'];
+  // Consul exports exactly these fields in this order. Its values may be binary, so they need not be readable.
+  const isExport = Object.keys(record ?? {}).join() === 'key,flags,value';
   const hasFlags = typeof (record?.flags ?? record?.Flags) === 'number';
+  if (isExport && hasFlags && isValidAs(file, 'consul')) return ['consul'];
   return ['jsonl', hasFlags ? 'consul' : 'etcdctl'];
+}
+
+/** Returns whether the file has no errors in this format. */
+export function isValidAs(file: TextFile, format: ImportFormat): boolean {
+  try {
+    for (const one of readAs(file, format)) if ('message' in one) return false;
+    return true;
+  } catch (error) {
+    if (error instanceof ParseError) return false;
+    throw error;
+  }
 }
 
 /** `indent` is that of the top level, which a fragment of a larger file keeps. */
@@ -113,7 +127,7 @@ function nameFormats(file: TextFile): ImportFormat[] {
     quoted: /^[^#=]+=(?:\s*["'`]|.*\s#)/,
     dotted: /^\s*\w+(?:\.\w+)+\s*[=:]/,
     lowerCase: /^\s*(?=[^\s#=:]*[a-z])[^\s#=:]+\s*[=:]/,
-    javaEscape: /^[^#"'`]*\\(?:[:=#!]|u[0-9a-fA-F]{4})/,
+    javaEscape: /^[^#"'`]*\\(?:[:=]|u[0-9a-fA-F]{4})/,
   });
   if (signs.exported || (signs.quoted && hasMultilineValue(file))) return ['env'];
   if (signs.section) throw iniFile(signs.section);

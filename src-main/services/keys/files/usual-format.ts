@@ -1,0 +1,27 @@
+/** Settles files that fit two formats, of which one is by far the more common. Scripts rely on these choices. */
+import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
+import { jsonShape } from './json-layout.ts';
+import { tableShape } from './read-table.ts';
+import type { TextFile } from './text.ts';
+
+/** Returns the format to use among those that fit and give different keys, or null if the user must choose. */
+export function usualFormat(file: TextFile, formats: readonly ImportFormat[]): ImportFormat | null {
+  switch (formats.slice(0, 2).join(' or ')) {
+    case 'jsonl or consul':
+      return 'consul';
+    case 'etcdctl or jsonl':
+      return 'etcdctl';
+    case 'jsonl or json':
+      // A list of paths may be a dump in an envelope. Other lists, such as tags, are part of a document.
+      return String(jsonShape(file).record?.key).startsWith('/') ? null : 'json';
+    case 'yaml or properties':
+      return 'yaml';
+    case 'csv or rows':
+      return tableShape(file)?.usual ?? null;
+    case 'lines or properties':
+      // Keys such as user:1 are common, and keys with spaces are not.
+      return /^\S+\r?\n/.test(file.head) ? 'lines' : null;
+    default:
+      return null;
+  }
+}

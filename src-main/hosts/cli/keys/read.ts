@@ -10,7 +10,7 @@ import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
-import { formatBytes, parseArgument, type Spelling, showValue } from './spelling.ts';
+import { formatBytes, parseArgument, type Spelling, valueLine } from './spelling.ts';
 
 export interface ReadFlags extends ClusterFlags, Spelling {
   json?: true;
@@ -142,9 +142,7 @@ export function getKey(word: string, flags: GetFlags, output: Output): Promise<n
     const { value } = detail;
     if (flags.json === true) await output.write(jsonLine(rowJson(detail, value)));
     else if (flags.raw === true) await output.write(value);
-    else if (flags.escapes === true) await output.write(`${formatBytes(value, flags)}\n`);
-    else if (process.stdout.isTTY) await output.write(`${showValue(value)}\n`);
-    else await output.write(Buffer.concat([value, Buffer.from('\n')]));
+    else await output.write(valueLine(value, flags));
     return EXIT_OK;
   });
 }

@@ -162,6 +162,20 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(await client.call('clusters.list', {})).toEqual([]);
   });
 
+  it('fails a comparison, a listing and a dry run that cannot read a subtree', inFull, async () => {
+    const at = ['--endpoints', server.url, '--json'];
+    const partial = (code: number) => ({
+      code,
+      stdout: expect.stringContaining('"isPartial":true'),
+    });
+    const diff = (prefix: string) => keys(['diff', prefix, ...at, '--to-endpoints', server.url]);
+    expect(await diff('/shop/')).toMatchObject(partial(2));
+    expect(await diff('/shop/secret/')).toMatchObject(partial(2));
+    expect(await diff('/shop/db')).toMatchObject({ code: 0, stdout: '' });
+    const copy = ['copy', '--all', '--dry-run', '--to-endpoints', (await startTarget()).address];
+    expect(await keys([...copy, ...at])).toMatchObject(partial(1));
+  });
+
   it('does not report an unreadable key as missing', inFull, async () => {
     const sides = ['--endpoints', server.url, '--to-endpoints', (await startTarget()).address];
     const { code, stderr } = await keys(['copy', '/shop/secret', ...sides]);

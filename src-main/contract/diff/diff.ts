@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, inCluster, keyBytes, revision } from '../fields.ts';
-import { type BulkProgress, bulkScope, stays } from '../keys/bulk.ts';
+import { type BulkProgress, bulkScope, keepsLeases, stays } from '../keys/bulk.ts';
 import { DIFF_KINDS, type DiffKind, MAX_DIFF_MARKS } from './kinds.ts';
 import type { Obstacles } from './obstacles.ts';
 
@@ -83,7 +83,15 @@ export const DIFF_STREAMS = {
    * Keys that have changed since the comparison are skipped.
    */
   'diff.apply': {
-    input: inCluster({ id, to: sideName, selection, kinds, skipsLeased: z.boolean(), stays }),
+    input: inCluster({
+      id,
+      to: sideName,
+      selection,
+      kinds,
+      skipsLeased: z.boolean(),
+      keepsLeases,
+      stays,
+    }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
     needs: 'write',
@@ -177,4 +185,6 @@ export interface DiffRows {
   revision: number;
   /** The number of keys left, including this page. */
   remaining: number;
+  /** Set once ZooKeeper or Consul has denied access to some keys of the scope. */
+  isPartial?: true;
 }

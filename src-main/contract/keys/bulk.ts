@@ -30,10 +30,20 @@ export const bulkScope = z.discriminatedUnion('kind', [
 /** Every key must start with `from`, which is replaced by `to`. */
 const renaming = { from: keyBytes, to: keyBytes, replace: z.boolean() };
 
+/** Whether overwritten keys stay on their leases. By default, they do only in an import or a revert. */
+export const keepsLeases = z.boolean().optional();
+
 const action = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('delete') }).strict(),
   /** The copies have no lease. `skipLeased` leaves out the keys that have one. */
-  z.object({ kind: z.literal('copy'), ...renaming, skipLeased: z.boolean().optional() }).strict(),
+  z
+    .object({
+      kind: z.literal('copy'),
+      ...renaming,
+      skipLeased: z.boolean().optional(),
+      keepsLeases,
+    })
+    .strict(),
   /** Each key keeps its lease. */
   z.object({ kind: z.literal('move'), ...renaming }).strict(),
   /** null detaches the keys from their leases. */
@@ -122,6 +132,8 @@ export interface BulkCheck {
   onLease: number;
   /** Keys with a lease whose copies will not expire. Absent if there are none. */
   permanent?: number;
+  /** Overwritten keys that a copy detaches from their leases. Absent if there are none. */
+  detached?: number | undefined;
   sample: BulkSample[];
   isDone: boolean;
 }

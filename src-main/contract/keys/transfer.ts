@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
-import { type BulkProgress, bulkScope, stays } from './bulk.ts';
+import { type BulkProgress, bulkScope, keepsLeases, stays } from './bulk.ts';
 import {
   EXPORT_FORMATS,
   IMPORT_ENCODINGS,
@@ -63,6 +63,7 @@ export const KEY_TRANSFER_STREAMS = {
     input: inCluster({
       id: importId,
       overwrite,
+      keepsLeases,
       format: importFormat.optional(),
       /** Prepended to each key. */
       prefix: keyBytes.optional(),
@@ -81,6 +82,7 @@ export const KEY_TRANSFER_STREAMS = {
     input: inCluster({
       id: importId,
       overwrite,
+      keepsLeases,
       /** Existing keys for which `overwrite` is inverted. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).default([]),
       revision,
@@ -159,6 +161,8 @@ export interface ImportCheck {
   same: number;
   /** Existing keys that are skipped. */
   kept: number;
+  /** Overwritten keys that lose their leases. */
+  detached?: number;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
   faults: ImportFault[];

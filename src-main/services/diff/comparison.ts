@@ -1,4 +1,5 @@
 /** One open comparison: it scans both sides once, and then serves pages, values and the changes to apply. */
+
 import { randomUUID } from 'node:crypto';
 import { equalBytes } from '../../base/bytes.ts';
 import { CodedError } from '../../base/errors.ts';
@@ -18,6 +19,7 @@ import type { StreamParsed } from '../../contract/streams.ts';
 import { diffMessage } from '../../messages/diff.ts';
 import type { BulkChange } from '../keys/bulk/bulk-change.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
+import { copyChange } from '../keys/bulk/copy-plan.ts';
 import { failure } from '../shared/errors.ts';
 import { Differences, isLeased, type StoredDifference, type StoredVersion } from './differences.ts';
 import { GroupedRows } from './grouped-rows.ts';
@@ -35,7 +37,10 @@ export interface ComparedSide extends DiffSide {
   name: string;
 }
 
-type Applied = Pick<StreamParsed<'diff.apply'>, 'to' | 'selection' | 'kinds' | 'skipsLeased'>;
+type Applied = Pick<
+  StreamParsed<'diff.apply'>,
+  'to' | 'selection' | 'kinds' | 'skipsLeased' | 'keepsLeases'
+>;
 
 export class Comparison {
   readonly id = randomUUID();
@@ -100,24 +105,23 @@ export class Comparison {
     throw failure('FailedPrecondition', diffMessage('replaced', { name }), hint);
   }
 
-  /**
-   * Yields the writes that make side `to` equal to the other. Each requires its key to be as it was compared. New keys
-   * get no lease, and existing keys keep theirs.
-   */
-  async *changes({ to, selection, kinds, skipsLeased }: Applied): AsyncGenerator<BulkChange> {
-    const { differences } = this.#finished;
+  /** Yields the writes that make side `to` equal to the other. Each requires its key to be as it was compared. */
+  async *changes(applied: Applied): AsyncGenerator<BulkChange> {
+    const { to, selection, kinds, skipsLeased, keepsLeases = this.#isHistory } = applied;
+    const { differences, positions } = this.#finished;
     for await (const block of differences.selected(selection, this.#closed.signal)) {
       for (const difference of block) {
         if (!kinds.includes(kindOf(difference)) || (skipsLeased && isLeased(difference))) continue;
         const [source, target] = [difference[otherSide(to)], difference[to]];
-        const value = source && (await differences.valueOf(source));
-        const lease = value === null ? target?.lease : null;
-        yield {
-          key: differences.keyOf(to, difference.name),
-          expectModRevision: target?.modRevision ?? 0,
-          put: value && { value, lease: target === null ? 0n : null },
-          old: target && { value: await differences.valueOf(target), lease: lease ?? null },
-        };
+        const key = differences.keyOf(to, difference.name);
+        const present = target && { ...target, value: await differences.valueOf(target) };
+        if (source !== null) {
+          const value = await differences.valueOf(source);
+          yield copyChange({ key, value }, present, positions[to].revision, { keepsLeases });
+        } else if (present !== null) {
+          const { value, lease, modRevision } = present;
+          yield { key, expectModRevision: modRevision, put: null, old: { value, lease } };
+        }
       }
     }
   }
@@ -138,6 +142,12 @@ export class Comparison {
     this.#result = null;
   }
 
+  /** Both sides are the same keys, so applying one to the other is a revert. */
+  get #isHistory(): boolean {
+    const { left, right } = this.sides;
+    return left.clusterId === right.clusterId && equalBytes(left.prefix, right.prefix);
+  }
+
   get #finished(): { differences: Differences; positions: Record<SideName, StorePosition> } {
     if (this.#result === null) throw comparisonClosed();
     return this.#result;
@@ -156,7 +166,7 @@ export class Comparison {
       ...this.#extent,
       // A single key cannot contain the other side.
       isSameStore: isSameStore && !this.#extent.isKey,
-      isHistory: left.clusterId === right.clusterId && equalBytes(left.prefix, right.prefix),
+      isHistory: this.#isHistory,
     };
     const revisions = { left: plan.left.revision, right: plan.right.revision };
     const counts = { left: 0, right: 0, changed: 0 };

@@ -6,9 +6,10 @@ import { storesMessage } from '../../messages/stores.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { KeyStore } from '../../remote/stores/key-store.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
-import { scopeRows } from '../keys/bulk/bulk-plan.ts';
+import { rangesOf, scopeRows } from '../keys/bulk/bulk-plan.ts';
 import { type KeyReader, readerOf } from '../keys/stale-reads.ts';
 import type { StoreKeys } from '../keys/store-keys.ts';
+import { markPartial } from '../keys/unreadable-keys.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
@@ -141,6 +142,7 @@ async function* rowsOf(
 ): AsyncGenerator<DiffRows, undefined> {
   let { revision } = input;
   const options = { revision, keysOnly: false };
+  const ranges = rangesOf(input.scope);
   try {
     for await (const page of scopeRows(comparedKeys(cluster), input.scope, options, signal)) {
       revision = page.revision;
@@ -150,7 +152,7 @@ async function* rowsOf(
         modRevision,
         isLeased: lease !== 0n,
       }));
-      yield { rows, revision, remaining: page.remaining };
+      yield markPartial<DiffRows>({ rows, revision, remaining: page.remaining }, cluster, ranges);
     }
   } catch (error) {
     throw explained(error, { name: cluster.name, revision });

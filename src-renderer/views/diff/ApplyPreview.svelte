@@ -28,6 +28,12 @@ const SIGN_OF: Readonly<Record<Effect, DiffKind>> = {
   delete: 'left',
 };
 
+const leaseHint = $derived.by(() => {
+  const { left, right } = result.sides;
+  const isRevert =
+    left.clusterId === right.clusterId && displayBytes(left.prefix) === displayBytes(right.prefix);
+  return isRevert ? 'revertLeaseHint' : 'leaseHint';
+});
 const offered = $derived(
   ([to === 'left' ? 'right' : 'left', 'changed', to] as const).flatMap((kind) => {
     const [effect, tally] = [run.effectOf(kind), run.preview?.[kind]];
@@ -64,7 +70,7 @@ const sample = $derived(
       <Checkbox bind:checked={run.includesLeased} testid="apply-leased">
         {w(hasLeases ? 'includeLeased' : 'includeTransient', { n: run.leased })}
       </Checkbox>
-      <p class="hint sm faint">{w(hasLeases ? 'leaseHint' : 'transientHint')}</p>
+      <p class="hint sm faint">{w(hasLeases ? leaseHint : 'transientHint')}</p>
     </div>
   {/if}
   {#if sample.length > 0}

@@ -142,7 +142,8 @@ const en = {
     one: 'Include {n} key that has a lease',
     other: 'Include {n} keys that have a lease',
   },
-  leaseHint:
+  leaseHint: 'The written keys have no lease and never expire. An overwritten key loses its lease.',
+  revertLeaseHint:
     'A created key gets no lease and never expires. An overwritten key keeps its own lease.',
   nothingToDo: 'There is nothing to write: the destination already has these values.',
   sample: 'Keys that will change',
@@ -294,7 +295,8 @@ export const diffMessages: Messages<typeof en> = {
     overwrite: '覆盖 {n} 个值不同的键',
     delete: '删除来源中不存在的 {n} 个键',
     includeLeased: '包含 {n} 个带租约的键',
-    leaseHint: '新建的键没有租约，永不过期。被覆盖的键保留其原有租约。',
+    leaseHint: '写入的键没有租约，永不过期。被覆盖的键将失去其租约。',
+    revertLeaseHint: '新建的键没有租约，永不过期。被覆盖的键保留其原有租约。',
     nothingToDo: '无需写入：目标中已有这些值。',
     sample: '将被更改的键',
     andMore: '以及另外 {n} 个',

@@ -3,30 +3,26 @@
  * as an import, so nothing is written before the source has been read completely.
  */
 
-import { startsWith } from '../../../base/bytes.ts';
+import { compareBytes, equalBytes } from '../../../base/bytes.ts';
 import { CodedError } from '../../../base/errors.ts';
 import { PRODUCT_NAMES } from '../../../contract/clusters/store-address.ts';
-import type { BulkScope } from '../../../contract/keys/bulk.ts';
+import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '../../../contract/keys/bulk.ts';
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '../../../contract/keys/transfer.ts';
+import { type CopyRules, destinationOf } from '../../../services/keys/bulk/copy-plan.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import type { Target } from './cluster.ts';
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
 import { countKeys, runOperation, StatusLine } from './operation.ts';
-import { jsonLine, noSuchKey } from './read.ts';
-import { formatBytes, type Spelling } from './spelling.ts';
+import { notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
+import { jsonLine } from './read.ts';
 import { readRows, type SecondClusterFlags, withBothClusters } from './two-clusters.ts';
 
-/** The number of keys that a dry run lists. */
-const MAX_SHOWN = 8;
-
-export interface CopyAcrossFlags extends SecondClusterFlags, Spelling {
-  rev?: number;
+export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
   skipLeased?: true;
+  keepLeases?: true;
   includeEphemeral?: true;
   overwrite?: true;
-  dryRun?: true;
-  json?: true;
 }
 
 /** In each key, `to` replaces the prefix `from`. */
@@ -41,7 +37,7 @@ interface Staged {
   onLease: number;
 }
 
-type StagedFile = Staged & { id: string; name: string; missing: number; obstacles?: object };
+type StagedFile = Staged & { id: string; name: string; details?: object };
 
 export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): Promise<number> {
   return withBothClusters(given, { keeps: given.dryRun !== true }, output, async (from, to) => {
@@ -54,18 +50,27 @@ export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): 
       product && !given.includeEphemeral ? { ...given, skipLeased: true as const } : given;
     const withFile = <T>(work: (file: StagedFile) => Promise<T>) =>
       withStaged({ from, to }, copy, flags, output, work);
-    if (product === undefined) return withFile((file) => write(to, file, flags, output));
+    const isRevert = from === to && equalBytes(copy.from, copy.to);
+    const rules = {
+      overwrite: flags.overwrite === true,
+      keepsLeases: flags.keepLeases ?? isRevert,
+    };
+    const run = (file: StagedFile) => write(to, file, { ...copy, rules }, flags, output);
+    if (product === undefined) return withFile(run);
     const found = await reportObstacles(from, product, copy.scope, flags, output);
     if (copy.scope.kind === 'keys' && found.unreadable?.count === copy.scope.keys.length) {
       return EXIT_FAILURE;
     }
-    const obstacles = obstaclesJson(found);
-    const code = await withFile((file) => write(to, { ...file, obstacles }, flags, output));
-    if (flags.dryRun === true) return code;
+    const isPartial = found.unreadable !== undefined;
+    const details = { obstacles: obstaclesJson(found), isPartial: isPartial || undefined };
+    const code = await withFile((file) => run({ ...file, details }));
+    if (flags.dryRun === true) return isPartial ? EXIT_FAILURE : code;
     // The source is read again, so that the comparison also finds what changed during the copy.
-    const { adds, changes, same } = await withFile(({ id }) => compare(to, id, true, output));
+    const { adds, changes, same } = await withFile(({ id }) =>
+      compare(to, id, { overwrite: true, keepsLeases: true }, output),
+    );
     output.err(`Compared with the source: ${same} equal, ${changes} different, ${adds} missing.\n`);
-    return adds + changes === 0 && found.unreadable === undefined ? code : EXIT_FAILURE;
+    return adds + changes === 0 && !isPartial ? code : EXIT_FAILURE;
   });
 }
 
@@ -82,19 +87,12 @@ async function withStaged<T>(
   try {
     const upload = (bytes: Uint8Array) => client.call('keys.importChunk', { clusterId, id, bytes });
     const staged = await stage(from, copy, upload, flags, output);
-    if (copy.scope.kind === 'keys' && staged.looked === 0) throw noSuchKey(copy.scope.keys, flags);
     const name = flags.snapshot ?? from.byAddress ?? flags.cluster ?? from.clusterId;
-    return await work({ id, name, missing: missingOf(copy.scope, staged), ...staged });
+    return await work({ id, name, ...staged });
   } finally {
     // The staged copy may contain secrets. A failure here must not hide the result of the copy.
     await client.call('keys.importClose', { clusterId, id }).catch(() => {});
   }
-}
-
-/** Counts the individually named keys that do not exist. */
-export function missingOf(scope: BulkScope, { looked }: { looked: number }): number {
-  if (scope.kind !== 'keys') return 0;
-  return new Set(scope.keys.map((key) => Buffer.from(key).toString('latin1'))).size - looked;
 }
 
 async function stage(
@@ -113,7 +111,7 @@ async function stage(
     const lines = rows
       .filter((row) => !(row.isLeased && flags.skipLeased))
       .map(({ key, value }) =>
-        jsonLine({ ...asText('key', renamed(key, copy, flags)), ...asText('value', value) }),
+        jsonLine({ ...asText('key', destinationOf(key, copy)), ...asText('value', value) }),
       );
     const bytes = Buffer.from(lines.join(''));
     for (let at = 0; at < bytes.length; at += MAX_IMPORT_CHUNK_BYTES) {
@@ -124,22 +122,15 @@ async function stage(
   return staged;
 }
 
-function renamed(key: Uint8Array, { from, to }: Copy, spelling: Spelling): Uint8Array {
-  const target = Buffer.concat([to, key.subarray(from.length)]);
-  if (startsWith(key, from) && target.length > 0) return target;
-  const hint = 'nothing was written; check --from and --to';
-  throw new UsageError(`${formatBytes(key, spelling)} has no name at the destination`, hint);
-}
-
 async function compare(
   { client, clusterId }: Target,
   id: string,
-  overwrite: boolean,
+  rules: CopyRules,
   output: Output,
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
   let last: ImportCheck | undefined;
-  await client.follow('keys.importCheck', { clusterId, id, overwrite }, (item) => {
+  await client.follow('keys.importCheck', { clusterId, id, ...rules }, (item) => {
     last = item;
     status.show(`Comparing ${countKeys(item.total)}`, item.looked, item.total);
     return false;
@@ -153,56 +144,50 @@ async function compare(
 
 async function write(
   target: Target,
-  { id, name, missing, obstacles, ...staged }: StagedFile,
+  file: StagedFile,
+  { rules, ...copy }: Copy & { rules: CopyRules },
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<number> {
-  const { clusterId } = target;
-  const overwrite = flags.overwrite === true;
-  const check = await compare(target, id, overwrite, output);
+  const { id, name, details, onLease } = file;
+  const check = asBulkCheck(await compare(target, id, rules, output), file, copy);
+  // The obstacles of ZooKeeper and Consul already name the keys that can expire.
+  const leased = details ? undefined : { keys: onLease, areSkipped: flags.skipLeased === true };
+  const plan: Plan = { kind: 'copy', scope: copy.scope, check, leased, isAcross: true, details };
+  const run = reviewPlan(plan, flags, output);
+  if (run === null) return EXIT_OK;
+  output.err(notesOf(plan));
+  const input = {
+    clusterId: target.clusterId,
+    id,
+    ...rules,
+    revision: check.revision,
+    fileName: name,
+  };
+  return runOperation(target, 'keys.importRun', input, run, flags, output);
+}
+
+function asBulkCheck(
+  check: ImportCheck,
+  { looked, onLease }: Staged,
+  { from, to }: Copy,
+): BulkCheck {
   const { adds, changes: replaces, kept: occupied, same, revision } = check;
-  const changes = adds + replaces;
-  const sample = check.sample.filter(({ what }) => overwrite || what === 'add').slice(0, MAX_SHOWN);
-  if (flags.dryRun === true && flags.json === true) {
-    const keys = sample.map(({ key, what }) => ({ ...asText('key', key), exists: what !== 'add' }));
-    const counts = { ...staged, total: staged.looked, changes, replaces, occupied, same };
-    output.out(jsonLine({ dryRun: true, ...counts, revision, sample: keys, obstacles }));
-    return EXIT_OK;
-  }
-  const leases = obstacles === undefined ? leaseNote(staged, flags) : '';
-  const remarks = notes({ replaces, occupied, same, missing }) + leases;
-  if (flags.dryRun === true) {
-    const keys = sample.map(({ key }) => `  ${formatBytes(key, flags)}\n`).join('');
-    const more = changes > sample.length ? '  …\n' : '';
-    output.out(`${countKeys(changes)} would be copied\n${keys}${more}${remarks}`);
-    return EXIT_OK;
-  }
-  output.err(remarks);
-  const input = { clusterId, id, overwrite, except: [], revision, fileName: name };
-  const plan = { total: changes, places: 1, done: 'copied', kept: occupied + missing } as const;
-  return runOperation(target, 'keys.importRun', input, plan, flags, output);
-}
-
-/** Describes the keys that a bulk operation overwrites or skips. */
-export function notes(
-  counts: Record<'replaces' | 'occupied' | 'same' | 'missing', number>,
-): string {
-  const { replaces, occupied, same, missing } = counts;
-  return [
-    replaces === 0 ? '' : `This overwrites ${countKeys(replaces)} at the destination.\n`,
-    occupied === 0
-      ? ''
-      : `Skipped ${countKeys(occupied)} whose destination exists. Add --overwrite to replace existing keys.\n`,
-    same === 0 ? '' : `Already up to date: ${countKeys(same)}.\n`,
-    missing === 0 ? '' : `Not found: ${countKeys(missing)}.\n`,
-  ].join('');
-}
-
-export function leaseNote(
-  { onLease }: { onLease: number },
-  { skipLeased }: { skipLeased?: boolean | undefined },
-): string {
-  if (onLease === 0) return '';
-  if (skipLeased) return `Skipped ${countKeys(onLease)} with a lease.\n`;
-  return `Leases are not copied, which affects ${countKeys(onLease)}: the copies will not expire. Add --skip-leased to leave such keys out.\n`;
+  const sample = check.sample
+    .toSorted((a, b) => compareBytes(a.key, b.key))
+    .slice(0, MAX_BULK_SAMPLE)
+    .map(({ key, what }) => ({
+      key: destinationOf(key, { from: to, to: from }),
+      target: key,
+      exists: what !== 'add',
+    }));
+  const counts = { looked, changes: adds + replaces, replaces, occupied, same, onLease };
+  return {
+    ...counts,
+    total: looked,
+    revision,
+    detached: check.detached || undefined,
+    sample,
+    isDone: true,
+  };
 }

@@ -77,9 +77,16 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
     throw new CodedError('InvalidArgument', message);
   };
   const revisions = { left: revisionOf('left'), right: revisionOf('right') };
+  let isPartial = false;
+  const onPartial = (): void => {
+    isPartial = true;
+  };
   const scan = (side: SideName) => {
     const { target, prefix } = sides[side];
-    return { prefix, pages: readRows(target, { kind: 'prefix', prefix }, revisions[side]) };
+    return {
+      prefix,
+      pages: readRows(target, { kind: 'prefix', prefix }, revisions[side], onPartial),
+    };
   };
   const batches = mergeScans<Row>(
     { left: scan('left'), right: scan('right') },
@@ -104,6 +111,11 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
   status.clear();
   const hasStore = Boolean(sides.left.target.product ?? sides.right.target.product);
   output.err(summaryOf(counts, hasStore ? null : revisions, flags));
+  if (isPartial) {
+    output.err('The comparison is incomplete, because unreadable keys appear to be missing.\n');
+    if (flags.json === true) await output.write(jsonLine({ isPartial }));
+    return EXIT_TROUBLE;
+  }
   return counts.left + counts.right + counts.changed === 0 ? EXIT_OK : EXIT_DIFFERENT;
 }
 

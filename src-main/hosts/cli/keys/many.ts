@@ -1,30 +1,22 @@
 /** Implements the bulk commands `raftdeck keys copy`, `move`, `delete` and `lease`. */
+
 import { createInterface } from 'node:readline';
 import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '../../../contract/keys/bulk.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
-import { type CopyAcrossFlags, copyAcross, leaseNote, missingOf, notes } from './copy-across.ts';
-import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
+import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
+import { countKeys, runOperation, StatusLine } from './operation.ts';
+import { notesOf, type Plan, type PlanFlags, planText, reviewPlan } from './plan-report.ts';
 import { jsonLine, noSuchKey } from './read.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
-import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
+import { parseArgument } from './spelling.ts';
 import { hasSecondCluster } from './two-clusters.ts';
 
-export interface ManyFlags extends ClusterFlags, ScopeFlags {
-  json?: true;
-  dryRun?: true;
+export interface ManyFlags extends ClusterFlags, ScopeFlags, PlanFlags {
   yes?: true;
 }
-
-const DONE: Readonly<Record<BulkAction['kind'], string>> = {
-  copy: 'copied',
-  move: 'moved',
-  delete: 'deleted',
-  lease: 'moved to another lease',
-};
 
 export interface RenameFlags extends ManyFlags, CopyAcrossFlags {
   to?: string;
@@ -59,13 +51,15 @@ export function renameKeys(
     const hint = 'pass their common prefix in --from; --to replaces it';
     throw new UsageError('more than one prefix or key was given', hint);
   }
-  if (named === null && from.length === 0) throw nothingNamed();
+  const isCreateOnly = named === null && from.length === 0;
+  if (isCreateOnly && kind === 'move') throw nothingNamed();
   const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
   const to = parseArgument(flags.to, flags);
-  if (isAcross) return copyAcross({ scope, from, to }, flags, output);
-  const leases = flags.skipLeased ? { skipLeased: true } : {};
-  const action = { kind, from, to, replace: flags.overwrite === true, ...leases };
-  return changeKeys(scope, action, flags, output);
+  if (isAcross) return copyAcross({ scope, from, to }, { ...flags, isCreateOnly }, output);
+  const action: BulkAction = { kind, from, to, replace: flags.overwrite === true };
+  if (action.kind === 'copy' && flags.skipLeased) action.skipLeased = true;
+  if (action.kind === 'copy' && flags.keepLeases) action.keepsLeases = true;
+  return changeKeys(scope, action, { ...flags, isCreateOnly }, output);
 }
 
 /** Returns the single prefix or key of a scope, or null if it has several. */
@@ -123,20 +117,15 @@ async function changeKeys(
   const isDry = flags.dryRun === true;
   return withCluster({ ...flags, isLong: true, keeps: !isDry }, output, async (place) => {
     const check = await checked(place, scope, action, output);
-    const { changes, revision } = check;
-    const missing = missingOf(scope, check);
-    if (scope.kind === 'keys' && check.looked === 0) throw noSuchKey(scope.keys, flags);
-    if (isDry) {
-      output.out(flags.json === true ? jsonLine(planJson(check)) : planText(check, action, flags));
-      return EXIT_OK;
-    }
-    if (changes > 1 && action.kind === 'delete') await confirmed(check, action, flags, output);
-    output.err(notes({ ...check, missing }) + copiedLeases(check, action));
-    const input = { clusterId: place.clusterId, scope, action, revision };
-    const places = action.kind === 'move' ? 2 : 1;
-    const kept = check.occupied + missing;
-    const plan: OperationPlan = { total: changes * places, places, done: DONE[action.kind], kept };
-    return runOperation(place, 'keys.bulkRun', input, plan, flags, output);
+    const areSkipped = action.kind === 'copy' && action.skipLeased === true;
+    const leased = { keys: areSkipped ? check.onLease : (check.permanent ?? 0), areSkipped };
+    const plan: Plan = { kind: action.kind, scope, check, leased };
+    const run = reviewPlan(plan, flags, output);
+    if (run === null) return EXIT_OK;
+    if (check.changes > 1 && action.kind === 'delete') await confirmed(plan, flags, output);
+    output.err(notesOf(plan));
+    const input = { clusterId: place.clusterId, scope, action, revision: check.revision };
+    return runOperation(place, 'keys.bulkRun', input, run, flags, output);
   });
 }
 
@@ -158,46 +147,15 @@ async function checked(
 }
 
 /** Prompts on a terminal, and otherwise requires --yes. Throws UsageError. */
-async function confirmed(
-  check: BulkCheck,
-  action: BulkAction,
-  flags: ManyFlags,
-  output: Output,
-): Promise<void> {
+async function confirmed(plan: Plan, flags: ManyFlags, output: Output): Promise<void> {
   if (flags.yes === true) return;
-  const plan = planText(check, action, flags);
   if (process.stdin.isTTY && process.stderr.isTTY) {
-    output.err(`${plan}Continue? (yes/no) `);
+    output.err(`${planText(plan, flags)}Continue? (yes/no) `);
     for await (const answer of createInterface({ input: process.stdin, terminal: false })) {
       if (/^y(es)?$/i.test(answer.trim())) return;
       break;
     }
     throw new CodedError<ContractErrorCode>('Cancelled', 'nothing was deleted');
   }
-  throw new UsageError(`${countKeys(check.changes)} would be deleted`, 'add --yes to confirm');
-}
-
-function planText(check: BulkCheck, action: BulkAction, spelling: Spelling): string {
-  const { changes, sample, revision } = check;
-  const lines = sample.map(({ key, target }) => {
-    const to = target === null ? '' : ` -> ${formatBytes(target, spelling)}`;
-    return `  ${formatBytes(key, spelling)}${to}\n`;
-  });
-  const more = changes + check.occupied > sample.length ? '  …\n' : '';
-  const what = `${countKeys(changes)} would be ${DONE[action.kind]}, as of revision ${revision}`;
-  return `${what}\n${lines.join('')}${more}${notes({ ...check, missing: 0 })}${copiedLeases(check, action)}`;
-}
-
-/** Only a copy drops leases. A moved key keeps its lease. */
-function copiedLeases({ onLease, permanent = 0 }: BulkCheck, action: BulkAction): string {
-  if (action.kind !== 'copy') return '';
-  return leaseNote({ onLease: action.skipLeased ? onLease : permanent }, action);
-}
-
-function planJson({ sample, isDone, ...figures }: BulkCheck) {
-  const keys = sample.map(({ key, target, exists }) => ({
-    ...asText('key', key),
-    ...(target === null ? {} : { target: asText('key', target), exists }),
-  }));
-  return { dryRun: true, ...figures, sample: keys };
+  throw new UsageError(`${countKeys(plan.check.changes)} would be deleted`, 'add --yes to confirm');
 }

@@ -18,6 +18,8 @@ export interface OperationPlan {
   done: string;
   /** The number of keys that the flags exclude, such as existing keys without --overwrite. */
   kept: number;
+  /** Additional fields for --json. */
+  details?: object | undefined;
 }
 
 const SHOW_EVERY_MS = 100;
@@ -57,7 +59,9 @@ export async function runOperation<N extends OperationStream>(
   if (error !== null) output.err(`raftdeck: ${errorMessage(error).replaceAll('\n', ' ')}\n`);
   const keys = last.changed / plan.places;
   const summary = `${outcomeText(keys, plan.done, last.deleted)}\n`;
-  output.out(flags.json === true ? jsonLine(outcomeJson(last, keys)) : summary);
+  output.out(
+    flags.json === true ? jsonLine({ ...outcomeJson(last, keys), ...plan.details }) : summary,
+  );
   output.err(nextSteps(last, target.again));
   const { ended, conflicts, leaseEnded } = last;
   const others = conflicts + leaseEnded + plan.kept;
@@ -72,11 +76,11 @@ export function outcomeText(keys: number, done: string, deleted = 0, tense = '')
 }
 
 function nothingDone(
-  { kept, done }: OperationPlan,
+  { kept, done, details }: OperationPlan,
   { json }: { json?: true },
   output: Output,
 ): number {
-  const outcome = { id: null, ended: 'done', changed: 0, conflicts: 0 };
+  const outcome = { id: null, ended: 'done', changed: 0, conflicts: 0, ...details };
   output.out(json === true ? jsonLine(outcome) : `0 keys ${done}\n`);
   return kept === 0 ? EXIT_OK : EXIT_FAILURE;
 }

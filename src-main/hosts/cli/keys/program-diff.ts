@@ -13,7 +13,7 @@ Examples:
   raftdeck keys diff /app/blue/ --to /app/green/
   raftdeck keys diff --rev 4120                       what changed since this revision
 
-Exit codes: 0 no differences, 1 differences, 2 failure or invalid usage.`;
+Exit codes: 0 no differences, 1 differences, 2 failure, unreadable keys or invalid usage.`;
 
 const revision = integer(0, Number.MAX_SAFE_INTEGER);
 

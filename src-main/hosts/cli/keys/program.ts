@@ -197,6 +197,10 @@ function addMany(keys: Command, output: Output, report: Report): void {
         report(await (await load()).renameKeys(kind, args, flags, output));
       });
     if (isCopy) {
+      command.option(
+        '--keep-leases',
+        'overwritten keys stay on their leases, and expire with them',
+      );
       const help = 'also copy ephemeral ZooKeeper nodes, and Consul keys that a session holds';
       command.addOption(new Option('--include-ephemeral', help).conflicts('skipLeased'));
     }

@@ -83,10 +83,13 @@ export function readRows(
   { client, clusterId }: Target,
   scope: BulkScope,
   revision: number,
+  onPartial?: () => void,
 ): AsyncIterableIterator<DiffRows> {
   const pages = new PassThrough({ objectMode: true, highWaterMark: 1 });
-  const take = (page: DiffRows) =>
-    new Promise<boolean>((resolve) => pages.write(page, (error) => resolve(error != null)));
+  const take = (page: DiffRows): Promise<boolean> => {
+    if (page.isPartial) onPartial?.();
+    return new Promise((resolve) => pages.write(page, (error) => resolve(error != null)));
+  };
   // The reader receives the error through the iterator, which may not have started yet.
   pages.on('error', () => {});
   client.follow('diff.rows', { clusterId, scope, revision }, take).then(

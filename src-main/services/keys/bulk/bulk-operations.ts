@@ -84,12 +84,17 @@ export class BulkOperations implements Disposable {
 
   /** Streams a preview of a staged import. Each item holds the totals so far. Throws NotFound. */
   checkImport(
-    { id, overwrite, ...choice }: { id: string; overwrite: boolean } & ReadingChoice,
+    {
+      id,
+      overwrite,
+      keepsLeases = true,
+      ...choice
+    }: Pick<ImportRunInput, 'id' | 'overwrite' | 'keepsLeases'> & ReadingChoice,
     sink: StreamSink<ImportCheck>,
   ): StreamSource {
     const read = this.imports.read.bind(this.imports, id, choice);
     return pausable(sink, (signal) =>
-      readAndCheck(this.#etcd, read, overwrite, signal, this.#retry.clock),
+      readAndCheck(this.#etcd, read, { overwrite, keepsLeases }, signal, this.#retry.clock),
     );
   }
 

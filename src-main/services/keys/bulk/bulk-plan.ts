@@ -1,8 +1,10 @@
 /** Plans a bulk operation key by key, both for the preview and for the run. */
-import { compareBytes, startsWith, successor } from '../../../base/bytes.ts';
+
+import { compareBytes, successor } from '../../../base/bytes.ts';
 import {
   type BulkAction,
   type BulkCheck,
+  type BulkRange,
   type BulkScope,
   MAX_BULK_SAMPLE,
 } from '../../../contract/keys/bulk.ts';
@@ -18,6 +20,15 @@ import { countAll, isBefore } from '../key-seek.ts';
 import { revisionNow } from '../keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../paged-scan.ts';
 import type { BulkChange, BulkStep } from './bulk-change.ts';
+import {
+  type CopyRules,
+  type CopyVerdict,
+  copyChange,
+  copyVerdict,
+  destinationOf,
+  losesLease,
+  needsStep,
+} from './copy-plan.ts';
 
 /** Concurrent reads of individually listed keys. Each value can be as large as a whole request. */
 const CONCURRENT_READS = 8;
@@ -32,7 +43,7 @@ export interface PlannedKey {
   target: Buffer | null;
   /** The key that already exists at the destination, if any. */
   present: KeyValue | null;
-  verdict: 'change' | 'occupied' | 'same' | 'leased';
+  verdict: CopyVerdict | 'leased';
 }
 
 export interface PlannedPage {
@@ -103,7 +114,9 @@ export async function* checkBulk(
   const sample: BulkCheck['sample'] = [];
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
   let permanent = 0;
-  const options = { revision: 0, keysOnly: true };
+  let detached = 0;
+  // Only a copy compares values.
+  const options = { revision: 0, keysOnly: action.kind !== 'copy' };
   for await (const page of planKeys(etcd, scope, action, options, signal)) {
     const total = check.looked + page.remaining;
     for (const { row, target, present, verdict } of page.keys) {
@@ -113,21 +126,20 @@ export async function* checkBulk(
       if (verdict === 'occupied') check.occupied += 1;
       if (verdict === 'same') check.same += 1;
       if (row.lease !== 0n) check.onLease += 1;
-      if (row.lease !== 0n && verdict === 'change' && action.kind === 'copy') permanent += 1;
+      if (verdict === 'change' && action.kind === 'copy') {
+        if (row.lease !== 0n) permanent += 1;
+        if (losesLease(present, rulesOf(action))) detached += 1;
+      }
       if (sample.length < MAX_BULK_SAMPLE && verdict !== 'same' && verdict !== 'leased') {
         const { key } = row;
         sample.push({ key: new Uint8Array(key), target, exists: present !== null });
       }
     }
     const { revision, isLast } = page;
-    yield {
-      ...check,
-      ...(permanent > 0 && { permanent }),
-      total,
-      revision,
-      sample: [...sample],
-      isDone: isLast,
-    };
+    const totals: BulkCheck = { ...check, total, revision, sample: [...sample], isDone: isLast };
+    if (permanent > 0) totals.permanent = permanent;
+    if (detached > 0) totals.detached = detached;
+    yield totals;
   }
 }
 
@@ -147,8 +159,8 @@ export async function* bulkSteps(
   for await (const page of planKeys(etcd, scope, action, options, signal, rest)) {
     for (const [i, planned] of page.keys.entries()) {
       const { row, verdict, present } = planned;
-      const isNewInTheWay = verdict === 'occupied' && (present?.createRevision ?? 0) > revision;
-      if (row.createRevision > revision || (verdict !== 'change' && !isNewInTheWay)) continue;
+      if (row.createRevision > revision || verdict === 'leased') continue;
+      if (!needsStep(verdict, present, revision)) continue;
       const behind = page.remaining - i - 1;
       yield { changes: changesOf(planned, action, revision), at: row.key, behind };
     }
@@ -169,14 +181,8 @@ function changesOf(
     const put = { value: null, lease: wanted };
     return [{ key, expectModRevision, put, old: { value: null, lease } }];
   }
-  const isNew = (present?.createRevision ?? 0) > checkedAt;
-  const copy: BulkChange = {
-    key: target as Buffer,
-    expectModRevision: isNew ? 0 : Math.min(present?.modRevision ?? 0, checkedAt),
-    put: { value, lease: action.kind === 'move' ? lease : 0n },
-    // If another client has created the destination since the preview, the condition holds only if it is deleted again.
-    old: isNew || present === null ? null : { value: present.value, lease: present.lease },
-  };
+  const written = { key: target as Buffer, value, lease: action.kind === 'move' ? lease : 0n };
+  const copy = copyChange(written, present, checkedAt, rulesOf(action));
   // The source key must not change while it is copied.
   return [copy, { key, expectModRevision, put: action.kind === 'move' ? null : 'stays', old }];
 }
@@ -225,7 +231,7 @@ class Planner {
       const lease = action.lease === null ? 0n : hexToLease(action.lease);
       return rows.map((row) => stays(row, row.lease === lease ? 'same' : 'change'));
     }
-    const targets = rows.map((row) => renamed(row.key, action));
+    const targets = rows.map((row) => destinationOf(row.key, action));
     const found = await this.#targets.find(targets, revision, { signal });
     return rows.map((row, i) => {
       if (action.kind === 'copy' && action.skipLeased && row.lease !== 0n) {
@@ -234,10 +240,23 @@ class Planner {
       const target = targets[i] as Buffer;
       const present = found[i] ?? null;
       // A destination that is itself in the scope must not be overwritten before it is processed.
-      const isFree = present === null || (action.replace && !this.#covers(target));
-      return { row, target, present, verdict: isFree ? 'change' : 'occupied' };
+      const overwrite = action.replace && !this.#covers(target);
+      // A move deletes its source, so it has work to do even if the values are equal.
+      const moved = present === null || overwrite ? 'change' : 'occupied';
+      const verdict =
+        action.kind === 'move'
+          ? moved
+          : copyVerdict(row.value, present, { ...rulesOf(action), overwrite });
+      return { row, target, present, verdict };
     });
   }
+}
+
+/** Returns the ranges of a scope, with one for each individual key. */
+export function rangesOf(scope: BulkScope): BulkRange[] {
+  if (scope.kind === 'prefix') return [scope];
+  const keys = scope.keys.map((key) => ({ prefix: key, rangeEnd: successor(key) }));
+  return scope.kind === 'keys' ? keys : [...scope.ranges, ...keys];
 }
 
 /** Returns a test for whether a key is in the scope. */
@@ -341,16 +360,11 @@ function checkRenaming(action: BulkAction): void {
   throw failure('InvalidArgument', keysMessage('samePrefix'));
 }
 
-function renamed(key: Buffer, { from, to }: { from: Uint8Array; to: Uint8Array }): Buffer {
-  if (!startsWith(key, from)) {
-    throw failure(
-      'InvalidArgument',
-      keysMessage('keyOutsidePrefix', { key: key.toString('utf8') }),
-    );
-  }
-  const target = Buffer.concat([to, key.subarray(from.length)]);
-  if (target.length === 0) throw failure('InvalidArgument', keysMessage('emptyTarget'));
-  return target;
+function rulesOf(action: Extract<BulkAction, { replace: boolean }>): CopyRules {
+  return {
+    overwrite: action.replace,
+    keepsLeases: action.kind === 'copy' && action.keepsLeases === true,
+  };
 }
 
 function stays(row: KeyValue, verdict: PlannedKey['verdict']): PlannedKey {

@@ -1,4 +1,5 @@
 /** Parses a staged file and compares it with the cluster. By default, a file with errors cannot be imported. */
+
 import { type Clock, settlesWithin } from '../../../base/clock.ts';
 import type { ImportCheck } from '../../../contract/keys/transfer.ts';
 import { importsMessage } from '../../../messages/imports.ts';
@@ -7,6 +8,7 @@ import { failure } from '../../shared/errors.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
+import type { CopyRules } from './copy-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
 import { checkImport, type ImportChoice, importSteps } from './key-import.ts';
 
@@ -21,14 +23,14 @@ type Reading = (signal: AbortSignal, onRead: (share: number) => void) => Promise
 export async function* readAndCheck(
   etcd: PlanEtcd,
   start: Reading,
-  overwrite: boolean,
+  rules: CopyRules,
   signal: AbortSignal,
   clock: Clock,
 ): AsyncGenerator<ImportCheck, undefined> {
   let read = 0;
   const reading = start(signal, (share) => (read = share));
   while (!(await settlesWithin(PROGRESS_EVERY_MS, reading, clock))) yield { ...NOTHING_READ, read };
-  yield* checkImport(etcd, await reading, overwrite, signal);
+  yield* checkImport(etcd, await reading, rules, signal);
 }
 
 /** Throws InvalidArgument if the format is ambiguous, or if the file has errors and `skipFaults` is not set. */

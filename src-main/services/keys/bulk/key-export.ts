@@ -10,9 +10,9 @@ import { failure } from '../../shared/errors.ts';
 import { ValueDecoder } from '../../values/value-decoder.ts';
 import { DECODED_HEAD, decodedEntry } from '../files/write-decoded.ts';
 import { keyWriter } from '../files/write-keys.ts';
-import { nameOf } from '../key-lookup.ts';
 import { type KeySource, readerOf } from '../stale-reads.ts';
-import { type PlanEtcd, scopeRows, scopeTest } from './bulk-plan.ts';
+import { markPartial } from '../unreadable-keys.ts';
+import { type PlanEtcd, rangesOf, scopeRows } from './bulk-plan.ts';
 
 export type KeyExport = Omit<StreamParsed<'keys.export'>, 'clusterId'>;
 
@@ -82,20 +82,11 @@ export function openExport(
   sink: StreamSink<ExportItem>,
 ): StreamSource {
   const etcd = readerOf(source);
-  const isPartial = () =>
-    'storeKeys' in source && overlaps(input.scope, source.storeKeys.unreadableKeys);
   return pausable(sink, async function* (signal): AsyncGenerator<ExportItem, undefined> {
     for await (const item of exportKeys(etcd, input, signal, source.values)) {
-      yield item.kind === 'done' && isPartial() ? { ...item, isPartial: true } : item;
+      yield item.kind === 'done' ? markPartial(item, source, rangesOf(input.scope)) : item;
     }
   });
-}
-
-/** Returns whether the scope includes one of these subtrees, or lies inside one. */
-function overlaps(scope: BulkScope, subtrees: readonly Buffer[]): boolean {
-  const covers = scopeTest(scope);
-  const prefix = scope.kind === 'prefix' ? nameOf(scope.prefix) : '';
-  return subtrees.some((key) => covers(key) || prefix.startsWith(nameOf(key).replace(/\/?$/, '/')));
 }
 
 export function weighExport(item: ExportItem): Weight {

@@ -1,4 +1,5 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
+
 import {
   IMPORT_SAMPLE_BYTES,
   type ImportCheck,
@@ -11,13 +12,16 @@ import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
-import type { BulkChange, BulkStep } from './bulk-change.ts';
+import type { BulkStep } from './bulk-change.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
+import { type CopyRules, copyChange, copyVerdict, losesLease, needsStep } from './copy-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
 
 export interface ImportChoice {
   /** Whether existing keys get the value from the file. */
   overwrite: boolean;
+  /** See CopyRules. Defaults to true. */
+  keepsLeases?: boolean | undefined;
   /** Keys for which `overwrite` is inverted. */
   except: readonly Uint8Array[];
   /** The revision of the preview. */
@@ -42,11 +46,11 @@ interface Found {
 export async function* checkImport(
   etcd: PlanEtcd,
   file: StagedKeys,
-  overwrite: boolean,
+  rules: CopyRules,
   signal: AbortSignal,
 ): AsyncGenerator<ImportCheck, undefined> {
   let revision = 0;
-  const counts = { looked: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0 };
+  const counts = { looked: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0, detached: 0 };
   const samples = new Samples();
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   const { path: _path, isNew: _isNew, faults, faultCount, count: total, ...described } = file;
@@ -61,11 +65,13 @@ export async function* checkImport(
     }
     const all = await lookUp(etcd, entries, revision, signal);
     for (const [i, found] of all.entries()) {
-      const what = verdict(found, overwrite);
+      const what =
+        found.present === null ? 'add' : copyVerdict(found.entry.value, found.present, rules);
+      if (what === 'change' && losesLease(found.present, rules)) counts.detached += 1;
       counts.looked += 1;
       counts[COUNTERS[what]] += 1;
       if (what === 'add') setBit(isNew, at + i);
-      const isConflict = (what === 'change' || what === 'kept') && isUnknown(found);
+      const isConflict = (what === 'change' || what === 'occupied') && isUnknown(found);
       if (isConflict) counts.conflicts += 1;
       if (what === 'same') continue;
       samples.add(found, isConflict ? 'conflict' : what === 'add' ? 'add' : 'change');
@@ -84,7 +90,7 @@ function hasBit(bits: Uint8Array, at: number): boolean {
   return ((bits[at >> 3] ?? 0) & (1 << (at & 7))) !== 0;
 }
 
-const COUNTERS = { add: 'adds', change: 'changes', same: 'same', kept: 'kept' } as const;
+const COUNTERS = { add: 'adds', change: 'changes', same: 'same', occupied: 'kept' } as const;
 
 /** Collects examples for the preview: conflicts first, then changed keys, then new keys. */
 class Samples {
@@ -109,13 +115,21 @@ class Samples {
 }
 
 /**
- * Yields the steps of an import, starting after the first `done` entries. New keys get no lease, and existing keys keep
- * theirs. A key modified since the preview gets a failing condition, so it is skipped and reported.
+ * Yields the steps of an import, starting after the first `done` entries.
+ * A key modified since the preview gets a failing condition, so it is skipped and reported.
  */
 export async function* importSteps(
   etcd: PlanEtcd,
   path: string,
-  { overwrite, except, revision, count, done, isNew = new Uint8Array() }: ImportWork,
+  {
+    overwrite,
+    keepsLeases = true,
+    except,
+    revision,
+    count,
+    done,
+    isNew = new Uint8Array(),
+  }: ImportWork,
   signal: AbortSignal,
 ): AsyncGenerator<BulkStep, undefined> {
   const others = new Set(except.map(nameOf));
@@ -126,33 +140,17 @@ export async function* importSteps(
     for (const [i, entry] of entries.entries()) {
       const found =
         entry === present[0]?.entry ? (present.shift() as Found) : { entry, present: null };
-      const what = verdict(found, overwrite !== others.has(nameOf(entry.key)));
-      const isNewInTheWay = what === 'kept' && (found.present?.createRevision ?? 0) > revision;
-      if (what === 'same' || (what === 'kept' && !isNewInTheWay)) continue;
+      const rules = { overwrite: overwrite !== others.has(nameOf(entry.key)), keepsLeases };
+      const verdict = copyVerdict(entry.value, found.present, rules);
+      if (!needsStep(verdict, found.present, revision)) continue;
       const next = at + i + 1;
-      yield { changes: [changeOf(found, revision)], at: next, behind: count - next };
+      yield {
+        changes: [copyChange(entry, found.present, revision, rules)],
+        at: next,
+        behind: count - next,
+      };
     }
   }
-}
-
-function changeOf({ entry: { key, value }, present }: Found, checkedAt: number): BulkChange {
-  const isNew = present === null || present.createRevision > checkedAt;
-  if (isNew) return { key, expectModRevision: 0, put: { value, lease: 0n }, old: null };
-  return {
-    key,
-    expectModRevision: Math.min(present.modRevision, checkedAt),
-    put: { value, lease: null },
-    old: { value: present.value, lease: null },
-  };
-}
-
-function verdict(
-  { entry, present }: Found,
-  overwrite: boolean,
-): 'add' | 'change' | 'same' | 'kept' {
-  if (present === null) return 'add';
-  if (present.value.equals(entry.value)) return 'same';
-  return overwrite ? 'change' : 'kept';
 }
 
 /** Returns whether the key exists at another mod revision than the one that the file was exported from. */

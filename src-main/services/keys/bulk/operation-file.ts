@@ -33,6 +33,7 @@ export type Work =
       /** The format of the stored copy of the file. */
       format: 'jsonl' | 'yaml';
       overwrite: boolean;
+      keepsLeases?: boolean | undefined;
       except: readonly Uint8Array[];
       revision: number;
       fileName?: string | undefined;

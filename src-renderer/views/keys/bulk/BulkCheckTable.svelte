@@ -51,14 +51,16 @@ const others = $derived(check.changes + check.occupied - sample.length);
     {#if check.occupied + check.same > 0}
       <dt>{w('rowLeft')}</dt>
       <dd data-testid="bulk-left">
-        {check.occupied > 0
-          ? w('occupied', { n: check.occupied })
-          : w('same', { n: check.same })}
+        {#if check.occupied > 0}<p>{w('occupied', { n: check.occupied })}</p>{/if}
+        {#if check.same > 0}<p>{w('same', { n: check.same })}</p>{/if}
       </dd>
     {/if}
-    {#if leased > 0}
+    {#if leased > 0 || check.detached}
       <dt>{w('rowLeases')}</dt>
-      <dd class:t-warn={check.permanent} data-testid="bulk-leases">{leases}</dd>
+      <dd class:t-warn={check.permanent || check.detached} data-testid="bulk-leases">
+        {#if leased > 0}<p>{leases}</p>{/if}
+        {#if check.detached}<p>{w('detached', { n: check.detached })}</p>{/if}
+      </dd>
     {/if}
     <dt>{w('rowUndo')}</dt>
     <dd>{w('undoText')}</dd>

@@ -49,6 +49,10 @@ const en = {
     other: '{n} keys: the destinations already exist',
   },
   same: { one: '{n} key: no change needed', other: '{n} keys: no change needed' },
+  detached: {
+    one: '{n} overwritten key loses its lease.',
+    other: '{n} overwritten keys lose their leases.',
+  },
   replaces: { one: 'and {n} key overwritten', other: 'and {n} keys overwritten' },
   leasesDelete: '{n}; the leases are not revoked',
   leasesCopy: '{n}; the copies have no lease and will not expire',
@@ -156,6 +160,7 @@ const zh: Translation<typeof en> = {
   rowUndo: '撤销',
   occupied: '{n} 个键：目标键已存在',
   same: '{n} 个键：无需更改',
+  detached: '{n} 个被覆盖的键将失去租约。',
   replaces: '并覆盖 {n} 个键',
   leasesDelete: '{n} 个；租约本身保留',
   leasesCopy: '{n} 个；副本不绑定租约，不会过期',

@@ -7,6 +7,11 @@ export const DATABASE_FD = 4;
 /** With this second argument, the file may be in use, and the child copies what it reads to COPY_FD. */
 export const COPY_FLAG = '--copy';
 export const COPY_FD = 5;
+/** With this second argument, the child verifies the database instead of serving it. */
+export const CHECK_FLAG = '--check';
+/** With this second argument, the child compares the database with the one under OLDER_FD instead of serving it. */
+export const COMPARE_FLAG = '--compare';
+export const OLDER_FD = 5;
 /** The address under which the app knows the server. It is never resolved, because the app dials the socket. */
 export const SNAPSHOT_ENDPOINT = 'http://snapshot.invalid:2379';
 
@@ -26,6 +31,32 @@ export interface SnapshotContents {
   skipped: number;
 }
 
+export interface StoredMember {
+  /** Empty if the member has never started. */
+  name: string;
+  peerUrls: string[];
+  isLearner: boolean;
+}
+
+/** Describes a database in which every page is readable. */
+export interface CheckedSnapshot {
+  revision: number;
+  keys: number;
+  etcdVersion: string | null;
+  members: StoredMember[];
+  /** NOSPACE or CORRUPT. */
+  alarms: string[];
+}
+
+/**
+ * How a snapshot relates to an older one.
+ * - contains: it still has the older one's revision, with identical data.
+ * - continues: that revision was compacted, but surviving keys link the two, and nothing contradicts it.
+ * - diverged: no sequence of writes leads from the older one to it.
+ * - unknown: compaction has left too little to compare.
+ */
+export type Lineage = 'contains' | 'continues' | 'diverged' | 'unknown';
+
 /** busy: a running member changed the file too often. */
 export type SnapshotFailure = 'notBolt' | 'notEtcd' | 'truncated' | 'damaged' | 'busy' | 'other';
 
@@ -34,4 +65,6 @@ export type SnapshotReport =
   | { kind: 'ready'; socketPath: string; contents: SnapshotContents }
   /** May come before or after 'ready'. */
   | { kind: 'checksum'; matches: boolean }
+  | { kind: 'checked'; snapshot: CheckedSnapshot }
+  | { kind: 'compared'; lineage: Lineage }
   | { kind: 'failed'; reason: SnapshotFailure; details: string };

@@ -1,13 +1,14 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { open, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { seededRandom } from '../../src-main/base/prng.ts';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { checkSnapshotFile } from '../../src-main/services/clusters/snapshot-file.ts';
-import { startMember, type TestMember } from '../support/cluster.ts';
+import { etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
+import { checkSnapshotFile } from '../../src-main/services/snapshots/check.ts';
+import { startMember, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { trials } from '../support/trials.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
@@ -43,7 +44,7 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
     const second = await run(etcd.address, '--keep', '1');
     expect(second).toMatchObject({ code: 0, ok: true, deleted: [first.file], warnings: [] });
     expect(await names()).toEqual(['notes.db', basename(second.file)]);
-    await checkSnapshotFile(second.file, true);
+    expect(second).toMatchObject({ revision: 2, keys: 1 });
   });
 
   it('deletes nothing if the cluster is unreachable or hangs', inFull, async () => {
@@ -62,6 +63,63 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
     expect(await names()).toEqual(before);
   });
 
+  it.each(['etcd', 'raftdeck'] as const)(
+    'prunes across a compaction of %s, but not across a wipe',
+    inFull,
+    async (engine) => {
+      const member = await startMember(engine);
+      onTestFinished(() => member.dispose());
+      const { run, names } = await folder();
+      const backUp = (...flags: string[]) => run(member.address, '--keep', '1', ...flags);
+      const write = async (key: string, count: number, revision: number) => {
+        for (let i = 0; i < count; i++) await member.client.put(key, `${i}`);
+        etcdctl('--endpoints', member.clientUrl, 'compact', `${revision}`, '--physical');
+      };
+      await write('/a', 2, 3);
+      const first = await backUp();
+      await write('/a', 2, 5);
+      expect(await backUp()).toMatchObject({ code: 0, deleted: [first.file] });
+      await member.kill();
+      await rm(member.dataDir, { recursive: true });
+      await member.start();
+      await write('/b', 9, 10);
+      const acceptCommand = expect.stringContaining('--keep 1 --accept-new-history');
+      expect(await backUp()).toMatchObject({ code: 3, deleted: [], acceptCommand });
+      const accepted = await backUp('--accept-new-history');
+      expect([accepted.code, await names()]).toEqual([0, [basename(accepted.file)]]);
+    },
+  );
+
+  it('deletes nothing if a member is damaged or has no quorum', inFull, async () => {
+    const cluster = await TestCluster.start({ engine: 'etcd', count: 2, fastElections: true });
+    onTestFinished(() => cluster.dispose());
+    const { run, names } = await folder();
+    const backUp = () => run(cluster.endpoints.join(), '--keep', '1');
+    for (let i = 0; i < 30; i++) await cluster.at(0).client.put(`/k/${i}/`, 'v'.repeat(500));
+    etcdctl('--endpoints', cluster.endpoints.join(), 'defrag');
+    const damage = async ({ dataDir }: TestMember) => {
+      const file = await open(join(dataDir, 'member', 'snap', 'db'), 'r+');
+      const at = (await file.readFile()).indexOf('/k/10/');
+      await file.write(Buffer.alloc(4_096), 0, 4_096, at - (at % 4_096));
+      await file.close();
+    };
+    const kept = (warning: string) => ({
+      code: 3,
+      keys: 30,
+      deleted: [],
+      warnings: [expect.stringContaining(warning)],
+    });
+    const isFirstPreferred = (await backUp()).node === 'm0';
+    const preferred = cluster.at(isFirstPreferred ? 0 : 1);
+    await damage(preferred);
+    expect(await backUp()).toMatchObject(kept('is damaged'));
+    await preferred.kill();
+    expect(await backUp()).toMatchObject(kept('no quorum'));
+    await damage(cluster.at(isFirstPreferred ? 1 : 0));
+    expect(await backUp()).toMatchObject({ code: 1, error: { code: 'FailedPrecondition' } });
+    expect(await names()).toHaveLength(3);
+  });
+
   it('always leaves complete backups when it is killed at a random moment', inFull, async () => {
     for (let i = 0; i < 20; i++) await etcd.client.put(`/large/${i}`, 'v'.repeat(1_000_000));
     const { to, start, run, names } = await folder();
@@ -78,7 +136,7 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
       await backup.exit;
       const backups = (await names()).filter((name) => !isPartial(name));
       expect(backups.length).toBeGreaterThanOrEqual(2);
-      for (const name of backups) await checkSnapshotFile(join(to, name), true);
+      for (const name of backups) await checkSnapshotFile(join(to, name));
     }
     await run(etcd.address, '--keep', '2');
     expect((await names()).map(isPartial)).toEqual([false, false]);

@@ -28,18 +28,18 @@ test(
       await page.getByTestId('backup-now').scrollIntoViewIfNeeded();
       await screenshots(page, 'backups');
 
+      await etcd.at(0).client.put('/kept', 'changed after the backup');
+      await etcd.kill();
       await page.getByTestId('storage-backups').getByRole('radio', { name: 'Restore' }).click();
       const commands = page.getByTestId('backup-restore').locator('code');
       await expect(commands).toHaveCount(2);
       expect(await stumbles(page, '[data-testid=storage-backups]')).toEqual([]);
       await screenshots(page, 'backups-restore');
       const lines = await commands.allInnerTexts();
-      await etcd.at(0).client.put('/kept', 'changed after the backup');
       for (const command of lines) inShell(command, dir);
       rmSync(join(dir, 'my backups'), { recursive: true });
       await expect(state).toContainText('no longer in its folder');
 
-      await etcd.kill();
       for (const [i, member] of etcd.members.entries()) {
         member.setFlag('data-dir', join(dir, `m${i}.restored`));
       }

@@ -1,4 +1,6 @@
 /** The state of a cluster's backups. `raftdeck backup` makes them; the app only reports. */
+
+import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
 
@@ -16,6 +18,10 @@ export interface BackupRecord {
   last: Backup | null;
   /** Set if the most recent run failed. */
   failure: { atMs: number; message: string } | null;
+  /** Set if the most recent backup was saved with a warning. */
+  warning?:
+    | { file: string; atMs: number; message: string; acceptCommand?: string | undefined }
+    | undefined;
 }
 
 export interface BackupStatus extends BackupRecord {
@@ -27,6 +33,24 @@ export interface BackupStatus extends BackupRecord {
   program: string[];
 }
 
+/** The facts in a backup file that its restore commands need. */
+export interface BackupContents {
+  revision: number;
+  keys: number;
+  /** The cluster version, such as 3.5; null if the file does not record it. */
+  etcdVersion: string | null;
+  members: { name: string; peerUrls: string[]; isLearner: boolean }[];
+  alarms: string[];
+  hasChecksum: boolean;
+  modifiedMs: number;
+}
+
 export const BACKUP_CALLS = {
   'backups.status': { input: inCluster({}), output: gives<BackupStatus>(), effect: 'app' },
+  /** Verifies the file at an absolute path. It needs no cluster. */
+  'backups.inspect': {
+    input: z.object({ path: z.string().min(1).max(4_096) }).strict(),
+    output: gives<BackupContents>(),
+    effect: 'app',
+  },
 } as const satisfies Calls;

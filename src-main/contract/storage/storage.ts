@@ -111,7 +111,10 @@ export const STORAGE_STREAMS = {
   },
   /** Downloads a snapshot from one member. Closing the stream cancels it. */
   'storage.snapshot': {
-    input: inCluster({ node: z.string().min(1).max(128).optional() }),
+    input: inCluster({
+      node: z.string().min(1).max(128).optional(),
+      readPages: z.boolean().optional(),
+    }),
     output: gives<SnapshotItem>(),
     effect: 'read',
     needs: 'maintenance',
@@ -194,4 +197,8 @@ export type SnapshotItem =
       sha256: string;
       /** `sha256` matches the trailing checksum. */
       isVerified: boolean;
+      /** The revision of a linearizable read on the member before the snapshot; null if it served none. */
+      readRevision?: number | null;
+      /** Set with `readPages`. The member's own database has unreadable pages, so the snapshot cannot be restored. */
+      isDamaged?: boolean;
     };

@@ -1,20 +1,18 @@
-/** `raftdeck backup`: saves and verifies a snapshot, and only then deletes old backups. */
-import { rm } from 'node:fs/promises';
 import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
 import type { BackupRecord } from '../../contract/backups/backups.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import { BackupFolder } from '../../services/backups/backup-folder.ts';
 import { backupRecordFile, updateBackupRecord } from '../../services/backups/backup-record.ts';
-import { checkSnapshotFile } from '../../services/clusters/snapshot-file.ts';
+import { prune } from '../../services/backups/prune.ts';
+import { compareSnapshots } from '../../services/snapshots/check.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
+import { downloadBackup, type NewBackup } from './backup-download.ts';
 import { overviewOf } from './cluster-state.ts';
+import { shellQuote } from './environment.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
-import { EXIT_OK, type Output } from './output.ts';
-import { type SavedSnapshot, writeSnapshot } from './write-snapshot.ts';
-
-/** The backup was saved, but there are warnings. */
-const EXIT_WARNING = 3;
+import { countKeys } from './keys/operation.ts';
+import { EXIT_OK, EXIT_WARNING, type Output } from './output.ts';
 
 export interface BackupFlags extends ClusterFlags {
   /** An absolute path. */
@@ -22,14 +20,14 @@ export interface BackupFlags extends ClusterFlags {
   keep?: number;
   /** In seconds. */
   timeout: number;
+  acceptNewHistory?: true;
   json?: true;
 }
 
-interface Result extends SavedSnapshot {
-  file: string;
-  atMs: number;
+interface Result extends NewBackup {
   deleted: string[];
-  warnings: string[];
+  /** The command that accepts the new history, if older backups were kept because of it. */
+  acceptCommand?: string;
 }
 
 export async function runBackup(flags: BackupFlags, output: Output): Promise<number> {
@@ -46,11 +44,21 @@ export async function runBackup(flags: BackupFlags, output: Output): Promise<num
     });
   };
   try {
-    const result = await withCluster({ ...flags, isLong: true, onSaved }, output, (target) =>
-      withinTimeout(target, flags.timeout, backUp(target, savedId, flags)),
+    const { isGood, ...result } = await withCluster(
+      { ...flags, isLong: true, onSaved },
+      output,
+      (target) =>
+        withinTimeout(target, flags.timeout, (signal) => backUp(target, savedId, flags, signal)),
     );
-    const { file, atMs, bytes } = result;
-    await record({ last: { file, atMs, bytes, keep: flags.keep ?? null }, failure: null });
+    const { file, atMs, bytes, warnings, acceptCommand } = result;
+    const backup = { file, atMs, bytes, keep: flags.keep ?? null };
+    const warning = { file, atMs, message: warnings.join('; '), acceptCommand };
+    // The app proposes `last` for a restore, so a stale backup or one of a wiped cluster must not replace it.
+    await record(
+      isGood
+        ? { last: backup, failure: null, warning: warnings.length > 0 ? warning : undefined }
+        : { failure: null, warning },
+    );
     print(result, atMs - startedMs, flags, output);
     return result.warnings.length === 0 ? EXIT_OK : EXIT_WARNING;
   } catch (error) {
@@ -63,10 +71,13 @@ export async function runBackup(flags: BackupFlags, output: Output): Promise<num
 }
 
 async function backUp(
-  { client, clusterId, byAddress = '' }: Target,
+  target: Target,
   savedId: string | undefined,
-  { to, keep }: BackupFlags,
-): Promise<Result> {
+  flags: BackupFlags,
+  signal: AbortSignal,
+): Promise<Result & { isGood: boolean }> {
+  const { client, clusterId, byAddress = '', again } = target;
+  const { to, keep } = flags;
   let overview = await overviewOf(client, clusterId);
   if (overview.clusterIdHex === null) {
     // A request fails with the reason, such as a wrong password, or waits for a slow tunnel.
@@ -77,36 +88,23 @@ async function backUp(
   const addresses = () => byAddress.split(',').map((url) => parseEndpoint(url).address);
   const label = savedId === undefined ? (addresses().sort()[0] as string) : cluster.name;
   const folder = new BackupFolder(to, label, `${savedId ?? ''} ${clusterIdHex ?? ''}`);
-  let partial: string | undefined;
-  try {
-    partial = await folder.prepare(Date.now());
-    const saved = await writeSnapshot(client, { clusterId }, partial);
-    await checkSnapshotFile(partial, true);
-    const atMs = Date.now();
-    const file = await folder.publish(partial, atMs);
-    const result: Result = { ...saved, file, atMs, deleted: [], warnings: [] };
-    if (cluster.alarms.includes('CORRUPT')) {
-      result.warnings.push('the cluster has a CORRUPT alarm, so no older backup was deleted');
-    } else if (cluster.health === 'noQuorum') {
-      result.warnings.push(
-        'the cluster has no quorum, so this backup may lack recent writes and no older one was deleted',
-      );
-    } else if (keep !== undefined) await prune(folder, keep, result);
-    return result;
-  } catch (error) {
-    if (partial !== undefined) await rm(partial, { force: true });
+  const members = overview.nodes.map(({ name }) => name);
+  const backup = await downloadBackup(target, members, folder, signal).catch((error: unknown) => {
     throw asFolderError(error, to);
-  }
-}
-
-async function prune(folder: BackupFolder, keep: number, result: Result): Promise<void> {
+  });
+  const result = { ...backup, deleted: [], isGood: backup.warnings.length === 0 };
+  if (!result.isGood) return result;
   try {
-    for (const path of await folder.expired(result.file, keep)) {
-      await rm(path, { force: true });
-      result.deleted.push(path);
-    }
+    if (flags.acceptNewHistory) await folder.accept(backup.file);
+    if (keep === undefined) return result;
+    const { needsAcceptance, ...pruned } = await prune(folder, backup.file, keep, (older, newer) =>
+      compareSnapshots(older, newer, signal),
+    );
+    if (!needsAcceptance) return { ...result, ...pruned };
+    const acceptCommand = `raftdeck backup${again} --to ${shellQuote(to)} --keep ${keep} --accept-new-history`;
+    return { ...result, ...pruned, acceptCommand, isGood: false };
   } catch (error) {
-    result.warnings.push(`cannot delete an old backup: ${errorMessage(error)}`);
+    return { ...result, warnings: [`cannot delete old backups: ${errorMessage(error)}`] };
   }
 }
 
@@ -119,11 +117,15 @@ function asFolderError(error: unknown, dir: string): unknown {
 }
 
 /** A scheduler starts no new run while one hangs. Closing the client fails the download, which then cleans up. */
-async function withinTimeout<T>({ client }: Target, seconds: number, work: Promise<T>): Promise<T> {
+async function withinTimeout<T>(
+  { client }: Target,
+  seconds: number,
+  work: (deadline: AbortSignal) => Promise<T>,
+): Promise<T> {
   const deadline = AbortSignal.timeout(seconds * 1_000);
   deadline.addEventListener('abort', () => client.close());
   try {
-    return await work;
+    return await work(deadline);
   } catch (error) {
     if (!deadline.aborted) throw error;
     const hint = 'check the connection, or raise --timeout';
@@ -133,10 +135,20 @@ async function withinTimeout<T>({ client }: Target, seconds: number, work: Promi
 }
 
 function print(result: Result, durationMs: number, flags: BackupFlags, output: Output): void {
-  const { file, bytes, node, deleted, warnings } = result;
+  const { file, bytes, node, revision, keys, deleted, warnings, acceptCommand } = result;
   for (const warning of warnings) output.err(`Warning: ${warning}.\n`);
+  if (warnings.length > 0 && deleted.length === 0) output.err('No older backup was deleted.\n');
+  if (acceptCommand !== undefined) {
+    output.err(
+      `hint: if the cluster has the right data, as after a deliberate restore or wipe, run: ${acceptCommand}\n`,
+    );
+  }
   const lines = flags.json
     ? [JSON.stringify({ ok: true, ...result, durationMs })]
-    : [`Saved ${bytes} bytes from ${node} to ${file}`, ...deleted.map((old) => `Deleted ${old}`)];
+    : [
+        `Saved ${bytes} bytes from ${node} to ${file}`,
+        `Verified ${countKeys(keys)} at revision ${revision}`,
+        ...deleted.map((old) => `Deleted ${old}`),
+      ];
   output.out(`${lines.join('\n')}\n`);
 }

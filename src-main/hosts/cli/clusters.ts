@@ -17,8 +17,8 @@ import {
 import { type DataFolderOptions, withDataFolder } from './data-folder.ts';
 import { shellQuote } from './environment.ts';
 import type { CredentialFlags } from './keys/credentials.ts';
-import { EXIT_OK, type Output, UsageError } from './output.ts';
-import { writeSnapshot } from './write-snapshot.ts';
+import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from './output.ts';
+import { flawOf, writeSnapshot } from './write-snapshot.ts';
 
 export interface CommonOptions extends DataFolderOptions {
   json?: true;
@@ -215,14 +215,18 @@ export async function saveSnapshot(
   const { node } = options;
   const { withCluster } = await import('./keys/cluster.ts');
   const flags = { ...options, cluster: wanted, isLocalOnly: true };
-  const saved = await withCluster(flags, output, async ({ client, clusterId }) => {
+  const download = await withCluster(flags, output, async ({ client, clusterId }) => {
     // A member can only be chosen once the members have responded.
     await overviewOf(client, clusterId);
     return writeSnapshot(client, { clusterId, ...(node === undefined ? {} : { node }) }, path);
   });
+  const { saved } = download;
+  const warning = flawOf(download) ?? undefined;
+  if (warning !== undefined) output.err(`Warning: ${warning}.\n`);
   const summary = `Saved ${saved.bytes} bytes from ${saved.node} to ${path}\nSHA-256 ${saved.sha256}\n`;
-  output.out(options.json ? jsonLine({ file: path, ...saved }) : summary);
-  return EXIT_OK;
+  output.out(options.json ? jsonLine({ file: path, ...saved, warning }) : summary);
+  // Saving a member without a quorum is a usual step of a recovery, so it only prints the warning.
+  return download.contents === null ? EXIT_WARNING : EXIT_OK;
 }
 
 export type NodeVerb = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'restart';

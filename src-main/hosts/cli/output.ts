@@ -4,6 +4,8 @@ import { shownName } from '../../contract/escapes.ts';
 export const EXIT_OK = 0;
 export const EXIT_FAILURE = 1;
 export const EXIT_USAGE = 2;
+/** There is a result, but it comes with a warning, such as a damaged snapshot. */
+export const EXIT_WARNING = 3;
 
 /** The output of a command. Results go to `out`, and all other messages to `err`. */
 export interface Output {

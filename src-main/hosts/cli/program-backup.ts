@@ -8,8 +8,9 @@ const DEFAULT_TIMEOUT_SECONDS = 3_600;
 const MAX_TIMEOUT_SECONDS = 86_400;
 
 const BACKUP_HELP = `
-The snapshot is verified before it gets its name. Only after that are older backups deleted, and
-only those that this command made of the same cluster. The app does not have to be running.
+Every page is verified before the backup gets its name. Older backups are deleted only if the
+cluster has a quorum and the new backup continues their history.
+The app does not have to be running.
 
 Examples:
   raftdeck backup --cluster prod --to /var/backups/etcd --keep 7
@@ -24,6 +25,7 @@ export function addBackup(program: Command, output: Output, report: (code: numbe
     .description('save a verified snapshot to a folder, and delete old backups')
     .requiredOption('--to <dir>', 'the folder for backups; created if necessary', folder)
     .option('--keep <n>', 'number of backups to keep (default: all)', integer(1, 1_000_000))
+    .option('--accept-new-history', 'after a deliberate restore or wipe, let older backups expire')
     .option('--cluster <cluster>', 'id or name of a saved cluster', nonEmpty)
     .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'));
   addCredentials(command)

@@ -7,15 +7,20 @@ import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
 import { silentLogger } from '../../base/logger.ts';
 import {
+  CHECK_FLAG,
+  COMPARE_FLAG,
   COPY_FD,
   COPY_FLAG,
   DATABASE_FD,
+  OLDER_FD,
   type SnapshotFailure,
   type SnapshotReport,
 } from '../../base/snapshot-reports.ts';
 import { MIN_PAGE_BYTES } from '../bolt/format.ts';
 import { createH2Server } from '../rpc/h2/server.ts';
+import { checkDatabase } from './check.ts';
 import { DIGEST_BYTES, matchesChecksum } from './checksum.ts';
+import { lineageOf } from './lineage.ts';
 import { scanDatabase, scanFailure } from './scan.ts';
 import { snapshotService } from './services.ts';
 import { likelyClusterId } from './small-buckets.ts';
@@ -31,12 +36,20 @@ export async function serveSnapshot(args: string[]): Promise<number> {
     if (!process.connected) resolve(0);
     for (const event of ['disconnect', 'SIGTERM', 'SIGINT']) process.once(event, () => resolve(0));
   });
-  serve(args.includes(COPY_FLAG) ? COPY_FD : undefined).catch((error: unknown) => {
+  run(args).catch((error: unknown) => {
     const isKnown = error instanceof CodedError && REASONS.includes(error.code);
     const reason = isKnown ? (error.code as SnapshotFailure) : 'other';
     report({ kind: 'failed', reason, details: errorMessage(error) });
   });
   return disconnected;
+}
+
+async function run(args: string[]): Promise<void> {
+  if (args.includes(CHECK_FLAG)) {
+    report({ kind: 'checked', snapshot: await checkDatabase(DATABASE_FD) });
+  } else if (args.includes(COMPARE_FLAG)) {
+    report({ kind: 'compared', lineage: await lineageOf(OLDER_FD, DATABASE_FD) });
+  } else await serve(args.includes(COPY_FLAG) ? COPY_FD : undefined);
 }
 
 async function serve(copyFd: number | undefined): Promise<void> {
@@ -75,7 +88,7 @@ async function serve(copyFd: number | undefined): Promise<void> {
     versions: versions.count,
     leases: scanned.leases.size,
     etcdVersion: scanned.etcdVersion,
-    members: scanned.members.sort(),
+    members: [...scanned.members].map(([id, { name }]) => name || id).sort(),
     likelyClusterId: likelyClusterId(scanned),
     hasChecksum: rest === DIGEST_BYTES && lostPageBytes === 0,
   };

@@ -7,6 +7,7 @@ import { RangeRequest, RangeResponse, ResponseHeader } from '../../proto/etcd/rp
 import { etcdRevision } from '../bolt/etcd-rows.ts';
 import { BRANCH_PAGE, decodeMetaPage, encodeMetaPage, PAGE_BYTES } from '../bolt/format.ts';
 import { writeFileOf } from '../bolt/testing/files.ts';
+import { checkDatabase } from './check.ts';
 import { range } from './reads.ts';
 import { scanDatabase } from './scan.ts';
 import { SnapshotStore } from './store.ts';
@@ -74,6 +75,20 @@ test('a destroyed leaf loses only its own keys, and a destroyed branch loses non
   const cyclic = Buffer.from(intact);
   cyclic.writeUInt32LE(branch, branch * PAGE_BYTES + 24);
   expect(await read(cyclic)).toEqual({ skipped: 1, found: pairs(KEYS) });
+});
+
+test('the check rejects a zeroed leaf, an emptied leaf and a wrong key in a branch', async () => {
+  const small = await database(40);
+  const check = (from: number, bytes: number) =>
+    checkDatabase(openNew('db', Buffer.from(small).fill(0, from, from + bytes)));
+  expect(await check(0, 0)).toMatchObject({ revision: 41, keys: 40 });
+  let branch = 3 * PAGE_BYTES;
+  while (small.readUInt16LE(branch + 8) !== BRANCH_PAGE) branch += PAGE_BYTES;
+  const secondKey = branch + 32 + small.readUInt32LE(branch + 32);
+  const damaged = { code: 'damaged' };
+  await expect(check(4 * PAGE_BYTES, PAGE_BYTES)).rejects.toMatchObject(damaged);
+  await expect(check(4 * PAGE_BYTES + 10, 2)).rejects.toMatchObject(damaged);
+  await expect(check(secondKey, 8)).rejects.toMatchObject(damaged);
 });
 
 test('random damage never breaks the scan', async () => {

@@ -1,6 +1,9 @@
 // Reads everything but the keys from etcd's buckets, which bolt/README.md lists.
 import { createHash } from 'node:crypto';
 import { idToHex } from '../../base/bytes.ts';
+import type { StoredMember } from '../../base/snapshot-reports.ts';
+import { Role, User } from '../../proto/etcd/authpb.ts';
+import { AlarmMember, AlarmType } from '../../proto/etcd/rpc.ts';
 import { LeaseRecord } from '../../proto/raftdeck/internal.ts';
 import { readU64 } from '../storage/schema/numbers.ts';
 import type { Bucket, PageReader } from './pages.ts';
@@ -13,9 +16,9 @@ export interface SmallBuckets {
   finishedCompaction: number;
   appliedIndex: number;
   etcdVersion: string | null;
-  members: string[];
-  /** In hex. */
-  memberIds: string[];
+  /** By ID, in hex. */
+  members: Map<string, StoredMember>;
+  alarms: Set<string>;
   /** The number of unreadable pages and rows. */
   skipped: number;
 }
@@ -27,8 +30,8 @@ export function readSmallBuckets(reader: PageReader, buckets: Map<string, Bucket
     finishedCompaction: 0,
     appliedIndex: 0,
     etcdVersion: null,
-    members: [],
-    memberIds: [],
+    members: new Map(),
+    alarms: new Set(),
     skipped: 0,
   };
   for (const [name, bucket] of buckets) {
@@ -52,8 +55,8 @@ export function readSmallBuckets(reader: PageReader, buckets: Map<string, Bucket
 }
 
 /** A snapshot does not store its cluster's ID, but etcd derives that from the IDs of the initial members. */
-export function likelyClusterId({ memberIds }: SmallBuckets): string {
-  const ids = memberIds.map((id) => id.padStart(16, '0')).sort();
+export function likelyClusterId({ members }: SmallBuckets): string {
+  const ids = [...members.keys()].map((id) => id.padStart(16, '0')).sort();
   return idToHex(createHash('sha1').update(ids.join(''), 'hex').digest().readBigUInt64BE());
 }
 
@@ -63,9 +66,20 @@ function takeRow(found: SmallBuckets, bucket: string, key: string, value: Buffer
     const lease = LeaseRecord.decode(value);
     found.leases.set(lease.id, lease);
   } else if (bucket === 'members') {
-    const { name } = JSON.parse(value.toString()) as { name?: unknown };
-    found.members.push(typeof name === 'string' && name !== '' ? name : key);
-    found.memberIds.push(key);
+    const { name, peerURLs, isLearner } = JSON.parse(value.toString()) as Record<string, unknown>;
+    found.members.set(key, {
+      name: typeof name === 'string' ? name : '',
+      peerUrls: Array.isArray(peerURLs) ? peerURLs.map(String) : [],
+      isLearner: isLearner === true,
+    });
+  } else if (bucket === 'alarm') {
+    const { alarm } = AlarmMember.decode(Buffer.from(key, 'latin1'));
+    if (alarm === AlarmType.NOSPACE) found.alarms.add('NOSPACE');
+    if (alarm === AlarmType.CORRUPT) found.alarms.add('CORRUPT');
+  } else if (bucket === 'authUsers') {
+    User.decode(value);
+  } else if (bucket === 'authRoles') {
+    Role.decode(value);
   } else if (bucket === 'cluster' && key === 'clusterVersion') {
     found.etcdVersion = /^\d+\.\d+/.exec(value.toString())?.[0] ?? null;
   } else if (bucket === 'meta') {

@@ -3,7 +3,9 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { Lineage } from '../../base/snapshot-reports.ts';
 import { BackupFolder } from './backup-folder.ts';
+import { prune } from './prune.ts';
 
 const DAY_MS = 86_400_000;
 let dir = '';
@@ -58,4 +60,36 @@ it('deletes the downloads of dead processes, and those of other hosts after an h
   expect((await readdir(dir)).sort()).toEqual([basename(foreign), basename(running)].sort());
   await folder.prepare(Date.now() + DAY_MS);
   expect(await readdir(dir)).toEqual([]);
+});
+
+/** The pairs are the positions of two of four backups. Any other pair continues. */
+it.each<[string, Record<string, Lineage | 'unreadable'>, number]>([
+  ['a continuous history', {}, 1],
+  ['a gap that the backups in between close', { '0 3': 'unknown', '1 3': 'unknown' }, 1],
+  ['a gap that remains', { '0 3': 'unknown', '1 3': 'unknown', '1 2': 'unknown' }, 0],
+  ['a break that only the next backup shows', { '0 1': 'diverged' }, 0],
+  ['a break after the expired backup', { '2 3': 'diverged' }, 0],
+  ['an unreadable backup', { '0 3': 'unreadable' }, 0],
+])('prunes according to %s', async (_, pairs, deleted) => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const files: string[] = [];
+  for (const day of [0, 1, 2, 3]) files.push(await add(folder, day));
+  const { needsAcceptance } = await prune(folder, files[3] ?? '', 3, async (older, newer) => {
+    const lineage = pairs[`${files.indexOf(older)} ${files.indexOf(newer)}`] ?? 'continues';
+    if (lineage === 'unreadable') throw new Error(lineage);
+    return lineage;
+  });
+  expect([needsAcceptance, (await readdir(dir)).length]).toEqual([deleted === 0, 4 - deleted]);
+});
+
+it('lets an accepted history replace the old one gradually, but not a further one', async () => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const old = await add(folder, 1);
+  await folder.accept(await add(folder, 2));
+  const latest = await add(folder, 3);
+  expect((await prune(folder, latest, 2, async () => 'diverged')).deleted).toEqual([]);
+  const pruned = await prune(folder, latest, 2, async (older) =>
+    older === old ? 'diverged' : 'contains',
+  );
+  expect([pruned.deleted, (await readdir(dir)).length]).toEqual([[old], 2]);
 });

@@ -4,17 +4,20 @@
  *
  *     raftdeck-SERIES-20261226T030000.000Z.db          a backup
  *     .raftdeck-SERIES.HOST.PID.RANDOM.partial         a download in progress
+ *     .raftdeck-SERIES-20261226T030000.000Z.db.accepted   empty; that backup may replace older ones of another history
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdir, readdir, rename, stat } from 'node:fs/promises';
+import { mkdir, readdir, rename, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { cleanUp } from '../../base/fs/clean-up.ts';
 import { isAlive } from '../../base/fs/process-stat.ts';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
 import { retryWhileHeld } from '../../base/held-file.ts';
 
 const BACKUP_SUFFIX = /^\d{8}T\d{6}\.\d{3}Z\.db$/;
+const ACCEPTED = '.accepted';
+const ACCEPTED_SUFFIX = /^\d{8}T\d{6}\.\d{3}Z\.db\.accepted$/;
 const PARTIAL_SUFFIX = /^([0-9a-f]{8})\.(\d{1,9})\.[0-9a-f]{8}\.partial$/;
 /** A download on another host cannot be checked by its pid. It counts as abandoned after this long without a write. */
 const ABANDONED_MS = 3_600_000;
@@ -28,10 +31,7 @@ export class BackupFolder {
   readonly #stem: string;
   readonly #host = shortHash(hostname());
 
-  /**
-   * `identity` includes etcd's cluster ID, so that backups of a different cluster under the same label, such as an empty
-   * replacement, never displace these.
-   */
+  /** `identity` includes etcd's cluster ID, so that most different clusters under one label get separate series. */
   constructor(dir: string, label: string, identity: string) {
     const readable = label.replace(/[^A-Za-z0-9_.-]+/g, '-').slice(0, MAX_LABEL_CHARS);
     this.#dir = dir;
@@ -67,9 +67,40 @@ export class BackupFolder {
    * that was set back nor a concurrent run can remove the backup that was just made.
    */
   async expired(latest: string, keep: number): Promise<string[]> {
+    return (await this.#backups()).slice(0, -keep).filter((path) => path < latest);
+  }
+
+  /** Returns the backups before `latest` that it has to continue, oldest first: those since the last acceptance. */
+  async ancestors(latest: string): Promise<string[]> {
+    const first = (await this.#accepted()).findLast((path) => path <= latest) ?? '';
+    return (await this.#backups()).filter((path) => path >= first && path < latest);
+  }
+
+  /** Records that a new history starts with this backup, so that older backups expire as usual. */
+  accept(backup: string): Promise<void> {
+    return writeFile(this.#markerOf(backup), '', { mode: 0o600 });
+  }
+
+  /** Deletes the acceptances that no backup precedes any more. */
+  async sweepAcceptances(): Promise<void> {
+    const [oldest = ''] = await this.#backups();
+    for (const path of await this.#accepted()) {
+      if (path <= oldest) await cleanUp(this.#markerOf(path));
+    }
+  }
+
+  #markerOf(backup: string): string {
+    return join(this.#dir, `.${basename(backup)}${ACCEPTED}`);
+  }
+
+  async #accepted(): Promise<string[]> {
+    const names = await this.#files(`.${this.#stem}-`, ACCEPTED_SUFFIX);
+    return names.sort().map((name) => join(this.#dir, name.slice(1, -ACCEPTED.length)));
+  }
+
+  async #backups(): Promise<string[]> {
     const names = await this.#files(`${this.#stem}-`, BACKUP_SUFFIX);
-    const paths = names.sort().map((name) => join(this.#dir, name));
-    return paths.slice(0, -keep).filter((path) => path < latest);
+    return names.sort().map((name) => join(this.#dir, name));
   }
 
   async #files(prefix: string, suffix: RegExp): Promise<string[]> {

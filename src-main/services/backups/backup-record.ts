@@ -10,6 +10,14 @@ const recordSchema = z.object({
     .object({ file: z.string(), atMs: z.number(), bytes: z.number(), keep: z.number().nullable() })
     .nullable(),
   failure: z.object({ atMs: z.number(), message: z.string() }).nullable(),
+  warning: z
+    .object({
+      file: z.string(),
+      atMs: z.number(),
+      message: z.string(),
+      acceptCommand: z.string().optional(),
+    })
+    .optional(),
 });
 
 export function backupRecordFile(dataDir: string, clusterId: string): string {

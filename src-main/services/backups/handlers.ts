@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { outlivesApp } from '../../supervisor/node-runtime.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { checkSnapshotFile } from '../snapshots/check.ts';
 import { backupRecordFile, readBackupRecord } from './backup-record.ts';
 
 /** `root` is the folder of package.json. */
@@ -13,14 +14,19 @@ export function backupHandlers(
 ): FeatureHandlers<`backups.${string}`> {
   return {
     calls: {
+      'backups.inspect': async ({ path }, { signal }) => ({
+        ...(await checkSnapshotFile(path, signal)),
+        modifiedMs: Math.floor((await stat(path)).mtimeMs),
+      }),
       'backups.status': async (input) => {
         const record = await readBackupRecord(backupRecordFile(dataDir, cluster(input).id));
         const { last } = record;
         const size = last && (await stat(last.file).catch(() => null))?.size;
+        const file = last?.file ?? record.warning?.file;
         return {
           ...record,
           isMissing: last !== null && size !== last.bytes,
-          folder: last === null ? join(homedir(), 'etcd-backups') : dirname(last.file),
+          folder: file === undefined ? join(homedir(), 'etcd-backups') : dirname(file),
           program: commandLineProgram(root),
         };
       },

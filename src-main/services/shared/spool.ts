@@ -8,14 +8,14 @@ const MIB = 1024 * 1024;
 
 /** Buffers a byte stream on disk, so that the writer and the reader can run at different speeds. */
 export class Spool {
-  readonly #file: FileHandle;
+  readonly file: FileHandle;
   readonly #folder: string;
   #size = 0;
   #end: { error?: unknown } | null = null;
   #wake = () => {};
 
   private constructor(file: FileHandle, folder: string) {
-    this.#file = file;
+    this.file = file;
     this.#folder = folder;
   }
 
@@ -51,7 +51,7 @@ export class Spool {
       if (this.#end?.error !== undefined) throw this.#end.error;
       if (at < this.#size) {
         const length = Math.min(READ_BYTES, this.#size - at);
-        const { bytesRead, buffer } = await this.#file.read(Buffer.alloc(length), 0, length, at);
+        const { bytesRead, buffer } = await this.file.read(Buffer.alloc(length), 0, length, at);
         at += bytesRead;
         yield buffer.subarray(0, bytesRead);
       } else if (this.#end !== null) return;
@@ -61,17 +61,17 @@ export class Spool {
 
   /** Returns up to `length` bytes that were written earlier. */
   async readAt(at: number, length: number): Promise<Buffer> {
-    const { bytesRead, buffer } = await this.#file.read(Buffer.allocUnsafe(length), 0, length, at);
+    const { bytesRead, buffer } = await this.file.read(Buffer.allocUnsafe(length), 0, length, at);
     return buffer.subarray(0, bytesRead);
   }
 
   close(): Promise<void> {
-    return this.#file.close();
+    return this.file.close();
   }
 
   async #write(bytes: Buffer): Promise<{ bytesWritten: number }> {
     try {
-      return await this.#file.write(bytes, 0, bytes.length, this.#size);
+      return await this.file.write(bytes, 0, bytes.length, this.#size);
     } catch (error) {
       const isFull = error instanceof Error && 'code' in error && error.code === 'ENOSPC';
       throw isFull ? this.#diskFull(bytes.length, 0) : error;

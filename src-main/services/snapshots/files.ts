@@ -62,3 +62,8 @@ export function notASnapshot(path: string): Error {
     clustersMessage('notASnapshotHint'),
   );
 }
+
+export function unusable(reason: 'truncated' | 'damaged', path: string): Error {
+  const message = snapshotsMessage(reason, { path });
+  return failure('InvalidArgument', message, snapshotsMessage('salvageHint'));
+}

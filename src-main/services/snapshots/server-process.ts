@@ -43,15 +43,7 @@ export class ServerProcess {
 
   /** The child gets its own descriptors, so the caller may close the files immediately. */
   constructor({ database, copy, path, onProgress }: ServerOptions) {
-    const args = [...NODE_EXEC_ARGV, NODE_ENTRY, SNAPSHOT_MODE, ...(copy ? [COPY_FLAG] : [])];
-    const child = spawn(process.execPath, args, {
-      env: nodeRuntimeEnvironment(process.env),
-      // The positions of the files are DATABASE_FD and COPY_FD.
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc', database.fd, copy?.fd ?? 'ignore'],
-      // A signal to this process group must not kill the child before it has removed its socket.
-      detached: true,
-      windowsHide: true,
-    });
+    const child = spawnReader(copy ? [COPY_FLAG] : [], database, copy);
     this.#child = child;
     const onReport = (listener: (report: SnapshotReport) => void) =>
       child.on('message', (report) => listener(report as SnapshotReport));
@@ -97,7 +89,23 @@ export class ServerProcess {
   }
 }
 
-function errorOf(reason: SnapshotFailure, cause: string, path: string): Error {
+/** Starts the node in its snapshot mode. It exits when the IPC channel closes. */
+export function spawnReader(
+  flags: string[],
+  database: FileHandle,
+  second?: FileHandle,
+): ChildProcess {
+  return spawn(process.execPath, [...NODE_EXEC_ARGV, NODE_ENTRY, SNAPSHOT_MODE, ...flags], {
+    env: nodeRuntimeEnvironment(process.env),
+    // The positions of the files are DATABASE_FD, and COPY_FD or OLDER_FD.
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc', database.fd, second?.fd ?? 'ignore'],
+    // A signal to this process group must not kill the child before it has removed its socket.
+    detached: true,
+    windowsHide: true,
+  });
+}
+
+export function errorOf(reason: SnapshotFailure, cause: string, path: string): Error {
   switch (reason) {
     case 'notBolt':
       return notASnapshot(path);

@@ -47,7 +47,8 @@ export function storageHandlers(
       'storage.snapshot': {
         mode: 'queue',
         weigh: weighSnapshotItem,
-        open: ({ clusterId, node }, sink) => openSnapshot(cluster({ clusterId }), node, sink),
+        open: ({ clusterId, node, readPages }, sink) =>
+          openSnapshot(cluster({ clusterId }), node, sink, readPages),
       },
     },
   };

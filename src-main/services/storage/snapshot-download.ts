@@ -1,14 +1,16 @@
-import { createHash } from 'node:crypto';
 import { idToHex } from '../../base/bytes.ts';
 import { DisposableStore } from '../../base/disposable.ts';
 import type { NodeRole, NodeView } from '../../contract/overview/overview.ts';
 import type { SnapshotItem } from '../../contract/storage/storage.ts';
 import { featuresMessage } from '../../messages/features.ts';
 import {
+  KVService,
   MaintenanceService,
+  RangeRequest,
   SnapshotRequest,
   type SnapshotResponse,
 } from '../../proto/etcd/rpc.ts';
+import type { EndpointChannel } from '../../remote/channel.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { isServiceError, toRemoteError } from '../../remote/errors.ts';
 import { MemberClient } from '../members/member-client.ts';
@@ -17,11 +19,12 @@ import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Spool } from '../shared/spool.ts';
+import { checkPages, nullIfDamaged } from '../snapshots/check.ts';
+import { TrailingDigest } from '../snapshots/checksum.ts';
 import type { StorageInspector } from './storage.ts';
 
-const DIGEST_BYTES = 32;
-/** The database size is a multiple of this, so any remainder is the digest. */
-const PAGE_BYTES = 512;
+/** Longer than an election with etcd's default timing. */
+const READ_TIMEOUT_MS = 5_000;
 
 interface Source {
   monitor: ClusterMonitor;
@@ -41,6 +44,7 @@ export function openSnapshot(
   cluster: Source,
   wanted: string | undefined,
   sink: StreamSink<SnapshotItem>,
+  readsPages = false,
 ): StreamSource {
   const { nodes } = cluster.monitor.overview();
   const { work } = cluster.storage;
@@ -52,7 +56,7 @@ export function openSnapshot(
   if (node === undefined) throw failure('Unavailable', featuresMessage('noMemberResponds'));
   // If the caller named no member, any member behind the address is acceptable.
   const from = wanted === undefined ? { ...node, memberId: null } : node;
-  return pausable(sink, (signal) => download(cluster, from, signal));
+  return pausable(sink, (signal) => download(cluster, from, readsPages, signal));
 }
 
 /**
@@ -62,6 +66,7 @@ export function openSnapshot(
 async function* download(
   cluster: Source,
   from: NodeView,
+  readsPages: boolean,
   signal: AbortSignal,
 ): AsyncGenerator<SnapshotItem> {
   const spool = await Spool.open();
@@ -74,7 +79,18 @@ async function* download(
       yield { kind: 'chunk', bytes };
     }
     const { sha256, isVerified } = receiver.sum.finish();
-    yield { kind: 'done', totalBytes: receiver.sum.totalBytes, sha256, isVerified };
+    const { sum, readRevision } = receiver;
+    const done = {
+      kind: 'done',
+      totalBytes: sum.totalBytes,
+      sha256,
+      isVerified,
+      readRevision,
+    } as const;
+    if (readsPages && isVerified) {
+      const checked = await checkPages(spool.file, from.name, signal).catch(nullIfDamaged);
+      yield { ...done, isDamaged: checked === null };
+    } else yield done;
   } finally {
     await receiving;
     await spool.close();
@@ -86,6 +102,7 @@ class SnapshotReceiver {
   readonly sum = new TrailingDigest();
   /** Set when the first chunk arrives. */
   opened: SnapshotItem | null = null;
+  readRevision: number | null = null;
   readonly #spool: Spool;
 
   constructor(spool: Spool) {
@@ -106,6 +123,8 @@ class SnapshotReceiver {
       const { nodes } = monitor.overview();
       const name = nodes.find((one) => one.memberId === memberId)?.name ?? from.name;
       parts.add(storage.work.begin('snapshot', { memberId, name }));
+      this.readRevision = await confirmedRevision(channel, signal);
+      signal.throwIfAborted();
       const call = channel.serverStream(MaintenanceService.snapshot, SnapshotRequest.create());
       // Cancelling the call emits an error after the reader has stopped.
       call.on('error', () => {});
@@ -141,24 +160,12 @@ function bestOf(nodes: readonly NodeView[]): NodeView | undefined {
   return first('follower') ?? first('leader') ?? first('serving') ?? up[0];
 }
 
-/** Computes the SHA-256 of a stream whose last 32 bytes are the expected digest. */
-export class TrailingDigest {
-  totalBytes = 0;
-  readonly #hash = createHash('sha256');
-  /** The last bytes so far, which may be the digest. */
-  #tail: Buffer = Buffer.alloc(0);
-
-  push(bytes: Buffer): void {
-    this.totalBytes += bytes.length;
-    const all = this.#tail.length === 0 ? bytes : Buffer.concat([this.#tail, bytes]);
-    const end = Math.max(0, all.length - DIGEST_BYTES);
-    this.#hash.update(all.subarray(0, end));
-    this.#tail = Buffer.from(all.subarray(end));
-  }
-
-  finish(): { sha256: string; isVerified: boolean } {
-    const sum = this.#hash.digest();
-    const hasDigest = this.totalBytes % PAGE_BYTES === DIGEST_BYTES;
-    return { sha256: sum.toString('hex'), isVerified: hasDigest && sum.equals(this.#tail) };
-  }
+/** Returns the revision of a linearizable read on the member, or null if it serves none. */
+function confirmedRevision(channel: EndpointChannel, signal: AbortSignal): Promise<number | null> {
+  const request = RangeRequest.create({ key: Buffer.of(0), countOnly: true });
+  const limits = { timeoutMs: READ_TIMEOUT_MS, requireLeader: true, signal };
+  return channel.unary(KVService.range, request, limits).then(
+    ({ header }) => header?.revision ?? null,
+    () => null,
+  );
 }

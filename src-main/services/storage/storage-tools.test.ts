@@ -8,8 +8,8 @@ import type { RangeRequest } from '../../proto/etcd/rpc.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import type { Cluster } from '../clusters/cluster.ts';
 import type { RangeReader } from '../keys/paged-scan.ts';
+import { TrailingDigest } from '../snapshots/checksum.ts';
 import { RevisionTimeline } from './revision-timeline.ts';
-import { TrailingDigest } from './snapshot-download.ts';
 import { MAX_GROUPS, scanSpace } from './space-scan.ts';
 import { compactionEffect, compareHashes, hashVerdict } from './storage-checks.ts';
 

@@ -129,6 +129,9 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
           <dt>{w('snapshotSum')}</dt>
           <dd class="mono sum" data-testid="snapshot-sum">{snapshot.sha256}</dd>
         </dl>
+        {#if snapshot.warning !== null}
+          <p class="t-danger" {@attach reveal}>{w(snapshot.warning, { node: snapshot.node })}</p>
+        {/if}
       {:else if snapshot.state === 'damaged'}
         <p class="t-danger" {@attach reveal}>{w('snapshotDamaged')}</p>
       {:else if snapshot.state === 'failed'}

@@ -12,6 +12,8 @@ export class SnapshotRun {
   totalBytes = $state(0);
   gotBytes = $state(0);
   sha256 = $state('');
+  /** Why a saved snapshot is not a good backup. */
+  warning = $state<'snapshotUnreadable' | 'snapshotStale' | null>(null);
   error = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -40,7 +42,7 @@ export class SnapshotRun {
     this.fileName = snapshotName(clusterName, nowMs);
     this.#stream = this.#client.open(
       'storage.snapshot',
-      { clusterId: this.#clusterId },
+      { clusterId: this.#clusterId, readPages: true },
       {
         onItems: (items) => this.#take(items),
         onEnd: (error) => {
@@ -75,6 +77,8 @@ export class SnapshotRun {
         this.gotBytes += item.bytes.length;
       } else {
         this.#keep(chunks.splice(0));
+        if (item.isDamaged) this.warning = 'snapshotUnreadable';
+        else this.warning = item.readRevision === null ? 'snapshotStale' : null;
         this.#finish(item.sha256, item.isVerified);
       }
     }

@@ -126,6 +126,12 @@ describe('a snapshot', () => {
     return { fake, saved, run, stream: fake.lastStream('storage.snapshot') };
   };
 
+  test("is saved with a warning if the member's database is damaged", () => {
+    const { run, stream } = setUp();
+    stream.push({ kind: 'done', totalBytes: 0, sha256: 'ab', isVerified: true, isDamaged: true });
+    expect(run).toMatchObject({ state: 'done', warning: 'snapshotUnreadable' });
+  });
+
   test('is saved once its digest was verified', async () => {
     const { saved, run, stream } = setUp();
     stream.push({ kind: 'opened', node: 'n2', totalBytes: 4, version: null });

@@ -3,6 +3,7 @@ import { onMount } from 'svelte';
 import type { BackupStatus } from '../../../../src-main/contract/backups/backups.ts';
 import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
 import { type ContractClient, errorText } from '../../../api/client.ts';
+import CommandLine from '../../../components/CommandLine.svelte';
 import Segments from '../../../components/Segments.svelte';
 import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatDuration } from '../../../lib/format.ts';
@@ -56,17 +57,25 @@ onMount(() => {
     </span>
   </div>
   {#if status !== null}
-    {@const { last, failure } = status}
+    {@const { last, failure, warning } = status}
     <div data-testid="backup-state">
-      {#if last === null}
+      {#if last === null && warning === undefined}
         <p class="dim">{w('none')}</p>
-      {:else}
+      {:else if last !== null}
         <p class:t-danger={status.isMissing}>
           {status.isMissing
             ? w('missing', { age: age(last.atMs) })
             : w('last', { age: age(last.atMs), size: formatBytes(last.bytes) })}
         </p>
         <p class="mono sm dim">{last.file}</p>
+      {/if}
+      {#if warning !== undefined}
+        <p class="t-warn">{w('warned', { age: age(warning.atMs), warning: warning.message })}</p>
+        <p class="mono sm dim">{warning.file}</p>
+        {#if warning.acceptCommand !== undefined}
+          <p class="sm dim">{w('accept')}</p>
+          <CommandLine command={() => warning.acceptCommand ?? null} />
+        {/if}
       {/if}
       {#if failure !== null}
         <p class="t-danger">{w('failed', { age: age(failure.atMs), error: failure.message })}</p>
@@ -75,7 +84,7 @@ onMount(() => {
     {#if shown === 'schedule'}
       <ScheduleCommands {cluster} {status} />
     {:else}
-      <RestoreCommands {cluster} {client} {last} />
+      <RestoreCommands {client} proposed={last?.file ?? warning?.file ?? ''} />
     {/if}
   {:else if error !== null}
     <p class="t-danger">{w('loadFailed', { error: errorText(error) })}</p>

@@ -1,58 +1,92 @@
 <script lang="ts">
-import type { Backup } from '../../../../src-main/contract/backups/backups.ts';
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import type { MemberTable } from '../../../../src-main/contract/members/members.ts';
-import type { ContractClient } from '../../../api/client.ts';
+import { type ContractClient, errorText } from '../../../api/client.ts';
+import Button from '../../../components/Button.svelte';
 import Checkbox from '../../../components/Checkbox.svelte';
 import CommandLine from '../../../components/CommandLine.svelte';
+import TextField from '../../../components/TextField.svelte';
 import { inShell } from '../../../lib/code/command.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
 import { needsEtcdctl, restoreCommands } from './commands.ts';
 import { backupMessages } from './messages.ts';
 
-interface Props {
-  cluster: ClusterSummary;
-  client: ContractClient;
-  last: Backup | null;
-}
-
-const { cluster, client, last }: Props = $props();
+const { client, proposed }: { client: ContractClient; proposed: string } = $props();
 const app = useApp();
 const w = useMessages(backupMessages);
 
 let bumpsRevision = $state(true);
+/** A new object for each request, so that the same file can be read again. */
+let chosen = $state.raw<{ path: string } | null>(null);
 
-const clusterId = $derived(cluster.id);
-const hasMembers = $derived(can(cluster, 'members'));
-const file = $derived(last?.file ?? 'snapshot.db');
-/** A new token gives the restored cluster a new ID, so that a surviving old member cannot join it. */
-const token = $derived(`restored-${last?.atMs ?? 1}`);
-const table = $derived<Promise<MemberTable | null>>(
-  hasMembers ? client.call('members.list', { clusterId }).catch(() => null) : Promise.resolve(null),
+const file = $derived(chosen?.path ?? proposed);
+let typed = $derived(file);
+const contents = $derived(
+  file === '' ? null : client.call('backups.inspect', chosen ?? { path: file }),
 );
 const localWords = $derived([
   ...['raftdeck', 'clusters', 'restore', file, 'restored'],
   ...(app.info === null || app.info.isDefaultDataDir ? [] : ['--data-dir', app.info.dataDir]),
 ]);
+
+function read(): void {
+  chosen = { path: typed.trim() };
+}
 </script>
 
-{#await table then found}
-  {#if found !== null && !found.isPartial}
-    <p class="sm dim">
-      {w('restoreSteps')}
-      {#if found.members.some(({ isLearner }) => isLearner)}{w('restoreLearners')}{/if}
-    </p>
-    {#if !needsEtcdctl(found.members)}
-      <Checkbox bind:checked={bumpsRevision}>{w('bump')}</Checkbox>
+<div class="file">
+  <TextField
+    bind:value={typed}
+    label={w('file')}
+    mono
+    maxlength={4_096}
+    testid="backup-file"
+    onkeydown={(event) => {
+      if (event.key === 'Enter' && !event.isComposing) read();
+    }}
+  />
+  <Button onclick={read}>{w('read')}</Button>
+</div>
+{#await contents}
+  <p class="sm dim" role="status">{w('reading')}</p>
+{:then backup}
+  {#if backup === null}
+    <p class="sm dim">{w('chooseFile')}</p>
+  {:else}
+    <!-- A new token gives the restored cluster a new ID, so that a surviving old member cannot join it. -->
+    {@const commands = restoreCommands(backup, file, { token: `restored-${backup.modifiedMs}`, bumpsRevision })}
+    <p>{w('verified', { keys: backup.keys, revision: backup.revision })}</p>
+    {#if commands.length > 0}
+      <p class="sm dim">
+        {w('restoreSteps')}
+        {#if backup.members.some(({ isLearner }) => isLearner)}{w('restoreLearners')}{/if}
+        {w('formerMembers')}
+      </p>
+      {#if !needsEtcdctl(backup)}
+        <Checkbox bind:checked={bumpsRevision}>{w('bump')}</Checkbox>
+      {/if}
     {/if}
-    {#each restoreCommands(found.members, file, { token, bumpsRevision }) as { name, command } (name)}
+    {#each commands as { name, command }}
       <p class="sm mono ell">{name}</p>
       <CommandLine {command} testid="backup-restore" />
     {/each}
-  {:else if hasMembers}
-    <p class="sm dim">{w('restoreUnknown')}</p>
+    {#if backup.alarms.length > 0}
+      <p class="sm t-warn">{w('alarms', { alarms: backup.alarms.join(', ') })}</p>
+      <CommandLine command={inShell({ words: ['etcdctl', 'alarm', 'disarm'] })} />
+    {/if}
+    <p class="sm dim">{w('restoreLocal')}</p>
+    <CommandLine command={inShell({ words: localWords })} />
   {/if}
-  <p class="sm dim">{w('restoreLocal')}</p>
-  <CommandLine command={inShell({ words: localWords })} />
+{:catch error}
+  <p class="t-danger" role="alert">{errorText(error)}</p>
 {/await}
+
+<style>
+  .file {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: end;
+    gap: var(--s-2);
+  }
+  p {
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -25,17 +25,21 @@ it('quotes a Windows path with spaces inside the task', () => {
   );
 });
 
-it('restores the started voters with all their peer URLs', () => {
+it('restores the started voters once, with all their peer URLs', () => {
   const member = (name: string, isLearner: boolean, ...peerUrls: string[]) => ({
-    ...{ name, isLearner, peerUrls, version: '3.7.4' },
+    name,
+    isLearner,
+    peerUrls,
   });
   const members = [
     member('a', false, 'http://a:1', 'http://a:2'),
     member('b', false, 'http://b:1'),
+    member('b', false, 'http://b:1'),
     member('c', true, 'http://c:1'),
     member('', false, 'http://d:1'),
   ];
-  const commands = restoreCommands(members, 'x.db', { token: 't', bumpsRevision: true });
+  const backup = { members, etcdVersion: '3.7', hasChecksum: true };
+  const commands = restoreCommands(backup, 'x.db', { token: 't', bumpsRevision: true });
   expect(commands.map(({ name }) => name)).toEqual(['a', 'b']);
   expect(commands[0]?.command('bash')).toBe(
     'etcdutl snapshot restore x.db --name=a --data-dir=a.restored --initial-cluster=a=http://a:1,a=http://a:2,b=http://b:1 --initial-cluster-token=t --initial-advertise-peer-urls=http://a:1,http://a:2 --bump-revision=1000000000 --mark-compacted',

@@ -1,5 +1,4 @@
-/** Generates the commands that schedule a backup and restore one. */
-import type { MemberRow } from '../../../../src-main/contract/members/members.ts';
+import type { BackupContents } from '../../../../src-main/contract/backups/backups.ts';
 import { commandFor, inShell, type ShellText } from '../../../lib/code/command.ts';
 
 /** The limit of schtasks for the command of a task. */
@@ -43,22 +42,24 @@ function cronLine(words: readonly string[]): string | null {
   return `0 3 * * * ${line.replaceAll('%', '\\%')}`;
 }
 
-type Member = Pick<MemberRow, 'name' | 'isLearner' | 'peerUrls' | 'version'>;
+type Source = Pick<BackupContents, 'members' | 'etcdVersion' | 'hasChecksum'>;
 
 /** etcd 3.4 has no etcdutl, and cannot bump the revision in most releases. */
-export function needsEtcdctl(members: readonly Member[]): boolean {
-  return members.some(({ version }) => /^3\.[0-4]\./.test(version ?? ''));
+export function needsEtcdctl({ etcdVersion }: Source): boolean {
+  return /^3\.[0-4]$/.test(etcdVersion ?? '');
 }
 
 /** Returns the command to run on each voting member's host. Learners must be added again afterwards. */
 export function restoreCommands(
-  members: readonly Member[],
+  backup: Source,
   file: string,
   { token, bumpsRevision }: { token: string; bumpsRevision: boolean },
 ): { name: string; command: ShellText }[] {
-  const voters = members.filter(({ name, isLearner }) => name !== '' && !isLearner);
+  const started = backup.members.filter(({ name, isLearner }) => name !== '' && !isLearner);
+  // A cluster that etcd 3.4 restored also stores its former members, often with the same names and URLs.
+  const voters = [...new Map(started.map((one) => [`${one.name} ${one.peerUrls}`, one])).values()];
   const peers = voters.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`));
-  const isOld = needsEtcdctl(members);
+  const isOld = needsEtcdctl(backup);
   const bump =
     bumpsRevision && !isOld ? [`--bump-revision=${REVISION_BUMP}`, '--mark-compacted'] : [];
   return voters.map(({ name, peerUrls }) => ({
@@ -72,6 +73,7 @@ export function restoreCommands(
         `--initial-cluster-token=${token}`,
         `--initial-advertise-peer-urls=${peerUrls.join(',')}`,
         ...bump,
+        ...(backup.hasChecksum ? [] : ['--skip-hash-check']),
       ],
     }),
   }));

@@ -23,7 +23,18 @@ const en = {
   restoreSteps:
     'To restore into etcd, stop every member and copy the backup to each host. Run the member’s command there, and start etcd with the new data folder. Writes made after the backup are lost.',
   restoreLearners: 'Learners are not restored. Add them again afterwards.',
-  restoreUnknown: 'The member list is not available, so the commands cannot be generated.',
+  formerMembers:
+    'Check the members first: a cluster that etcd 3.4 once restored also lists its former ones.',
+  file: 'Backup file',
+  read: 'Read file',
+  reading: 'Verifying the backup…',
+  chooseFile:
+    'Enter the path of a backup. The commands are generated from it, so the cluster may be down.',
+  verified: 'Every page is readable. Revision: {revision}. Keys: {keys}.',
+  alarms:
+    'The backup includes an alarm ({alarms}), so the restored cluster rejects writes. Fix its cause, and then run:',
+  warned: 'The latest backup, made {age} ago, has a warning: {warning}.',
+  accept: 'Older backups are kept. If the cluster has the right data, let them expire:',
   bump: 'Raise the revision, so that Kubernetes and other watchers reload their caches',
 } as const satisfies Catalogue;
 
@@ -49,7 +60,15 @@ const zh: Translation<typeof en> = {
   restoreSteps:
     '要恢复到 etcd，请停止所有成员，并将备份复制到每台主机。在主机上运行该成员的命令，然后使用新的数据目录启动 etcd。备份之后的写入将会丢失。',
   restoreLearners: '学习者不会被恢复，请在之后重新添加。',
-  restoreUnknown: '无法获取成员列表，因此无法生成命令。',
+  formerMembers: '请先核对成员：曾由 etcd 3.4 恢复的集群还会列出以前的成员。',
+  file: '备份文件',
+  read: '读取文件',
+  reading: '正在校验备份…',
+  chooseFile: '请输入备份文件的路径。命令根据该文件生成，因此集群无需运行。',
+  verified: '所有页均可读取。修订版本：{revision}。键数：{keys}。',
+  alarms: '备份中包含告警（{alarms}），恢复后的集群会拒绝写入。请先排除原因，然后运行：',
+  warned: '最近一次备份（{age}前）有警告：{warning}。',
+  accept: '较早的备份已保留。如果集群的数据正确，可允许它们过期：',
   bump: '提升修订版本，使 Kubernetes 和其他监听方重新加载缓存',
 };
 

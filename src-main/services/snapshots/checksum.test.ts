@@ -3,7 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { checkSnapshotFile } from './snapshot-file.ts';
+import { verifyChecksum } from './checksum.ts';
+import { openFile } from './files.ts';
 
 let dir: string;
 beforeAll(async () => {
@@ -17,29 +18,18 @@ function database(): Buffer {
   return bytes;
 }
 
-async function check(...parts: Buffer[]): Promise<void> {
+async function check(...parts: Buffer[]): Promise<boolean> {
   const path = join(dir, 'db');
   await writeFile(path, Buffer.concat(parts));
-  return checkSnapshotFile(path);
+  const file = await openFile(path);
+  return verifyChecksum(file, path).finally(() => file.close());
 }
 
 describe('a file to restore', () => {
   const digest = createHash('sha256').update(database()).digest();
 
   it('may have its digest behind it, or none', async () => {
-    await check(database(), digest);
-    await check(database());
-  });
-
-  it('is refused without one where only a checked one is wanted', async () => {
-    const path = join(dir, 'copied');
-    await writeFile(path, database());
-    await expect(checkSnapshotFile(path, true)).rejects.toMatchObject({
-      code: 'Conflict',
-      message: expect.stringContaining('no checksum'),
-    });
-    await writeFile(path, Buffer.concat([database(), digest]));
-    await checkSnapshotFile(path, true);
+    expect([await check(database(), digest), await check(database())]).toEqual([true, false]);
   });
 
   it('is rejected if it is corrupt, not a database, not a file, missing or relative', async () => {
@@ -51,9 +41,9 @@ describe('a file to restore', () => {
     await expect(check(Buffer.alloc(4_096))).rejects.toMatchObject(wrong);
     await expect(check(database(), Buffer.alloc(7))).rejects.toMatchObject(wrong);
     await expect(check()).rejects.toMatchObject(wrong);
-    await expect(checkSnapshotFile(dir)).rejects.toMatchObject(wrong);
-    await expect(checkSnapshotFile('db')).rejects.toMatchObject(wrong);
-    const missing = checkSnapshotFile(join(dir, 'missing'));
+    await expect(openFile(dir)).rejects.toMatchObject(wrong);
+    await expect(openFile('db')).rejects.toMatchObject(wrong);
+    const missing = openFile(join(dir, 'missing'));
     await expect(missing).rejects.toMatchObject({ code: 'NotFound' });
   });
 });

@@ -1,0 +1,72 @@
+/** Deletes the backups beyond --keep, if the latest backup continues their history. */
+import { rm } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
+import type { Lineage } from '../../base/snapshot-reports.ts';
+import type { BackupFolder } from './backup-folder.ts';
+
+/** Rejects if a file cannot be read. */
+type Compare = (older: string, newer: string) => Promise<Lineage>;
+
+export interface Pruned {
+  deleted: string[];
+  warnings: string[];
+  /** All backups were kept, because the history is not known to continue. */
+  needsAcceptance: boolean;
+}
+
+/** `latest` must be a good backup. */
+export async function prune(
+  folder: BackupFolder,
+  latest: string,
+  keep: number,
+  compare: Compare,
+): Promise<Pruned> {
+  const expired = await folder.expired(latest, keep);
+  const reason = await findBreak(await folder.ancestors(latest), expired, latest, compare).catch(
+    (error: unknown) => `cannot compare this backup with an older one: ${errorMessage(error)}`,
+  );
+  if (reason !== null) return { deleted: [], warnings: [reason], needsAcceptance: true };
+  const pruned: Pruned = { deleted: [], warnings: [], needsAcceptance: false };
+  for (const path of expired) {
+    try {
+      await rm(path, { force: true });
+      pruned.deleted.push(path);
+    } catch (error) {
+      pruned.warnings.push(`cannot delete an old backup: ${errorMessage(error)}`);
+    }
+  }
+  await folder.sweepAcceptances();
+  return pruned;
+}
+
+/**
+ * Returns the reason to keep all backups, or null. Besides the expired backups, it checks the newest and the oldest
+ * ancestor, so that a wipe is reported before any backup expires, without reading the entire folder on each run.
+ */
+async function findBreak(
+  ancestors: string[],
+  expired: string[],
+  latest: string,
+  compare: Compare,
+): Promise<string | null> {
+  const required = new Set([...expired, ancestors[0], ancestors.at(-1)]);
+  for (const [i, older] of ancestors.entries()) {
+    if (!required.has(older)) continue;
+    let lineage = await compare(older, latest);
+    const next = ancestors[i + 1];
+    if (next !== undefined && (lineage === 'continues' || lineage === 'unknown')) {
+      // Less was compacted before the next backup, so it can reveal a break, or link the two.
+      const step = await compare(older, next);
+      if (lineage === 'unknown') required.add(next);
+      if (step !== 'unknown') lineage = step;
+    }
+    if (lineage === 'diverged') {
+      return `this backup does not continue the history of ${basename(older)}: the cluster was wiped or restored, or its data is corrupt`;
+    }
+    if (lineage === 'unknown') {
+      return `cannot verify that this backup continues the history of ${basename(older)}: most of its keys are gone, and their deletion is not in the retained history`;
+    }
+  }
+  return null;
+}

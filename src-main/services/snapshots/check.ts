@@ -1,0 +1,86 @@
+// Verifies and compares snapshot files in a child process, without opening them in the app.
+import type { ChildProcess } from 'node:child_process';
+import type { FileHandle } from 'node:fs/promises';
+import { CodedError } from '../../base/errors.ts';
+import {
+  CHECK_FLAG,
+  type CheckedSnapshot,
+  COMPARE_FLAG,
+  type Lineage,
+  type SnapshotReport,
+} from '../../base/snapshot-reports.ts';
+import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { failure } from '../shared/errors.ts';
+import { verifyChecksum } from './checksum.ts';
+import { openFile, unusable } from './files.ts';
+import { errorOf, spawnReader } from './server-process.ts';
+
+/** Verifies the checksum, if there is one, and every page. Throws InvalidArgument for damage, NotFound, Unavailable. */
+export function checkSnapshotFile(
+  path: string,
+  signal?: AbortSignal,
+): Promise<CheckedSnapshot & { hasChecksum: boolean }> {
+  return withFile(path, async (file) => {
+    const hasChecksum = await verifyChecksum(file, path);
+    return { ...(await checkPages(file, path, signal)), hasChecksum };
+  });
+}
+
+/** `path` names the file in errors. Throws InvalidArgument for damage, or Unavailable. */
+export async function checkPages(
+  file: FileHandle,
+  path: string,
+  signal?: AbortSignal,
+): Promise<CheckedSnapshot> {
+  return (await resultOf<'checked'>(spawnReader([CHECK_FLAG], file), path, signal)).snapshot;
+}
+
+/** Turns a check's finding of damage into null, and rethrows any error that leaves the result unknown. */
+export function nullIfDamaged(error: unknown): null {
+  if (error instanceof CodedError && error.code === 'InvalidArgument') return null;
+  throw error;
+}
+
+/** Throws if either file is unreadable or damaged. */
+export function compareSnapshots(
+  older: string,
+  newer: string,
+  signal?: AbortSignal,
+): Promise<Lineage> {
+  return withFile(older, (olderFile) =>
+    withFile(newer, async (newerFile) => {
+      const child = spawnReader([COMPARE_FLAG], newerFile, olderFile);
+      return (await resultOf<'compared'>(child, older, signal)).lineage;
+    }),
+  );
+}
+
+async function withFile<T>(path: string, work: (file: FileHandle) => Promise<T>): Promise<T> {
+  const file = await openFile(path);
+  return work(file).finally(() => file.close());
+}
+
+/** Returns the child's only report, and kills the child. */
+async function resultOf<Kind extends SnapshotReport['kind']>(
+  child: ChildProcess,
+  path: string,
+  signal: AbortSignal | undefined,
+): Promise<Extract<SnapshotReport, { kind: Kind }>> {
+  const kill = (): void => void child.kill('SIGKILL');
+  if (signal?.aborted) kill();
+  signal?.addEventListener('abort', kill);
+  const report = await new Promise<SnapshotReport | string>((resolve) => {
+    child.once('message', (message) => resolve(message as SnapshotReport));
+    child.on('error', (error) => resolve(error.message));
+    child.once('exit', (code, cause) => resolve(String(cause ?? code)));
+  });
+  kill();
+  signal?.removeEventListener('abort', kill);
+  signal?.throwIfAborted();
+  if (typeof report === 'string') {
+    throw failure('Unavailable', snapshotsMessage('serverExited', { path, details: report }));
+  }
+  if (report.kind !== 'failed') return report as Extract<SnapshotReport, { kind: Kind }>;
+  const { reason, details } = report;
+  throw reason === 'damaged' ? unusable(reason, path) : errorOf(reason, details, path);
+}

@@ -1,0 +1,56 @@
+// Verifies the length and the trailing SHA-256 of a snapshot.
+import { createHash } from 'node:crypto';
+import type { FileHandle } from 'node:fs/promises';
+import { clustersMessage } from '../../messages/clusters.ts';
+import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { failure } from '../shared/errors.ts';
+import { DIGEST_BYTES, isBolt, notASnapshot, PAGE_BYTES, readAt, unusable } from './files.ts';
+
+/** Where the first meta page stores the size and number of pages. */
+const PAGE_SIZE_AT = 24;
+const PAGE_COUNT_AT = 56;
+const CHUNK_BYTES = 256 * 1024;
+
+/** Returns false if the file has no checksum. Throws InvalidArgument. */
+export async function verifyChecksum(file: FileHandle, path: string): Promise<boolean> {
+  const { size } = await file.stat();
+  const head = await readAt(file, 0, PAGE_BYTES);
+  if (!isBolt(head)) throw notASnapshot(path);
+  const rest = size % PAGE_BYTES;
+  const isComplete =
+    head.length === PAGE_BYTES &&
+    size >= head.readUInt32LE(PAGE_SIZE_AT) * Number(head.readBigUInt64LE(PAGE_COUNT_AT));
+  if (!isComplete || (rest > 0 && rest < DIGEST_BYTES)) throw unusable('truncated', path);
+  if (rest === 0) return false;
+  if (rest !== DIGEST_BYTES) throw unusable('damaged', path);
+  const digest = new TrailingDigest();
+  for (let at = 0; at < size; at += CHUNK_BYTES) digest.push(await readAt(file, at, CHUNK_BYTES));
+  if (digest.finish().isVerified) return true;
+  throw failure(
+    'InvalidArgument',
+    clustersMessage('snapshotCorrupt', { path }),
+    snapshotsMessage('salvageHint'),
+  );
+}
+
+/** Computes the SHA-256 of a stream whose last 32 bytes are the expected digest. */
+export class TrailingDigest {
+  totalBytes = 0;
+  readonly #hash = createHash('sha256');
+  /** The last bytes so far, which may be the digest. */
+  #tail: Buffer = Buffer.alloc(0);
+
+  push(bytes: Buffer): void {
+    this.totalBytes += bytes.length;
+    const all = this.#tail.length === 0 ? bytes : Buffer.concat([this.#tail, bytes]);
+    const end = Math.max(0, all.length - DIGEST_BYTES);
+    this.#hash.update(all.subarray(0, end));
+    this.#tail = Buffer.from(all.subarray(end));
+  }
+
+  finish(): { sha256: string; isVerified: boolean } {
+    const sum = this.#hash.digest();
+    const hasDigest = this.totalBytes % PAGE_BYTES === DIGEST_BYTES;
+    return { sha256: sum.toString('hex'), isVerified: hasDigest && sum.equals(this.#tail) };
+  }
+}

@@ -49,6 +49,10 @@ export class Admission {
       this.verify(session),
       session.run(ONE_CONNECTION_PER_WORKER),
     ]);
+    this.warnOnce(warnings);
+  }
+
+  warnOnce(warnings: readonly string[]): void {
     for (const warning of warnings) {
       if (!this.#warned.has(warning)) this.#logger.warn(warning);
       this.#warned.add(warning);

@@ -3,6 +3,7 @@ import pg from 'pg';
 import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
 import type { Text } from '../../base/message.ts';
 import { databaseMessage } from '../../messages/database.ts';
+import { shardingMessage } from '../../messages/sharding.ts';
 import { isNodeError, nodeError } from '../errors.ts';
 
 /** The server was reached but must not be used at present. Callers retry, as for a server that is down. */
@@ -96,6 +97,14 @@ const ADVICE: Readonly<Record<string, Text>> = {
   ETIMEDOUT: databaseMessage('startDatabase'),
 };
 
+/** Returns Misconfigured if a Citus worker has rejected the coordinator's login, and otherwise the error itself. */
+export function explainWorkerLogin<T>(error: T): T | Misconfigured {
+  const text = errorMessage(error);
+  return stateOf(error) === '08006' && /fe_sendauth|password authentication failed/.test(text)
+    ? new Misconfigured(text, shardingMessage('addWorkerPassword'))
+    : error;
+}
+
 /** Returns the cause of a startup error and, where known, the fix. */
 function diagnose(error: Error): { cause: Text; advice: Text | undefined } {
   if (error instanceof RefusedConnection) return { cause: error.reason, advice: error.advice };
@@ -112,7 +121,7 @@ function diagnose(error: Error): { cause: Text; advice: Text | undefined } {
 export function unusable(error: unknown): unknown {
   if (!(error instanceof Error) || (error instanceof CodedError && !isNodeError(error)))
     return error;
-  const { cause, advice } = diagnose(error);
+  const { cause, advice } = diagnose(explainWorkerLogin(error));
   if (advice === undefined) {
     return new Error(String(databaseMessage('unusable', { cause })), { cause: error });
   }

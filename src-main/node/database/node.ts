@@ -88,6 +88,7 @@ export class DatabaseNode implements ServedNode {
   readonly #snapshotDeps: SnapshotDeps;
   readonly #stats = new CommitStats();
   readonly #outage: Outage;
+  readonly #shards: Shards | undefined;
   readonly #clock: Clock;
 
   /** Connects to the database, and creates the tables if they do not exist. */
@@ -172,10 +173,11 @@ export class DatabaseNode implements ServedNode {
     };
     const tail = new Tail(shared);
     const upkeep = shards
-      ? new ShardedUpkeep(connections, shards)
+      ? new ShardedUpkeep(connections, shards, (warnings) => deps.admission.warnOnce(warnings))
       : new HistoryCleaner(connections);
     this.#snapshotDeps = shared;
     this.#outage = outage;
+    this.#shards = shards;
     this.#clock = clock;
     this.#tracker = tracker;
     this.#admission = deps.admission;
@@ -196,7 +198,7 @@ export class DatabaseNode implements ServedNode {
       ...shared,
       upkeep,
       nodeId: id,
-      refresh: () => this.linearizableRead(),
+      refresh: () => this.#reader.head(),
       revoke: (ID) => this.#writer.write({ $case: 'leaseRevoke', value: { ID } }, MEMBER),
     });
     this.#compactor = new AutoCompactor(
@@ -259,6 +261,9 @@ export class DatabaseNode implements ServedNode {
   }
 
   async linearizableRead(): Promise<void> {
+    // This fails the health checks, which would otherwise only reach the coordinator.
+    const loss = this.#shards?.loss;
+    if (loss !== undefined) throw nodeError('Timeout', loss.message);
     await this.#reader.head();
   }
 

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { explainWorkerLogin } from './errors.ts';
 
 const LONG_MS = 10_000;
 /** How many different reasons are logged per outage. */
@@ -33,7 +34,7 @@ export class Outage {
   }
 
   failed(error: unknown): void {
-    const reason = errorMessage(error);
+    const reason = errorMessage(explainWorkerLogin(error));
     if (this.#reasons.has(reason) || this.#reasons.size >= MAX_REASONS) return;
     const message = this.isOver
       ? 'the database is not responding'

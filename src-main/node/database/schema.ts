@@ -6,6 +6,7 @@ import { splitBlocks } from './blocks.ts';
 import { bytesOf, idOf } from './columns.ts';
 import { isConflict, RefusedConnection } from './errors.ts';
 import type { Session } from './session.ts';
+import { refuseWorker } from './sharded/workers.ts';
 
 /** Incremented when older nodes can no longer use the tables. Format 2 added `block`. */
 const FORMAT = 2;
@@ -84,7 +85,9 @@ async function refuseForeignTables(session: Session): Promise<void> {
       'WHERE table_schema = current_schema() AND table_name = ANY($1) GROUP BY table_name',
     values: [TABLE_NAMES],
   });
-  if (rows.length === 0 || rows.some(([name, turns]) => name === 'head' && turns === '1')) return;
+  if (rows.some(([name, turns]) => name === 'head' && turns === '1')) return;
+  await refuseWorker(session);
+  if (rows.length === 0) return;
   const names = rows.map(([name]) => name).join(', ');
   throw new CodedError('DatabaseInUse', databaseMessage('foreignTables', { names }), {
     hint: databaseMessage('foreignTablesHint'),

@@ -6,7 +6,7 @@ import { isCancelled, Misconfigured, RefusedConnection } from './errors.ts';
 import type { Session } from './session.ts';
 
 /** The server ends the transaction of a frozen node after this time, so that other nodes can write again. */
-const FROZEN_MS = 2_000;
+export const FROZEN_MS = 2_000;
 const MAX_TRIES = 5;
 
 /** These are sent as statements, because poolers reject startup options. The timeouts come first to protect the rest. */
@@ -96,26 +96,33 @@ async function applySettings(session: Session): Promise<void> {
   }
 }
 
-/** Each is a condition and its warning. A session cannot change these, and some hosted services make up for them. */
-const RISKS: readonly (readonly [condition: string, warning: string])[] = [
+/** A condition in SQL, and a warning that follows the name of the server. */
+export type Risk = readonly [condition: string, warning: string];
+
+/** Logical replication, with which Citus moves shards, is connected to a database and is not a standby. */
+const STANDBYS =
+  'SELECT FROM pg_stat_replication JOIN pg_stat_activity USING (pid) WHERE datid IS NULL';
+
+/** A session cannot change these, and some hosted services make up for them. */
+export const RISKS: readonly Risk[] = [
   [
     "current_setting('fsync') = 'off'",
-    'the database runs with fsync = off, so a power failure can lose acknowledged writes; turn fsync on',
+    'runs with fsync = off, so a power failure can lose acknowledged writes; turn fsync on',
   ],
   [
     "current_setting('full_page_writes') = 'off'",
-    'the database runs with full_page_writes = off, so a power failure can corrupt it; turn full_page_writes on',
+    'runs with full_page_writes = off, so a power failure can corrupt it; turn full_page_writes on',
   ],
   [
     "current_setting('zero_damaged_pages') = 'on' OR current_setting('ignore_checksum_failure') = 'on'",
-    'the database ignores damaged pages, so keys and users can vanish without an error; turn zero_damaged_pages and ignore_checksum_failure off',
+    'ignores damaged pages, so keys and users can vanish without an error; turn zero_damaged_pages and ignore_checksum_failure off',
   ],
   [
     // Only users with pg_read_all_stats see sync_state. A slot also reveals a standby that is disconnected.
-    "EXISTS (SELECT FROM pg_stat_replication WHERE sync_state IN ('async', 'potential')) OR " +
-      "current_setting('synchronous_standby_names') = '' AND (EXISTS (SELECT FROM pg_stat_replication) OR " +
+    `EXISTS (${STANDBYS} AND sync_state IN ('async', 'potential')) OR ` +
+      `current_setting('synchronous_standby_names') = '' AND (EXISTS (${STANDBYS}) OR ` +
       "EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical'))",
-    'the database has an asynchronous standby, so a failover to it can lose acknowledged writes; list it in synchronous_standby_names',
+    'has an asynchronous standby, so a failover to it can lose acknowledged writes; list it in synchronous_standby_names',
   ],
 ];
 
@@ -123,7 +130,7 @@ const RISKS: readonly (readonly [condition: string, warning: string])[] = [
 export async function durabilityWarnings(session: Session): Promise<string[]> {
   const warnings = RISKS.map(async ([condition, warning]) => {
     const rows = await session.run({ text: `SELECT 1 WHERE ${condition}` }).catch(() => []);
-    return rows.map(() => warning);
+    return rows.map(() => `the database ${warning}`);
   });
   return (await Promise.all(warnings)).flat();
 }

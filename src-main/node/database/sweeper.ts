@@ -20,7 +20,7 @@ export interface SweeperDeps {
   upkeep: Upkeep;
   nodeId: bigint;
   /** Refreshes the head, users and roles. */
-  refresh(): Promise<void>;
+  refresh(): Promise<unknown>;
   revoke(lease: bigint): Promise<unknown>;
 }
 

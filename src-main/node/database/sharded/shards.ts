@@ -6,10 +6,11 @@ import { assert } from '../../../base/assert.ts';
 import { arrayOf, elementsOf } from '../binary.ts';
 import { numberOf } from '../columns.ts';
 import { RefusedConnection } from '../errors.ts';
-import { BATCH_NAME, decodeBatchName, HEAD_MISSING, type Head } from '../head.ts';
+import { BATCH_NAME, decodeBatchName, HEAD_MISSING, type Head, readHead } from '../head.ts';
 import type { Session, Statement } from '../session.ts';
 import { ALL_VERSIONS } from '../version-rows.ts';
 import { keyGroups } from './key-groups.ts';
+import { mayHavePrepared } from './workers.ts';
 
 /** The pauses between checks. After the last, the caller releases its locks and tries again. */
 const PAUSES_MS = [1, 2, 5, 10, 20, 50, 100, 200, 400];
@@ -42,11 +43,46 @@ interface Commit {
   checks: Statement[];
 }
 
+/** Rows of the newest commit are missing, and no prepared transaction can supply them. */
+class LostCommit extends RefusedConnection {
+  constructor() {
+    super(
+      'a worker has lost committed changes',
+      'see "Recover from lost commits" in docs/database.md',
+    );
+  }
+}
+
 /** One per node. It remembers the newest commit that is complete on all workers. */
 export class Shards {
   /** The sequence number of a head whose commits are all complete. */
   #sequence = -1;
   #lastBatch = '';
+  #loss: Error | undefined;
+
+  /** Set from the `verify` that finds a lost commit until one succeeds. */
+  get loss(): Error | undefined {
+    return this.#loss;
+  }
+
+  /** Makes the next read or write check the newest commit again, because a worker may have failed over. */
+  forget(): void {
+    this.#sequence = -1;
+    this.#lastBatch = '';
+  }
+
+  /** Checks that the workers still have the newest commit. A restore is not checked repeatedly, because that counts all rows. */
+  async verify(session: Session): Promise<void> {
+    const named = await session.run({ text: 'SELECT 1 FROM head WHERE written_keys IS NOT NULL' });
+    if (named.length > 0) this.forget();
+    try {
+      await this.waitFor(session, await readHead(session));
+      this.#loss = undefined;
+    } catch (error) {
+      if (error instanceof LostCommit) this.#loss = error;
+      throw error;
+    }
+  }
 
   /**
    * Resolves once every worker shows all commits up to `head`, and throws an error that callers retry if that takes long. Every writer calls this
@@ -64,6 +100,11 @@ export class Shards {
       }
       if (pauseMs >= STUCK_MS) await recover(session);
       await session.run({ text: `SELECT pg_sleep(${pauseMs / 1000})` });
+    }
+    // The rows are counted last, because a prepared transaction may commit between the two checks.
+    if (!(await mayHavePrepared(session))) {
+      if (await isComplete(session, head.lastBatch)) return;
+      throw new LostCommit();
     }
     throw new RefusedConnection(
       'a worker has not finished the last commit',

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../base/errors.ts';
 import { BLOCK_KEYS, DELETE_EMPTY, END, evenBlocks } from '../blocks.ts';
 import { bytesOf, numberOf } from '../columns.ts';
 import type { Connections } from '../connections.ts';
@@ -5,6 +6,7 @@ import { readHead } from '../head.ts';
 import { RETAINED_COMMITS, type Upkeep } from '../history-cleaner.ts';
 import type { Session, Statement } from '../session.ts';
 import { recover, type Shards } from './shards.ts';
+import { workerWarnings } from './workers.ts';
 
 /** Writers wait while blocks are split, so a sweep splits only this many. */
 const MAX_SPLITS = 8;
@@ -12,6 +14,8 @@ const MAX_SPLITS = 8;
 const SWEEPS_PER_RECOVERY = 4;
 /** A probe asks every shard, so only one sweep in this many sends it while the workers respond. */
 const SWEEPS_PER_PROBE = 4;
+/** The workers' settings are checked about once a minute, and after an outage. */
+const PROBES_PER_SETTINGS_CHECK = 30;
 const PROBE: Statement = { text: 'SELECT 1 FROM event_log WHERE last < 0' };
 /** The number of revisions whose replaced versions one statement deletes. */
 const CLEAN_REVISIONS = 20_000;
@@ -27,18 +31,34 @@ export const RELEASE_HISTORY: Statement = {
 export class ShardedUpkeep implements Upkeep {
   readonly #connections: Connections;
   readonly #shards: Shards;
+  readonly #warn: (warnings: string[]) => void;
+  #probes = 0;
   #sweeps = 0;
   #sweepsUntilProbe = 0;
 
-  constructor(connections: Connections, shards: Shards) {
+  constructor(connections: Connections, shards: Shards, warn: (warnings: string[]) => void) {
     this.#connections = connections;
     this.#shards = shards;
+    this.#warn = warn;
   }
 
   /** Clients may be unable to renew their leases while a worker is down, so that must count as an outage on idle nodes too. */
   async requireAvailable(): Promise<void> {
     if (--this.#sweepsUntilProbe > 0) return;
-    await this.#connections.run(PROBE);
+    try {
+      await this.#connections.run(PROBE);
+      await this.#shards.verify(this.#connections);
+    } catch (error) {
+      this.#shards.forget();
+      this.#probes = 0;
+      throw error;
+    }
+    if (this.#probes++ % PROBES_PER_SETTINGS_CHECK === 0) {
+      // The sweep does not wait, because a worker without shards may be unreachable.
+      void workerWarnings(this.#connections).then(this.#warn, (error: unknown) =>
+        this.#warn([`cannot check the settings of the workers: ${errorMessage(error)}`]),
+      );
+    }
     this.#sweepsUntilProbe = SWEEPS_PER_PROBE;
   }
 

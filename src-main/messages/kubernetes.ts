@@ -20,8 +20,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '修订版本 {revision} 中不存在 {name} 类型的对象',
   },
   noResourceHint: {
-    en: 'Use a kind or its plural name, such as Deployment or widgets.example.com, or choose an earlier revision.',
-    zh: '请使用类型名或其复数名称（如 Deployment 或 widgets.example.com），或选择更早的修订版本。',
+    en: 'Use a name that kubectl accepts, such as Deployment, pvc or widgets.example.com, or choose an earlier revision.',
+    zh: '请使用 kubectl 接受的名称（如 Deployment、pvc 或 widgets.example.com），或选择更早的修订版本。',
   },
   noObjects: {
     en: 'no matching Kubernetes objects exist at revision {revision} or in the retained history',
@@ -31,9 +31,13 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'no matching Kubernetes objects exist at revision {revision}',
     zh: '修订版本 {revision} 中没有匹配的 Kubernetes 对象',
   },
+  noObjectsKnown: {
+    en: 'no matching Kubernetes objects exist at revision {revision}, and the history could not be searched completely',
+    zh: '修订版本 {revision} 中没有匹配的 Kubernetes 对象，且无法完整搜索历史',
+  },
   noObjectsHint: {
-    en: 'Check the names, choose another revision, or open a snapshot from before the deletion.',
-    zh: '请检查名称、选择其他修订版本，或打开删除之前的快照。',
+    en: 'Check the names and the namespace, choose another revision, or open a snapshot from before the deletion.',
+    zh: '请检查名称和命名空间、选择其他修订版本，或打开删除之前的快照。',
   },
   deletionCompacted: {
     en: 'the history from before the deletion of the namespace {name} has been compacted',
@@ -64,6 +68,26 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'Skipped any objects that this user has no permission to read',
     zh: '已跳过当前用户无权读取的对象（如有）',
   },
+  skippedForeign: {
+    en: 'Skipped objects that are stored outside the folders of this API server',
+    zh: '已跳过存储在此 API 服务器目录之外的对象',
+  },
+  skippedDamaged: {
+    en: 'The snapshot is damaged, so objects may be missing, outdated or corrupt',
+    zh: '快照已损坏，对象可能缺失、过时或已损坏',
+  },
+  skippedRecreated: {
+    en: 'Deleted and created again, without some of its earlier objects',
+    zh: '曾被删除后重新创建，且缺少部分原有对象',
+  },
+  skippedDeleted: {
+    en: 'Skipped deleted objects that are still in the history',
+    zh: '已跳过仍保留在历史中的已删除对象',
+  },
+  skippedHistory: {
+    en: 'The history could not be searched completely, so deleted objects may not be listed',
+    zh: '无法完整搜索历史，可能有已删除的对象未被列出',
+  },
   skippedInternal: {
     en: "Skipped the API server's internal records",
     zh: '已跳过 API 服务器的内部记录',
@@ -92,8 +116,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '已移除自动生成的选择器及其标签',
   },
   removedScheduling: {
-    en: 'Removed the assigned node and the fields that admission adds to a Pod',
-    zh: '已移除分配的节点以及准入控制添加到 Pod 的字段',
+    en: 'Removed fields that the scheduler or admission added to a Pod',
+    zh: '已移除调度器或准入控制添加到 Pod 的字段',
   },
   removedBinding: { en: 'Removed the volume binding annotations', zh: '已移除卷绑定注解' },
   removedClaimUid: {
@@ -108,6 +132,26 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: "Kept spec.volumeName. Clear that volume's spec.claimRef.uid to bind it again, or remove the field to get an empty volume",
     zh: '已保留 spec.volumeName。清除该卷的 spec.claimRef.uid 即可重新绑定；删除此字段则会得到一个空卷',
   },
+  keptAssigned: {
+    en: 'Kept addresses and nodes that the cluster may have assigned. Remove those that are no longer available',
+    zh: '已保留可能由集群分配的地址和节点。请删除其中已不可用的项',
+  },
+  hasNulls: {
+    en: 'Null values need kubectl apply --server-side, or they are dropped',
+    zh: 'null 值需要使用 kubectl apply --server-side，否则会被丢弃',
+  },
+  recreated: {
+    en: 'Deleted and created again, so its objects may differ from the earlier ones',
+    zh: '曾被删除后重新创建，其中的对象可能与原有对象不同',
+  },
+  needsNamespace: {
+    en: 'The cluster must have these namespaces, which are not in the file',
+    zh: '集群中必须存在这些命名空间，文件中未包含它们',
+  },
+  needsDefinition: {
+    en: 'The cluster must have these custom resource definitions, which are not in the file',
+    zh: '集群中必须存在这些自定义资源定义，文件中未包含它们',
+  },
   runsAgain: {
     en: 'Finished Jobs and Pods run again when they are applied',
     zh: '已结束的 Job 和 Pod 在应用后会再次运行',
@@ -118,8 +162,8 @@ export const kubernetesMessage = defineMessages('kubernetes', {
   },
   addedNamespace: { en: 'Added the namespace of the objects', zh: '已添加对象所在的命名空间' },
   addedDefinition: {
-    en: 'Added the definitions of custom resources. Remove those that the cluster has; for the others, run kubectl apply twice',
-    zh: '已添加自定义资源的定义。请删除集群中已有的定义；如有缺失的定义，需运行两次 kubectl apply',
+    en: 'Added custom resource definitions. Remove those that the cluster has, because an older one erases newer fields in every namespace; for the others, run kubectl apply twice',
+    zh: '已添加自定义资源定义。请删除集群中已有的定义，因为旧定义会清除所有命名空间中的新字段；如有缺失的定义，需运行两次 kubectl apply',
   },
   clearSecret: { en: 'Secrets are in clear text', zh: 'Secret 为明文' },
 });

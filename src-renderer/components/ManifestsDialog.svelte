@@ -3,14 +3,12 @@
 import { type Snippet, untrack } from 'svelte';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import type { ManifestScope } from '../../src-main/contract/kubernetes/kubernetes-store.ts';
-import { LOSSES, type ManifestNote } from '../../src-main/contract/kubernetes/manifests.ts';
-import { kubernetesMessage } from '../../src-main/messages/kubernetes.ts';
+import { applyCommand, type ManifestNote } from '../../src-main/contract/kubernetes/manifests.ts';
 import type { ContractClient } from '../api/client.ts';
-import { errorText, localize } from '../api/errors.ts';
+import { errorText } from '../api/errors.ts';
 import { displayBytes } from '../lib/bytes.ts';
 import { inShell } from '../lib/code/command.ts';
 import { useApp, useMessages } from '../lib/context.ts';
-import { formatInteger } from '../lib/format.ts';
 import { fileName, saveBlob } from '../lib/save-file.ts';
 import Button from './Button.svelte';
 import Checkbox from './Checkbox.svelte';
@@ -19,6 +17,7 @@ import CopyButton from './CopyButton.svelte';
 import Dialog from './Dialog.svelte';
 import ExactText from './ExactText.svelte';
 import { kubernetesMessages } from './kubernetes-messages.ts';
+import ManifestNotes from './ManifestNotes.svelte';
 import { ManifestsRun } from './manifests-run.svelte.ts';
 
 interface Props {
@@ -30,16 +29,21 @@ interface Props {
   revision?: number | undefined;
   /** Fields that change the scope. */
   children?: Snippet | undefined;
+  /** Called when the user chooses the revision before a deletion. */
+  onrevision?: ((revision: number) => void) | undefined;
   onclose: () => void;
 }
 
-const { client, cluster, scope, revision, children, onclose }: Props = $props();
+const { client, cluster, scope, revision, children, onrevision, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(kubernetesMessages);
 
 const run = new ManifestsRun();
 let secrets = $state(false);
 let generated = $state(false);
+let deleted = $state(false);
+let definitions = $state(false);
+let keepAssigned = $state(false);
 let savedName = $state('');
 const clusterId = $derived(cluster.id);
 const notes = $derived(run.report?.notes ?? []);
@@ -49,15 +53,19 @@ const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => id
 $effect(() => {
   savedName = '';
   if (scope === null) return;
-  const input = { clusterId, scope, revision, secrets, generated };
+  const input = {
+    clusterId,
+    scope,
+    revision,
+    secrets,
+    generated,
+    deleted,
+    definitions,
+    keepAssigned,
+  };
   untrack(() => run.start(client, input));
   return () => run.cancel();
 });
-
-function noteText({ id }: ManifestNote): string {
-  const { text, ref } = kubernetesMessage(id);
-  return localize(text, ref);
-}
 
 function subject(): string[] {
   if (scope?.kind === 'objects') return [scope.namespace ?? '', scope.resource ?? ''];
@@ -80,24 +88,18 @@ function save(): void {
         {errorText(run.error)}
       {:else if run.report !== null}
         {w(run.report.isBeforeDeletion ? 'resultBefore' : 'result', { n: run.report.objects, revision: run.report.revision })}
+        {#if !run.report.isComplete}<span class="t-warn">· {w('incomplete')}</span>{/if}
       {:else if scope !== null}
         {w('reading', { n: run.objects })}
       {/if}
     </p>
-    {#if notes.length > 0}
-      <ul class="notes sm" aria-label={w('notes')} data-testid="manifests-notes">
-        {#each notes as note (note.id)}
-          <li class={LOSSES.includes(note.id) || note.id === 'clearSecret' ? 't-warn' : 'dim'} title={note.examples.join('\n')}>
-            <span class="num">{note.count === 0 ? '' : formatInteger(note.count)}</span>
-            <span>
-              {noteText(note)}
-              {#if note.id === 'skippedEncrypted'}<br />{w('encryptionHint')}{/if}
-              {#if note.id === 'skippedUndecoded'}<br /><span class="mono">{note.examples.join(', ')}</span>{/if}
-            </span>
-          </li>
-        {/each}
-      </ul>
+    {#if onrevision !== undefined && run.report?.earlierRevision !== undefined}
+      {@const earlier = run.report.earlierRevision}
+      <div>
+        <Button size="sm" testid="manifests-earlier" onclick={() => onrevision(earlier)}>{w('earlier', { revision: earlier })}</Button>
+      </div>
     {/if}
+    {#if notes.length > 0}<ManifestNotes {notes} />{/if}
     <div class="options">
       {#if secrets || has('skippedSecret')}
         <Checkbox bind:checked={secrets} testid="manifests-secrets">{w('secrets')}</Checkbox>
@@ -105,13 +107,22 @@ function save(): void {
       {#if generated || has('skippedOwned', 'skippedGenerated', 'skippedFinished')}
         <Checkbox bind:checked={generated} testid="manifests-generated">{w('generated')}</Checkbox>
       {/if}
+      {#if deleted || has('skippedDeleted')}
+        <Checkbox bind:checked={deleted} testid="manifests-deleted">{w('deleted')}</Checkbox>
+      {/if}
+      {#if definitions || has('needsDefinition', 'needsNamespace')}
+        <Checkbox bind:checked={definitions} testid="manifests-definitions">{w('definitions')}</Checkbox>
+      {/if}
+      {#if keepAssigned || has('removedClusterIp', 'removedNodePorts', 'removedScheduling')}
+        <Checkbox bind:checked={keepAssigned} testid="manifests-assigned">{w('keepAssigned')}</Checkbox>
+      {/if}
     </div>
     {#if secrets && app.info?.host === 'browser'}<p class="sm dim">{w('secretsInBrowser')}</p>{/if}
     {#if savedName !== ''}
       <div>
         <span class="field-label">{w('apply')}</span>
         <CommandLine
-          command={inShell({ words: ['kubectl', 'apply', ...(has('needsServerSide') ? ['--server-side'] : []), '-f', savedName] })}
+          command={inShell({ words: applyCommand(notes, savedName) })}
           testid="manifests-apply"
         />
       </div>
@@ -137,17 +148,6 @@ function save(): void {
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s-2);
     white-space: normal;
-  }
-  .notes {
-    display: grid;
-    grid-template-columns: auto minmax(0, 1fr);
-    gap: 2px var(--s-2);
-    overflow-wrap: anywhere;
-  }
-  li {
-    display: grid;
-    grid-column: 1 / -1;
-    grid-template-columns: subgrid;
   }
   .options {
     display: flex;

@@ -25,7 +25,7 @@ const manifestScope = z.discriminatedUnion('kind', [
     /** Required if the cluster has several stores. */
     store: storePrefix.optional(),
     namespace: segment.optional(),
-    /** A kind, a plural name with or without its group, or a folder of the store. Case is ignored. */
+    /** Names that kubectl accepts, separated by commas, or a folder of the store. Case is ignored. */
     resource: z.string().min(1).max(512).optional(),
     name: segment.optional(),
   }),
@@ -61,6 +61,12 @@ export const KUBERNETES_STORE_STREAMS = {
       secrets: z.boolean().default(false),
       /** Also exports the objects that a cluster would re-create or that have finished. */
       generated: z.boolean().default(false),
+      /** Adds the custom resource definitions and namespaces that the objects need. */
+      definitions: z.boolean().default(false),
+      /** Also exports the deleted objects of the scope that history retains. */
+      deleted: z.boolean().default(false),
+      /** Keeps the cluster IPs, node ports and nodes that the cluster assigned. */
+      keepAssigned: z.boolean().default(false),
       /** The text of an EncryptionConfiguration, used for this export instead of the cluster's loaded keys. */
       encryptionConfig: z
         .string()

@@ -8,6 +8,11 @@ export type SkipNote =
   | 'skippedUndecoded'
   | 'skippedMissing'
   | 'skippedDenied'
+  | 'skippedForeign'
+  | 'skippedDamaged'
+  | 'skippedRecreated'
+  | 'skippedDeleted'
+  | 'skippedHistory'
   | 'skippedInternal'
   | 'skippedOwned'
   | 'skippedGenerated'
@@ -25,6 +30,11 @@ export type ChangeNote =
   | 'removedClaimUid'
   | 'removedToken'
   | 'keptVolumeName'
+  | 'keptAssigned'
+  | 'hasNulls'
+  | 'recreated'
+  | 'needsNamespace'
+  | 'needsDefinition'
   | 'runsAgain'
   | 'needsServerSide'
   | 'addedNamespace'
@@ -36,6 +46,8 @@ export interface ManifestNote {
   count: number;
   /** The first few objects, such as `Pod shop/web-1`. */
   examples: string[];
+  /** The first 10,000 objects, with any removed values or revision in parentheses. */
+  objects: string[];
 }
 
 export interface ManifestReport {
@@ -43,6 +55,10 @@ export interface ManifestReport {
   revision: number;
   /** Set if the revision was chosen as the last one before the namespace or key was deleted. */
   isBeforeDeletion: boolean;
+  /** The last revision before the selected namespace or definition was deleted, if it was then created again. */
+  earlierRevision?: number | undefined;
+  /** False if any note is one of LOSSES. */
+  isComplete: boolean;
   /** Skipped objects first. */
   notes: ManifestNote[];
 }
@@ -58,10 +74,20 @@ export const LOSSES: readonly ManifestNote['id'][] = [
   'skippedUndecoded',
   'skippedMissing',
   'skippedDenied',
+  'skippedForeign',
+  'skippedDamaged',
+  'skippedRecreated',
 ];
 
-/** Returns a note as one line of English text. */
-export function describeNote({ id, count, examples }: ManifestNote): string {
-  const more = count > examples.length ? `, and ${count - examples.length} more` : '';
-  return `${kubernetesMessage(id)}${count === 0 ? '' : `: ${examples.join(', ')}${more}`}.`;
+/** Returns a note as one line of English text, with at most `limit` objects. */
+export function describeNote({ id, count, objects }: ManifestNote, limit: number): string {
+  const shown = objects.slice(0, limit);
+  const more = count > shown.length ? `, and ${count - shown.length} more` : '';
+  return `${kubernetesMessage(id)}${count === 0 ? '' : `: ${shown.join(', ')}${more}`}.`;
+}
+
+/** Returns the arguments of the command that applies an export without loss. */
+export function applyCommand(notes: readonly ManifestNote[], file: string): string[] {
+  const isServerSide = notes.some(({ id }) => id === 'needsServerSide' || id === 'hasNulls');
+  return ['kubectl', 'apply', ...(isServerSide ? ['--server-side'] : []), '-f', file];
 }

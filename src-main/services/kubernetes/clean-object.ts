@@ -9,7 +9,6 @@ const SERVER_METADATA = [
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const SERVER_ANNOTATIONS = [
   LAST_APPLIED,
-  'deployment.kubernetes.io/revision',
   'deprecated.daemonset.template.generation',
   'batch.kubernetes.io/job-tracking',
   'endpoints.kubernetes.io/last-change-trigger-time',
@@ -33,7 +32,17 @@ const BINDING_ANNOTATIONS = [
   'volume.beta.kubernetes.io/storage-provisioner',
 ];
 
-type Cleaner = (object: JsonObject, note: (id: ChangeNote, applies: boolean) => void) => void;
+export interface CleanOptions {
+  /** The UIDs of the owners whose references stay valid. */
+  liveOwners: ReadonlySet<Json>;
+  keepAssigned?: boolean;
+  keepStatus?: boolean;
+}
+
+type Note = (id: ChangeNote, applies: boolean, value?: string) => void;
+/** Removes fields that the cluster assigned. `path` leads to `parent` in managedFields. */
+type Unassign = (id: ChangeNote, parent: JsonObject, fields: string[], path?: string[]) => void;
+type Cleaner = (object: JsonObject, note: Note, unassign: Unassign) => void;
 
 /** By API group and kind. They run first, because they read managedFields. */
 const CLEANERS: Readonly<Record<string, Cleaner>> = {
@@ -41,26 +50,21 @@ const CLEANERS: Readonly<Record<string, Cleaner>> = {
     remove(object, ['spec']);
     removeIn(objectAt(object, 'metadata'), 'labels', ['kubernetes.io/metadata.name']);
   },
-  '/Service': (object, note) => {
+  '/Service': (object, _, unassign) => {
     const spec = objectAt(object, 'spec');
-    if (spec.clusterIP !== 'None' && !isUserSet(object, 'clusterIP')) {
-      note('removedClusterIp', remove(spec, ['clusterIP', 'clusterIPs']));
-    }
+    if (spec.clusterIP !== 'None') unassign('removedClusterIp', spec, ['clusterIP', 'clusterIPs']);
     for (const port of objectsAt(spec, 'ports')) {
       const entry = `k:${JSON.stringify({ port: port.port, protocol: port.protocol })}`;
-      const isChosen = hasManager(object, ['f:spec', 'f:ports', entry, 'f:nodePort']);
-      if (!isChosen) note('removedNodePorts', remove(port, ['nodePort']));
+      unassign('removedNodePorts', port, ['nodePort'], ['f:spec', 'f:ports', entry]);
     }
-    if (!isUserSet(object, 'healthCheckNodePort')) {
-      note('removedNodePorts', remove(spec, ['healthCheckNodePort']));
-    }
+    unassign('removedNodePorts', spec, ['healthCheckNodePort']);
   },
-  '/Pod': (object, note) => {
+  '/Pod': (object, note, unassign) => {
     const spec = objectAt(object, 'spec');
-    const assigned = isUserSet(object, 'nodeName') ? [] : ['nodeName'];
+    unassign('removedScheduling', spec, ['nodeName']);
     const hadToken = removeTokenVolume(spec);
     const admitted = ['priority', 'preemptionPolicy', 'overhead', 'ephemeralContainers'];
-    note('removedScheduling', remove(spec, [...assigned, ...admitted]) || hadToken);
+    note('removedScheduling', remove(spec, admitted) || hadToken);
   },
   '/PersistentVolumeClaim': (object, note) => {
     const metadata = objectAt(object, 'metadata');
@@ -85,6 +89,10 @@ const CLEANERS: Readonly<Record<string, Cleaner>> = {
     removeIn(objectAt(object, 'metadata'), 'labels', JOB_LABELS);
     removeIn(objectAt(spec, 'template', 'metadata'), 'labels', JOB_LABELS);
   },
+  // A ReplicaSet keeps this annotation, which orders the rollout history.
+  'apps/Deployment': (object) => {
+    removeIn(objectAt(object, 'metadata'), 'annotations', ['deployment.kubernetes.io/revision']);
+  },
   'apps/StatefulSet': (object) => {
     for (const claim of objectsAt(objectAt(object, 'spec'), 'volumeClaimTemplates')) {
       remove(claim, ['status']);
@@ -95,13 +103,25 @@ const CLEANERS: Readonly<Record<string, Cleaner>> = {
   },
 };
 
-/** Changes the object in place, and returns the changes that a user should know about. */
-export function cleanObject(object: JsonObject, liveOwners: ReadonlySet<Json>): ChangeNote[] {
-  const notes = new Set<ChangeNote>();
-  const note = (id: ChangeNote, applies: boolean): void => {
-    if (applies) notes.add(id);
+/** Changes the object in place. Returns the changes that a user should know about, with the affected values. */
+export function cleanObject(
+  object: JsonObject,
+  { liveOwners, keepAssigned, keepStatus }: CleanOptions,
+): Map<ChangeNote, string[]> {
+  const notes = new Map<ChangeNote, string[]>();
+  const note: Note = (id, applies, value) => {
+    if (applies) notes.set(id, (notes.get(id) ?? []).concat(value ?? []));
   };
-  CLEANERS[typeOf(object)]?.(object, note);
+  const unassign: Unassign = (id, parent, fields, path = ['f:spec']) => {
+    if (fields.some((field) => hasManager(object, [...path, `f:${field}`]))) return;
+    // If even the parent has no manager, it is unknown who set the field.
+    const isKept = keepAssigned || !hasManager(object, path);
+    for (const value of new Set(fields.flatMap((field) => parent[field] ?? []))) {
+      note(isKept ? 'keptAssigned' : id, true, String(value));
+    }
+    if (!isKept) remove(parent, fields);
+  };
+  CLEANERS[typeOf(object)]?.(object, note, unassign);
   const metadata = objectAt(object, 'metadata');
   note('runsAgain', isFinished(object));
   note('removedDeletion', Boolean(metadata.deletionTimestamp));
@@ -110,13 +130,17 @@ export function cleanObject(object: JsonObject, liveOwners: ReadonlySet<Json>): 
   retain(metadata, 'finalizers', (name) => !SERVER_FINALIZERS.includes(name));
   removeIn(metadata, 'annotations', SERVER_ANNOTATIONS);
   remove(metadata, SERVER_METADATA);
-  remove(object, ['status']);
-  return [...notes];
+  if (!keepStatus) remove(object, ['status']);
+  return notes;
 }
 
 /** Returns the API group and kind, such as `batch/Job` or `/Pod`. */
-export function typeOf({ apiVersion, kind }: JsonObject): string {
-  return `${String(apiVersion).replace(/\/?[^/]*$/, '')}/${String(kind)}`;
+export function typeOf(object: JsonObject): string {
+  return `${groupOf(object)}/${String(object.kind)}`;
+}
+
+export function groupOf({ apiVersion }: JsonObject): string {
+  return String(apiVersion).replace(/\/?[^/]*$/, '');
 }
 
 export function isFinished(object: JsonObject): boolean {
@@ -141,10 +165,6 @@ export function objectsAt(object: JsonObject, name: string): JsonObject[] {
 }
 
 /** A field of the spec has a manager only if a client set it. Values that the API server allocates have none. */
-function isUserSet(object: JsonObject, field: string): boolean {
-  return hasManager(object, ['f:spec', `f:${field}`]);
-}
-
 function hasManager(object: JsonObject, path: readonly string[]): boolean {
   return objectsAt(objectAt(object, 'metadata'), 'managedFields').some(
     (entry) => (path.at(-1) ?? '') in objectAt(entry, 'fieldsV1', ...path.slice(0, -1)),

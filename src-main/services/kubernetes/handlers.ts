@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
 import type { ManifestItem } from '../../contract/kubernetes/manifests.ts';
+import { isUnreliable } from '../../contract/snapshots/info.ts';
 import type { StreamParsed } from '../../contract/streams.ts';
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
@@ -57,11 +58,11 @@ async function* exportManifests(
   input: StreamParsed<'kubernetesStore.manifests'>,
   signal: AbortSignal,
 ): AsyncGenerator<ManifestItem, undefined> {
-  const { scope, revision = 0, secrets, generated, encryptionConfig } = input;
+  const { scope, revision = 0, deleted, encryptionConfig } = input;
   const [{ ManifestExport }, { select }, { StoreReader }, { decrypterOf, objectReader }] =
     await Promise.all([
       import('./manifests.ts'),
-      import('./selection.ts'),
+      import('./select-scope.ts'),
       import('./store-reader.ts'),
       import('./read-object.ts'),
     ]);
@@ -76,12 +77,13 @@ async function* exportManifests(
     ...times,
     signal,
   });
-  const named = scope.kind === 'objects' ? scope.store?.replace(/\/?$/, '/') : undefined;
-  const stores = named
-    ? [named]
-    : ((kubernetes.store ?? (await kubernetes.find()))?.prefixes ?? []);
-  const selection = await select(reader, stores, scope, revision);
-  const isLive = can(cluster.description, 'live');
-  const options = { secrets, generated, isLive, hasRevision: revision > 0 };
+  const stores = (kubernetes.store ?? (await kubernetes.find()))?.prefixes ?? [];
+  const selection = await select(reader, stores, { scope, revision, deleted });
+  const options = {
+    ...input,
+    isLive: can(cluster.description, 'live'),
+    isDamaged: isUnreliable(cluster.monitor.summary().snapshot),
+    hasRevision: revision > 0,
+  };
   return yield* new ManifestExport(reader, selection, options).run();
 }

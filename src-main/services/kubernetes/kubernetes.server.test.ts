@@ -11,6 +11,7 @@ import {
   type TestMember,
   tempDir,
 } from '../../../test/support/cluster.ts';
+import { inFull } from '../../../test/support/full.ts';
 import { prefixEnd } from '../../base/bytes.ts';
 import { systemClock } from '../../base/clock.ts';
 import { until } from '../../base/testing/wait.ts';
@@ -19,6 +20,7 @@ import { EtcdConnection } from '../../remote/connection.ts';
 import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { enableAuth } from '../../remote/testing/etcdctl.ts';
 import type { App } from '../app/app.ts';
+import { envelope, field } from '../kubernetes-codec/testing/protobuf.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { inParallel } from '../shared/parallel.ts';
@@ -231,11 +233,15 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       }),
     );
     const secret = ['manifests', '-n', 'shop', '--kind', 'Secret', '--name', 'db', '-o', file];
-    expect(await keys(...secret, '--secrets')).toMatchObject({
+    const [locked, unconfirmed] = await Promise.all([
+      keys(...secret, '--secrets'),
+      keys('manifests', SECRET, '--encryption-config', config),
+    ]);
+    expect(locked).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('--encryption-config'),
     });
-    expect(await keys(...secret, '--encryption-config', config)).toMatchObject({
+    expect(unconfirmed).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('--secrets'),
     });
@@ -266,14 +272,79 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
 
   it('explains a selection that has no objects', async () => {
     await fillStore(etcd);
-    expect((await keys('manifests', '--kind', 'gadget')).stderr).toContain(
-      'no objects of the kind gadget',
-    );
-    expect((await keys('manifests', '-n', 'nowhere')).stderr).toContain(
-      'no matching Kubernetes objects',
-    );
-    expect(namesIn((await keys('manifests', '--kind', 'Widget')).stdout)).toEqual(['Widget w-0']);
+    const [gadget, nowhere, named] = await Promise.all([
+      keys('manifests', '--kind', 'gadget'),
+      keys('manifests', '-n', 'nowhere'),
+      keys('manifests', '--kind', 'Widget,deployments.v1.apps,no'),
+    ]);
+    expect(gadget.stderr).toContain('no objects of the kind gadget');
+    expect(nowhere.stderr).toContain('no matching Kubernetes objects');
+    expect(namesIn(named.stdout)).toEqual([
+      'Deployment none',
+      'Deployment web',
+      'Widget w-0',
+      'Node node-1',
+    ]);
     expect((await keys('manifests')).code).toBe(2);
+  });
+
+  it('fails for a re-created namespace, and names the earlier revision', inFull, async () => {
+    const namespace = '/registry/namespaces/shop';
+    await put(namespace, storedValue(namespace));
+    const revision = (await put(SETTINGS, storedValue(SETTINGS))).header?.revision;
+    await remove('/registry/');
+    await put(namespace, storedValue(namespace));
+    const { code, stdout, stderr } = await keys('manifests', '-n', 'shop');
+    expect([code, namesIn(stdout)]).toEqual([1, ['Namespace shop']]);
+    expect(stdout).toContain(`#   ${SETTINGS} (last at revision ${revision})`);
+    expect(stderr).toContain(`--rev ${revision} for the state before the deletion`);
+    for (const scope of [
+      `-n shop --rev ${revision}`,
+      '-n shop --deleted',
+      '--kind cm',
+      '--prefix /registry/c',
+    ]) {
+      const recovered = await keys('manifests', ...scope.split(' '));
+      expect([recovered.code, namesIn(recovered.stdout).at(-1)], scope).toEqual([
+        0,
+        'ConfigMap settings',
+      ]);
+    }
+  });
+
+  it('adds no namespace or definition from a snapshot unless requested', inFull, async () => {
+    await fillStore(etcd);
+    const snapshot = join(dir, 'kinds.db');
+    etcdctl([member.clientUrl], 'snapshot', 'save', snapshot);
+    const command = ['keys', 'manifests', '--snapshot', snapshot, '--kind', 'deploy,widgets'];
+    const { stdout, stderr } = await said(command);
+    expect(namesIn(stdout)).toEqual(['Deployment none', 'Deployment web', 'Widget w-0']);
+    expect(stderr).toContain('not in the file: widgets.example.com');
+    expect(namesIn((await said([...command, '--definitions'])).stdout)).toEqual(
+      expect.arrayContaining(['Namespace shop', 'CustomResourceDefinition widgets.example.com']),
+    );
+  });
+
+  it('names the objects of other API servers, and fails', inFull, async () => {
+    await put('/kubernetes.io/configmaps/shop/settings', storedValue(SETTINGS));
+    const route = envelope(
+      'route.openshift.io/v1',
+      'Route',
+      field(1, field(1, 'web'), field(3, 'shop')),
+    );
+    const others = [
+      '/openshift.io/routes/shop/web',
+      '/extension/routes/shop/web',
+      '/kubernetes.io/a/b/routes/shop/web',
+    ];
+    for (const key of [...others, '/extension/routes/unrelated/web']) await put(key, route);
+    await put('/openshift.io/routes/shop/sealed', encrypted(route));
+    await put('/app/shop/unrelated', 'text');
+    const { code, stdout, stderr } = await keys('manifests', '-n', 'shop');
+    expect([code, namesIn(stdout)], stderr).toEqual([1, ['ConfigMap settings']]);
+    for (const key of [...others, '/openshift.io/routes/shop/sealed'])
+      expect(stdout).toContain(`#   ${key}`);
+    expect(stdout).not.toContain('unrelated');
   });
 
   it('makes the command line warn about writes below its prefix only', async () => {

@@ -5,6 +5,8 @@ import { CASE_PREFIX, SPAN_CASES } from '../../contract/users/testing/span-cases
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import { cleanObject } from './clean-object.ts';
+import { hasNulls, isTooLargeToApply } from './client-side-apply.ts';
+import { isRecreatedBy } from './generated.ts';
 import { HistoryClock } from './history-clock.ts';
 import { InventoryTally } from './inventory-tally.ts';
 import { BUILT_IN_KINDS, parsePath } from './object-keys.ts';
@@ -66,7 +68,7 @@ it.each(SPAN_CASES)('limits a scan to $title', ({ permissions, readable }) => {
 describe('cleanObject', () => {
   const clean = (apiVersion: string, kind: string, fields: JsonObject, owners: string[] = []) => {
     const object = { apiVersion, kind, ...fields };
-    return { notes: cleanObject(object, new Set(owners)), object };
+    return { notes: [...cleanObject(object, { liveOwners: new Set(owners) }).keys()], object };
   };
 
   it('removes server-set metadata and dead owners, and keeps what the user set', () => {
@@ -97,12 +99,22 @@ describe('cleanObject', () => {
     expect(clean('v1', 'Service', { spec: { ...headless } }).object).toMatchObject({
       spec: headless,
     });
-    expect(clean('v1', 'Service', { spec: { clusterIP: '10.0.0.2' } }).notes).toEqual([
-      'removedClusterIp',
-    ]);
     expect(clean('example.com/v1', 'Service', { spec: { clusterIP: '10.0.0.2' } }).notes).toEqual(
       [],
     );
+  });
+
+  it.each<[JsonObject, string[], boolean]>([
+    [{ 'f:spec': { 'f:type': {} } }, ['removedClusterIp'], false],
+    [{ 'f:spec': { 'f:clusterIP': {} } }, [], true],
+    [{ 'f:spec': { 'f:clusterIPs': {} } }, [], true],
+    [{ 'f:status': {} }, ['keptAssigned'], true],
+  ])('removes a cluster IP only if it is known to be allocated: %j', (fieldsV1, notes, isKept) => {
+    const spec = { clusterIP: '10.0.0.2' };
+    expect(
+      clean('v1', 'Service', { metadata: { managedFields: [{ fieldsV1 }] }, spec }).notes,
+    ).toEqual(notes);
+    expect('clusterIP' in spec).toBe(isKept);
   });
 
   it('keeps a manual selector of a Job', () => {
@@ -117,6 +129,32 @@ describe('cleanObject', () => {
     const { object } = clean('v1', 'PersistentVolume', { spec: { claimRef } });
     expect(object).toHaveProperty('spec', { claimRef: { name: 'data' } });
   });
+});
+
+it.each<[string, string, JsonObject, boolean]>([
+  ['apps/v1 ReplicaSet', 'apps/v1 Deployment', {}, true],
+  ['apps/v1 ReplicaSet', 'apps/v1 Deployment', { paused: true }, false],
+  ['apps/v1 ReplicaSet', 'apps/v1 Deployment', { template: { spec: { hostname: 'new' } } }, false],
+  ['v1 Pod', 'apps/v1 StatefulSet', {}, true],
+  ['v1 Pod', 'example.com/v1 StatefulSet', {}, false],
+  ['v1 Service', 'apps/v1 Deployment', {}, false],
+  ['batch/v1 Job', 'batch/v1 CronJob', {}, false],
+  ['discovery.k8s.io/v1 EndpointSlice', 'v1 Service', { selector: { app: 'a' } }, false],
+])('a %s is re-created by a %s with the spec %j: %s', (type, controller, spec, expected) => {
+  const objectOf = (text: string): JsonObject => {
+    const [apiVersion = '', kind = ''] = text.split(' ');
+    return { apiVersion, kind };
+  };
+  expect(isRecreatedBy(objectOf(type), { ...objectOf(controller), spec })).toBe(expected);
+});
+
+it('detects what client-side apply would reject or drop', () => {
+  const [html, plain] = ['<a>&</a>'.repeat(14_000), 'a'.repeat(140_000)];
+  expect(isTooLargeToApply({ data: { html } }, html)).toBe(true);
+  expect(isTooLargeToApply({ data: { plain } }, plain)).toBe(false);
+  expect(isTooLargeToApply({ metadata: { annotations: { plain } } }, plain)).toBe(true);
+  expect(hasNulls({ spec: [{ resources: null }] })).toBe(true);
+  expect(hasNulls({ spec: { metadata: { creationTimestamp: null } } })).toBe(false);
 });
 
 describe('HistoryClock', () => {

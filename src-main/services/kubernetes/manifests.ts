@@ -1,32 +1,29 @@
 /** Exports stored objects as YAML that `kubectl apply` accepts. It holds one page of objects in memory at a time. */
-import { displayText } from '../../contract/escapes.ts';
-import {
-  type ChangeNote,
-  describeNote,
-  type ManifestItem,
-  type ManifestNote,
-  type SkipNote,
-} from '../../contract/kubernetes/manifests.ts';
+import { LOSSES, type ManifestItem, type SkipNote } from '../../contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '../../messages/kubernetes.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
-import { type JsonObject, toJson } from '../kubernetes-codec/json.ts';
+import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';
 import { toYaml } from '../kubernetes-codec/yaml.ts';
 import { failure } from '../shared/errors.ts';
-import { cleanObject, isFinished, objectAt, typeOf } from './clean-object.ts';
+import { cleanObject, isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
+import { hasNulls, isTooLargeToApply } from './client-side-apply.ts';
+import { hasSelector, isGenerated } from './generated.ts';
+import { type ManifestNotes, withDetail } from './manifest-notes.ts';
 import {
   DEFINITIONS,
+  definitionKey,
   INTERNAL_RESOURCES,
   isCustom,
   keyOf,
   NAMESPACES,
-  parsePath,
-  qualifiedName,
+  namespaceKey,
+  pathIn,
   SERVICES,
 } from './object-keys.ts';
 import { Owners } from './owners.ts';
 import { hasCode } from './readable-ranges.ts';
-import { namespaceKey, type Part, type Selection } from './selection.ts';
+import type { Part, Selection } from './selection.ts';
 import type { StoreReader } from './store-reader.ts';
 
 /** Objects come after those that admission or their controllers need. Other resources go where `*` is. */
@@ -34,22 +31,22 @@ const ORDER = [
   ...[NAMESPACES, DEFINITIONS, 'priorityclasses', 'runtimeclasses', 'storageclasses'],
   ...['limitranges', 'serviceaccounts', 'secrets', 'configmaps', 'persistentvolumes'],
   ...['persistentvolumeclaims', 'clusterroles', 'roles', 'clusterrolebindings', 'rolebindings'],
-  ...['networkpolicies', SERVICES, '*'],
+  ...['networkpolicies', SERVICES],
+  // A controller must find its rollout history when it starts.
+  ...['replicasets', 'controllerrevisions', '*'],
   // These can reject objects until their controllers or servers are running.
   ...['resourcequotas', 'apiregistration.k8s.io/apiservices'],
   ...['mutatingwebhookconfigurations', 'validatingwebhookconfigurations'],
 ];
-const GENERATED_RESOURCES = ['events', 'leases', 'leasecandidates', 'ipaddresses'];
-/** A controller would re-create these without their content. */
-const DATA_TYPES = ['/Secret', '/ConfigMap', '/PersistentVolumeClaim'];
-/** Client-side apply copies the object into an annotation, and annotations are limited to this size. */
-const MAX_APPLY_BYTES = 256 * 1024;
 const KEYS_PER_LOOKUP = 32;
-const MAX_EXAMPLES = 5;
 
 export interface ManifestOptions {
   secrets: boolean;
   generated: boolean;
+  definitions: boolean;
+  keepAssigned: boolean;
+  /** The source is a damaged snapshot. */
+  isDamaged: boolean;
   /** The source is a running cluster, so its current objects are those of the cluster that gets the manifests. */
   isLive: boolean;
   /** The user chose the revision. */
@@ -61,7 +58,9 @@ export class ManifestExport {
   readonly #selection: Selection;
   readonly #options: ManifestOptions;
   readonly #owners: Owners;
-  readonly #notes = new Map<ManifestNote['id'], ManifestNote>();
+  readonly #notes: ManifestNotes;
+  /** By resource and API version. */
+  readonly #hasStatusSubresource = new Map<string, boolean>();
   /** The selection has several kinds, so the user did not ask for its events or finished Jobs in particular. */
   readonly #isBroad: boolean;
   #objects = 0;
@@ -70,17 +69,19 @@ export class ManifestExport {
     this.#reader = reader;
     this.#selection = selection;
     this.#options = options;
+    this.#notes = selection.notes;
     this.#owners = new Owners(reader, selection, options.isLive);
     this.#isBroad = new Set(selection.parts.map(({ resource }) => resource)).size > 1;
   }
 
   /** Throws NotFound if the selection is empty. */
   async *run(): AsyncGenerator<ManifestItem, undefined> {
-    const { parts, revision, isBeforeDeletion, strangers } = this.#selection;
+    const { parts, revision, isBeforeDeletion, earlierRevision } = this.#selection;
+    if (this.#reader.isRestricted) this.#notes.add('skippedDenied');
+    if (this.#reader.isHistoryPartial) this.#notes.add('skippedHistory');
+    if (this.#options.isDamaged) this.#notes.add('skippedDamaged');
     const added = new Set(await this.#dependencies());
-    for (const key of strangers) this.#note('skippedUndecoded', key.toString());
-    if (this.#reader.isRestricted) this.#note('skippedDenied', null);
-    let head = `# Kubernetes objects as of etcd revision ${revision}, without status and server-set metadata.\n`;
+    let head = `# Kubernetes objects as of etcd revision ${revision}, without server-set fields. Any skipped objects are listed at the end.\n`;
     for (const part of [...added, ...parts].sort((a, b) => rankOf(a) - rankOf(b))) {
       for await (const rows of this.#pages(part, false)) {
         let text = '';
@@ -90,14 +91,15 @@ export class ManifestExport {
         head = '';
       }
     }
-    const all = [...this.#notes.values()];
-    const notes = [...all.filter(isSkip), ...all.filter((note) => !isSkip(note))];
     const objects = this.#objects;
-    if (objects > 0 && notes.some(isSkip)) {
-      const lines = notes.filter(isSkip).map((note) => `# ${describeNote(note)}\n`);
-      yield { kind: 'chunk', text: `\n${lines.join('')}`, objects };
-    }
-    yield { kind: 'done', report: { objects, revision, isBeforeDeletion, notes } };
+    for (const text of objects > 0 ? this.#notes.comments() : [])
+      yield { kind: 'chunk', text, objects };
+    const notes = this.#notes.report();
+    const isComplete = !notes.some(({ id }) => LOSSES.includes(id));
+    yield {
+      kind: 'done',
+      report: { objects, revision, isBeforeDeletion, earlierRevision, isComplete, notes },
+    };
   }
 
   async *#pages(part: Part, keysOnly: boolean): AsyncGenerator<readonly KeyValue[]> {
@@ -113,16 +115,37 @@ export class ManifestExport {
           throw error;
         });
       for (const key of keysOnly ? [] : keys.filter((_, i) => !rows[i])) {
-        this.#note('skippedMissing', key.toString());
+        this.#notes.add('skippedMissing', key.toString());
       }
       yield rows.flatMap((row) => row ?? []);
     }
   }
 
-  /** Returns the namespaces and custom resource definitions that the target cluster may lack. */
+  /** Returns the namespaces and custom resource definitions to add, and notes the others that the cluster may lack. */
   async #dependencies(): Promise<Part[]> {
-    const { parts, revision, isListed } = this.#selection;
-    const { isLive, hasRevision } = this.#options;
+    const { isLive, definitions } = this.#options;
+    const added: Part[] = [];
+    for (const part of await this.#containers()) {
+      const [key] = part.keys;
+      const selectedAt = this.#selection.revisionOf(key);
+      if (selectedAt !== undefined && (await this.#reader.intact(key, selectedAt))) continue;
+      if (isLive && (await this.#reader.get(key, 0))) continue;
+      const isNamespace = part.resource === NAMESPACES;
+      // Applying either would replace a newer one, and a snapshot cannot show whether the cluster has one.
+      const isWanted = definitions || (isLive && isNamespace);
+      if (isWanted && (await this.#reader.intact(key, part.revision))) added.push(part);
+      else
+        this.#notes.add(
+          isNamespace ? 'needsNamespace' : 'needsDefinition',
+          key.toString().split('/').at(-1),
+        );
+    }
+    return added;
+  }
+
+  /** Returns the namespaces and definitions of the selected objects. Throws NotFound if there are no objects. */
+  async #containers(): Promise<(Part & { keys: [Buffer] })[]> {
+    const { parts, revision } = this.#selection;
     const needed = new Map<string, Part & { keys: [Buffer] }>();
     const need = (key: Buffer, resource: string, { store, revision }: Part): void => {
       needed.set(key.toString(), { store, resource, revision, keys: [key] });
@@ -131,48 +154,43 @@ export class ManifestExport {
     for (const part of parts) {
       const { store, resource } = part;
       for await (const rows of this.#pages(part, true)) {
-        const names = new Set(rows.map(({ key }) => pathOf(key, part)?.namespace ?? ''));
+        const names = new Set(rows.map(({ key }) => pathIn(store, key)?.namespace ?? ''));
         names.delete('');
         for (const name of names) need(namespaceKey(store, name), NAMESPACES, part);
         isEmpty &&= rows.length === 0;
-        if (rows.length === 0 || !isCustom(resource)) continue;
-        const definition = { resource: DEFINITIONS, namespace: '', name: qualifiedName(resource) };
-        need(keyOf(store, definition), DEFINITIONS, part);
+        if (rows.length > 0 && isCustom(resource))
+          need(definitionKey(store, resource), DEFINITIONS, part);
       }
     }
-    if (isEmpty) {
-      const message = kubernetesMessage(hasRevision || !isListed ? 'noObjectsAt' : 'noObjects', {
-        revision,
-      });
-      throw failure('NotFound', message, kubernetesMessage('noObjectsHint'));
-    }
-    const missing: Part[] = [];
-    for (const part of isLive || !isListed ? needed.values() : []) {
-      const [key] = part.keys;
-      if (this.#selection.has(key) || (isLive && (await this.#reader.get(key, 0)))) continue;
-      if (await this.#reader.get(key, part.revision)) missing.push(part);
-    }
-    return missing;
+    if (
+      !isEmpty ||
+      this.#notes.report().some(({ id }) => id === 'skippedForeign' || id === 'skippedDenied')
+    )
+      return [...needed.values()];
+    const inHistory = this.#reader.isHistoryPartial ? 'noObjectsKnown' : 'noObjects';
+    const message = kubernetesMessage(this.#options.hasRevision ? 'noObjectsAt' : inHistory, {
+      revision,
+    });
+    throw failure('NotFound', message, kubernetesMessage('noObjectsHint'));
   }
 
   /** Returns one YAML document, or nothing for a skipped object. */
   async #manifest(row: KeyValue, part: Part, isAdded: boolean): Promise<string> {
-    const skip = (id: SkipNote, label: string): string => {
-      this.#note(id, label);
+    const skip = (id: SkipNote, label: string, detail?: string): string => {
+      this.#notes.add(id, label, detail);
       return '';
     };
     if (INTERNAL_RESOURCES.has(part.resource)) return skip('skippedInternal', row.key.toString());
     const { decoded, problem } = this.#reader.readObject(row.key, row.value);
     if (decoded === null || problem !== null) {
       const id = problem?.reason === 'encrypted' ? 'skippedEncrypted' : 'skippedUndecoded';
-      return skip(id, row.key.toString());
+      return skip(id, row.key.toString(), problem?.detail);
     }
     const { object, kind, namespace, name } = decoded;
     const label = `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
     const owners = await this.#owners.of(object, part);
     if (!this.#options.generated) {
-      const isRecreated = owners.hasExportedController && !DATA_TYPES.includes(typeOf(object));
-      if (isRecreated) return skip('skippedOwned', label);
+      if (owners.isRecreated) return skip('skippedOwned', label);
       if (this.#isBroad && isFinished(object)) return skip('skippedFinished', label);
       if (this.#isBroad && (await this.#isGenerated(object, part))) {
         return skip('skippedGenerated', label);
@@ -180,53 +198,56 @@ export class ManifestExport {
     }
     const isSecret = typeOf(object) === '/Secret' || mask(object).isMasked;
     if (isSecret && !this.#options.secrets) return skip('skippedSecret', label);
-    const changes: ChangeNote[] = cleanObject(object, owners.alive);
+    const changes = cleanObject(object, {
+      liveOwners: owners.alive,
+      keepAssigned: this.#options.keepAssigned,
+      keepStatus: await this.#isStatusData(object, part),
+    });
     const yaml = toYaml(object);
-    if (isSecret) changes.push('clearSecret');
-    if (isAdded) changes.push(part.resource === NAMESPACES ? 'addedNamespace' : 'addedDefinition');
-    if (isTooLargeToApply(object, yaml)) changes.push('needsServerSide');
-    for (const id of changes) this.#note(id, label);
+    if (isSecret) changes.set('clearSecret', []);
+    if (isAdded)
+      changes.set(part.resource === NAMESPACES ? 'addedNamespace' : 'addedDefinition', []);
+    if (isTooLargeToApply(object, yaml)) changes.set('needsServerSide', []);
+    if (isCustom(part.resource) && hasNulls(object)) changes.set('hasNulls', []);
+    let comments =
+      part.revision === this.#selection.revision ? '' : `# As of revision ${part.revision}.\n`;
+    for (const [id, values] of changes) {
+      this.#notes.add(id, label, values.join(', '));
+      comments += `# ${withDetail(kubernetesMessage(id).text, values.join(', '))}.\n`;
+    }
     this.#objects += 1;
-    return `---\n${changes.map((id) => `# ${kubernetesMessage(id)}.\n`).join('')}${yaml}`;
+    return `---\n${comments}${yaml}`;
   }
 
-  async #isGenerated(object: JsonObject, { store, resource, revision }: Part): Promise<boolean> {
-    const metadata = objectAt(object, 'metadata');
-    const [name, namespace] = [String(metadata.name), String(metadata.namespace)];
-    if (resource === 'configmaps') return name === 'kube-root-ca.crt';
-    if (resource === 'pods')
-      return 'kubernetes.io/config.mirror' in objectAt(metadata, 'annotations');
-    if (resource !== 'services/endpoints') return GENERATED_RESOURCES.includes(resource);
-    if ('endpoints.kubernetes.io/managed-by' in objectAt(metadata, 'labels')) return true;
-    // The user maintains the endpoints of a Service without a selector.
-    const key = keyOf(store, { resource: SERVICES, namespace, name });
-    const service = (await this.#reader.get(key, revision))?.object ?? {};
-    return Object.keys(objectAt(service, 'spec', 'selector')).length > 0;
+  async #isGenerated(object: JsonObject, { store, resource }: Part): Promise<boolean> {
+    if (resource !== 'services/endpoints') return isGenerated(object);
+    const { name, namespace } = objectAt(object, 'metadata');
+    const key = keyOf(store, {
+      resource: SERVICES,
+      namespace: String(namespace),
+      name: String(name),
+    });
+    const revision = this.#selection.revisionOf(key);
+    return revision !== undefined && hasSelector((await this.#reader.intact(key, revision)) ?? {});
   }
 
-  #note(id: ManifestNote['id'], label: string | null): void {
-    const note = this.#notes.get(id) ?? { id, count: 0, examples: [] };
-    this.#notes.set(id, note);
-    if (label === null) return;
-    // Escaping keeps a line break in a name from ending a YAML comment.
-    if (note.count++ < MAX_EXAMPLES) note.examples.push(displayText(label));
+  /** The status of a custom resource is ordinary data, unless its definition is known to have the subresource. */
+  async #isStatusData(
+    { apiVersion }: JsonObject,
+    { store, resource, revision }: Part,
+  ): Promise<boolean> {
+    if (!isCustom(resource)) return false;
+    const id = `${store}${resource} ${apiVersion}`;
+    if (!this.#hasStatusSubresource.has(id)) {
+      const definition = await this.#reader.intact(definitionKey(store, resource), revision);
+      const versions = objectsAt(objectAt(definition ?? {}, 'spec'), 'versions');
+      const version = versions.find(({ name }) => String(apiVersion).endsWith(`/${name}`));
+      this.#hasStatusSubresource.set(id, 'status' in objectAt(version ?? {}, 'subresources'));
+    }
+    return !this.#hasStatusSubresource.get(id);
   }
-}
-
-function isSkip({ id }: ManifestNote): boolean {
-  return id.startsWith('skipped');
-}
-
-function pathOf(key: Buffer, { store }: Part): ReturnType<typeof parsePath> {
-  return parsePath(key.toString().slice(store.length));
 }
 
 function rankOf({ resource }: Part): number {
   return ORDER.indexOf(ORDER.includes(resource) ? resource : '*');
-}
-
-function isTooLargeToApply(object: JsonObject, yaml: string): boolean {
-  if (yaml.length < MAX_APPLY_BYTES / 8) return false;
-  // The annotation has no indentation.
-  return Buffer.byteLength(toJson(object).replace(/\n */g, '')) > MAX_APPLY_BYTES;
 }

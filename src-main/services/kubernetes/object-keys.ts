@@ -60,6 +60,25 @@ export function keyOf(store: string, { resource, namespace, name }: ObjectPath):
   return Buffer.from(`${store}${resource}/${namespace === '' ? '' : `${namespace}/`}${name}`);
 }
 
+export function pathIn(store: string, key: Buffer): ObjectPath | null {
+  const name = key.toString();
+  return name.startsWith(store) ? parsePath(name.slice(store.length)) : null;
+}
+
+/** Adds the prefix of OpenShift's own API server, which is next to that of its kube-apiserver. */
+export function withCompanion(store: string): string[] {
+  return [...new Set([store, store.replace(/\/kubernetes\.io\/$/, '/openshift.io/')])];
+}
+
+export function namespaceKey(store: string, name: string): Buffer {
+  const main = store.replace(/\/openshift\.io\/$/, '/kubernetes.io/');
+  return keyOf(main, { resource: NAMESPACES, namespace: '', name });
+}
+
+export function definitionKey(store: string, resource: string): Buffer {
+  return keyOf(store, { resource: DEFINITIONS, namespace: '', name: qualifiedName(resource) });
+}
+
 export function isCustom(resource: string): boolean {
   return !BUILT_IN_KINDS.has(resource) && /^[^/]*\./.test(resource);
 }
@@ -83,7 +102,9 @@ export function possiblePrefixes(key: string): { prefix: string; path: ObjectPat
     const path = parsePath(key.slice(index + 1));
     if (path === null) return [];
     const { resource } = path;
-    const isKnown = BUILT_IN_KINDS.has(resource) || isCustom(resource);
+    // OpenShift's own prefix looks like the group of a custom resource.
+    const isKnown =
+      BUILT_IN_KINDS.has(resource) || (isCustom(resource) && !resource.startsWith('openshift.io/'));
     return isKnown ? [{ prefix: key.slice(0, index + 1), path }] : [];
   });
 }

@@ -1,18 +1,19 @@
 import type { Json, JsonObject } from '../kubernetes-codec/json.ts';
-import { objectAt, objectsAt } from './clean-object.ts';
+import { groupOf, objectAt, objectsAt } from './clean-object.ts';
+import { isRecreatedBy } from './generated.ts';
 import { BUILT_IN_KINDS, keyOf, pluralOf } from './object-keys.ts';
 import type { Part, Selection } from './selection.ts';
 import type { StoreReader } from './store-reader.ts';
 
-const MAX_CACHED = 20_000;
+const MAX_CACHED = 2_000;
 const FOLDERS = new Map([...BUILT_IN_KINDS].map(([folder, kind]) => [kind, folder]));
 
 /**
- * exported: the owner is part of the export, and gets a new UID when it is applied.
+ * An object: the owner is part of the export, and gets a new UID when it is applied.
  * alive: the owner is not exported, and the live cluster still has it with the same UID.
  * dead: anything else.
  */
-type OwnerState = 'exported' | 'alive' | 'dead';
+type OwnerState = JsonObject | 'alive' | 'dead';
 
 /** Looks up the owners of exported objects. */
 export class Owners {
@@ -29,12 +30,9 @@ export class Owners {
     this.#resources = [...new Set(selection.parts.map(({ resource }) => resource))];
   }
 
-  async of(
-    object: JsonObject,
-    part: Part,
-  ): Promise<{ alive: Set<Json>; hasExportedController: boolean }> {
+  async of(object: JsonObject, part: Part): Promise<{ alive: Set<Json>; isRecreated: boolean }> {
     const metadata = objectAt(object, 'metadata');
-    const result = { alive: new Set<Json>(), hasExportedController: false };
+    const result = { alive: new Set<Json>(), isRecreated: false };
     for (const reference of objectsAt(metadata, 'ownerReferences')) {
       const uid = reference.uid ?? null;
       const state =
@@ -43,37 +41,37 @@ export class Owners {
       if (this.#states.size >= MAX_CACHED) this.#states.clear();
       this.#states.set(uid, state);
       if (state === 'alive') result.alive.add(uid);
-      if (state === 'exported' && reference.controller === true)
-        result.hasExportedController = true;
+      if (typeof state === 'object' && reference.controller === true)
+        result.isRecreated = isRecreatedBy(object, state);
     }
     return result;
   }
 
-  async #find(
-    reference: JsonObject,
-    namespace: string,
-    { store, revision }: Part,
-  ): Promise<OwnerState> {
+  async #find(reference: JsonObject, namespace: string, part: Part): Promise<OwnerState> {
     const name = String(reference.name);
     const keys = this.#resourcesOf(reference).flatMap((resource) =>
-      [...new Set([namespace, ''])].map((one) => keyOf(store, { resource, namespace: one, name })),
+      [...new Set([namespace, ''])].map((one) =>
+        keyOf(part.store, { resource, namespace: one, name }),
+      ),
     );
-    const existsAt = async (key: Buffer, at: number): Promise<boolean> => {
-      const owner = (await this.#reader.get(key, at))?.object ?? {};
-      return objectAt(owner, 'metadata').uid === reference.uid;
-    };
+    const hasUid = (owner: JsonObject | null | undefined): boolean =>
+      objectAt(owner ?? {}, 'metadata').uid === reference.uid;
     for (const key of keys) {
-      if (this.#selection.has(key)) {
-        // A listed owner has its own revision, which may be before the last version of this object.
-        if (this.#selection.isListed || (await existsAt(key, revision))) return 'exported';
-      } else if (this.#isLive && (await existsAt(key, 0))) return 'alive';
+      const revision = this.#selection.revisionOf(key);
+      // An owner that is only partly decoded is not exported.
+      const owner = revision === undefined ? null : await this.#reader.intact(key, revision);
+      // A listed key has its own revision, so its owner may have been replaced by one of the same name.
+      if (owner !== null && (hasUid(owner) || ('keys' in part && owner.kind === reference.kind)))
+        return owner;
+      if (this.#isLive && hasUid((await this.#reader.get(key, 0))?.object)) return 'alive';
     }
     return 'dead';
   }
 
   /** A reference names a kind, and only its definition knows the plural. So this returns all likely resources. */
-  #resourcesOf({ apiVersion, kind }: JsonObject): string[] {
-    const group = String(apiVersion).replace(/\/?[^/]*$/, '');
+  #resourcesOf(reference: JsonObject): string[] {
+    const { kind } = reference;
+    const group = groupOf(reference);
     const builtIn = FOLDERS.get(String(kind));
     const isReserved = !group.includes('.') || group.endsWith('.k8s.io');
     if (builtIn !== undefined && isReserved) return [builtIn];

@@ -1,29 +1,23 @@
-/** Deletes a namespace in a real control plane, and recovers it through kubectl apply. */
+/** Deletes a namespace in a real control plane, recovers it through kubectl, and compares the entire cluster. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
+import { parseAllDocuments } from 'yaml';
 import { etcdctl, onPath, startMember } from '../../../test/support/cluster.ts';
 import { condaProgram } from '../../../test/support/conda.mjs';
 import { inFull } from '../../../test/support/full.ts';
 import { said } from '../../hosts/cli/testing/in-process.ts';
 import { hasKubernetes, TestKubernetes } from '../../remote/testing/kubernetes.ts';
 import { TestServer } from '../../remote/testing/server.ts';
+import { contentOf, listEverything } from './testing/cluster-content.ts';
 
 const KUBECTL = condaProgram('kubectl', 'kubectl') ?? (onPath('kubectl') ? 'kubectl' : '');
 const CONTROLLERS = condaProgram('kubernetes', 'kube-controller-manager') ?? '';
-const KINDS =
-  'sa,cm,secret,role,rolebinding,svc,deploy,sts,pvc,job,cronjob,hpa,ingress,pdb,widgets';
 const SETTLED = { timeout: 90_000, interval: 500 };
 
-interface Listed {
-  kind: string;
-  metadata: { name: string; uid: string; ownerReferences?: unknown };
-}
-
-/** The API server assigns these again. */
-const ASSIGNED = /^(metadata|status|clusterIPs?|(batch.kubernetes.io\/)?controller-uid)$/;
+const SCHEMA = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties';
 
 it.skipIf(!hasKubernetes || KUBECTL === '' || CONTROLLERS === '')(
   'recovers a deleted namespace from a snapshot and from history',
@@ -47,79 +41,122 @@ it.skipIf(!hasKubernetes || KUBECTL === '' || CONTROLLERS === '')(
     onTestFinished(async () => void (await controllers.kill()));
     const kubectl = async (...args: string[]): Promise<string> => {
       const flags = ['--kubeconfig', kubeconfig, '--cache-dir', join(dir, 'cache'), '-n', 'shop'];
-      return (await promisify(execFile)(KUBECTL, [...flags, ...args])).stdout;
+      return (await promisify(execFile)(KUBECTL, [...flags, ...args], { maxBuffer: 2 ** 26 }))
+        .stdout;
     };
-    const list = async (kinds: string): Promise<Listed[]> =>
-      JSON.parse(await kubectl('get', kinds, '-o', 'json')).items;
-    /** The content of each object, by kind and name. */
-    const content = async () => {
-      const omit = (name: string, value: unknown) =>
-        ASSIGNED.test(name) || (name === 'nodePort' && value !== 30080) ? undefined : value;
-      const entries = (await list(KINDS)).map((one) => [
-        `${one.kind} ${one.metadata.name}`,
-        JSON.parse(JSON.stringify(one, omit)),
-      ]);
-      return Object.fromEntries(entries);
+    const content = async () => contentOf(await listEverything(kubectl), 'shop');
+    const hasPods = (images: string) => {
+      const list = async () =>
+        (await kubectl('get', 'pods', '-o', 'jsonpath={..image}')).replaceAll('example.com/', '');
+      return expect.poll(list, SETTLED).toBe(images);
     };
-    // Two of the Deployment, one of the StatefulSet, one of the Job, and one without an owner.
-    const podsExist = () => expect.poll(async () => (await list('pods')).length, SETTLED).toBe(5);
-    const established = () =>
-      kubectl('wait', '--for=condition=Established', 'crd/widgets.example.com');
+    const create = async (path: string, kind: string, fields: object): Promise<string> => {
+      const object = { apiVersion: 'example.com/v1', kind, ...fields };
+      return JSON.parse(
+        await kubernetes.ask('POST', `/apis/example.com/v1/namespaces/${path}`, object),
+      ).metadata.uid;
+    };
+    const manifests = (...args: string[]) =>
+      said(['keys', 'manifests', '--secrets', ...args, '--data-dir', join(dir, 'data')]);
+    const live = ['--endpoints', etcd.clientUrl];
 
     await kubectl('apply', '-f', join(import.meta.dirname, 'testing', 'shop.yaml'));
-    await established();
-    const widget = {
-      apiVersion: 'example.com/v1',
-      kind: 'Widget',
+    await kubectl('wait', '--for=condition=Established', 'crd', '--all');
+    await create('shop/dbs', 'Database', { metadata: { name: 'x' }, spec: { size: 1 } });
+    const uid = await create('shop/widgets', 'Widget', {
       metadata: { name: 'w' },
-      spec: { size: 3 },
-    };
-    const { uid } = JSON.parse(
-      await kubernetes.ask('POST', '/apis/example.com/v1/namespaces/shop/widgets', widget),
-    ).metadata;
-    // With this reference, the garbage collector would delete the recovered Secret.
+      spec: { values: { resources: null } },
+      status: { id: 'ws-17' },
+    });
+    // With this reference, the garbage collector would delete the recovered objects.
     const ownerReferences = [
       { apiVersion: 'example.com/v1', kind: 'Widget', name: 'w', uid, controller: true },
     ];
-    await kubernetes.ask('PATCH', '/api/v1/namespaces/shop/secrets/db', {
-      metadata: { ownerReferences },
+    await create('shop/widgets', 'Widget', { metadata: { name: 'adopted', ownerReferences } });
+    const core = '/api/v1/namespaces/shop';
+    await kubernetes.ask('PATCH', `${core}/secrets/db`, { metadata: { ownerReferences } });
+    await kubernetes.ask('PATCH', `${core}/services/legacy`, { metadata: { managedFields: [{}] } });
+    await kubernetes.ask('POST', `${core}/configmaps`, {
+      metadata: { name: 'page' },
+      data: { html: '<a>&</a>'.repeat(14_000) },
     });
-    await podsExist();
-    const before = await content();
-    expect(Object.keys(before)).toEqual(
-      expect.arrayContaining(['PersistentVolumeClaim data-db-0', 'Widget w']),
-    );
+    await hasPods('db:1 shell:1 web:1 web:1 web:1 web:1 web:1');
+    await kubectl('rollout', 'pause', 'deployment/paused');
+    await kubectl('set', 'image', 'daemonset/agent', 'agent=example.com/agent:2');
+    await kubectl('set', 'image', 'deployment/web', 'web=example.com/web:2');
+    await hasPods('db:1 shell:1 web:1 web:1 web:1 web:2 web:2');
+    await kubectl('wait', '--for=jsonpath={.status.observedGeneration}=2', 'daemonset/agent');
     const snapshot = join(dir, 'backup.db');
     expect(etcdctl([etcd.clientUrl], 'snapshot', 'save', snapshot).code).toBe(0);
 
+    // The snapshot's definition would erase this field in every namespace.
+    const addField = [{ op: 'add', path: `${SCHEMA}/backup`, value: { type: 'string' } }];
+    await kubectl('patch', 'crd/dbs.example.com', '--type=json', '-p', JSON.stringify(addField));
+    await create('default/dbs', 'Database', { metadata: { name: 'y' } });
+    const setField = () =>
+      kubernetes.ask('PATCH', '/apis/example.com/v1/namespaces/default/dbs/y', {
+        spec: { backup: 'daily' },
+      });
+    await expect.poll(setField, SETTLED).toContain('daily');
+    const before = await listEverything(kubectl);
     await kubectl('delete', 'namespace', 'shop');
-    await kubectl('delete', 'crd', 'widgets.example.com');
-    const manifests = async (name: string, ...source: string[]): Promise<string> => {
-      const file = join(dir, name);
-      const args = ['keys', 'manifests', '-n', 'shop', '--secrets', '-o', file, ...source];
-      const { code, stderr } = await said([...args, '--data-dir', join(dir, 'data')]);
-      expect(code, stderr).toBe(0);
-      return file;
-    };
-    const file = await manifests('snapshot.yaml', '--snapshot', snapshot);
-    const fromHistory = await manifests('history.yaml', '--endpoints', etcd.clientUrl);
-    const objectsIn = (path: string) => readFileSync(path, 'utf8').replace(/^#.*\n/gm, '');
-    expect(objectsIn(fromHistory)).toBe(objectsIn(file));
-    expect(
-      objectsIn(file)
-        .match(/^kind: .*/gm)
-        ?.slice(0, 2),
-    ).toEqual(['kind: Namespace', 'kind: CustomResourceDefinition']);
 
-    // kubectl resolves all kinds before it creates any object, so the custom resource needs a second run.
-    const withoutCache = ['--cache-dir', join(dir, 'empty')];
-    await expect(kubectl('apply', '-f', file, ...withoutCache)).rejects.toThrow(
-      /no matches for kind "Widget"/,
+    const file = join(dir, 'shop.yaml');
+    const saved = await manifests(
+      '-n',
+      'shop',
+      '--keep-assigned',
+      '--snapshot',
+      snapshot,
+      '-o',
+      file,
     );
-    await established();
-    await kubectl('apply', '-f', file);
-    await podsExist();
-    expect(await content()).toEqual(before);
-    expect((await list('secrets'))[0]?.metadata).not.toHaveProperty('ownerReferences');
+    expect(saved.code, saved.stderr).toBe(0);
+    const text = readFileSync(file, 'utf8');
+    const fromHistory = await manifests('-n', 'shop', '--keep-assigned', ...live);
+    expect(fromHistory.stdout.replace(/^#.*\n/gm, '')).toBe(text.replace(/^#.*\n/gm, ''));
+    const exported = parseAllDocuments(text).map(
+      (one) => `${one.get('kind')} shop/${one.getIn(['metadata', 'name'])}`,
+    );
+    for (const { kind, metadata } of before.filter((one) => one.metadata.namespace === 'shop')) {
+      const label = `${kind} shop/${metadata.name}`;
+      expect(exported.includes(label), label).toBe(!text.includes(`#   ${label}\n`));
+    }
+    const generated = exported.map(
+      (label) => /^(Pod|ReplicaSet|ControllerRevision) shop\/\w+/.exec(label)?.[0],
+    );
+    expect(generated.filter(Boolean)).toEqual([
+      'ReplicaSet shop/paused',
+      'ReplicaSet shop/web',
+      'ControllerRevision shop/agent',
+      'Pod shop/debug',
+    ]);
+    const { stderr } = await manifests('-n', 'shop', '--kind', 'svc,cm', ...live);
+    expect(stderr).toMatch(/allocated node ports: Service shop\/web \(\d+\)\./);
+    expect(stderr).toContain('available: Service shop/legacy (10.0.0.9, 30008).');
+    expect(stderr).toContain('--server-side: ConfigMap shop/page.');
+
+    await kubectl(
+      ...(/run: kubectl (.*) -f /.exec(saved.stderr)?.[1]?.split(' ') ?? []),
+      '-f',
+      file,
+    );
+    await hasPods('db:1 shell:1 web:1 web:1 web:1 web:2 web:2');
+    await expect.poll(content, SETTLED).toEqual(contentOf(before, 'shop'));
+
+    await kubectl('delete', 'crd', 'dbs.example.com');
+    const databases = join(dir, 'dbs.yaml');
+    expect(
+      await manifests('--kind', 'pg', '--definitions', '-o', databases, ...live),
+    ).toMatchObject({ code: 0 });
+    // kubectl resolves all kinds before it creates any object, so the custom resources need a second run.
+    const apply = () =>
+      kubectl('apply', '-f', databases, '--namespace=', '--cache-dir', join(dir, 'empty'));
+    await expect(apply()).rejects.toThrow(/no matches for kind "Database"/);
+    await kubectl('wait', '--for=condition=Established', 'crd', '--all');
+    await apply();
+    expect(await kubectl('get', 'dbs', '-A', '-o', 'jsonpath={.items[*].spec}')).toBe(
+      '{"backup":"daily"} {"size":1}',
+    );
   },
 );

@@ -1,5 +1,6 @@
 import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
+import { CodedError } from '../../base/errors.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { replayDeletions } from '../keys/deletion-replay.ts';
@@ -8,7 +9,7 @@ import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import type { KeyReader } from '../keys/stale-reads.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
-import { parsePath } from './object-keys.ts';
+import { pathIn } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
 import { hasCode, type KeyRange, readableRanges } from './readable-ranges.ts';
 
@@ -22,11 +23,18 @@ export interface StoreAccess {
   signal: AbortSignal;
 }
 
+/** The last deletion of each key, by `nameOf`. */
+export type Deletions = Map<string, { key: Buffer; revision: number }>;
+
 /** The reads that an export needs. A revision of 0 is the current one. */
 export class StoreReader {
   readonly readObject: ReadObject;
   /** Set once a part of a requested range was left out for lack of permission. */
   isRestricted = false;
+  /** Set once a search for deletions has failed or reached its limit. */
+  isHistoryPartial = false;
+  /** The keys that `resources` found outside the folder of any resource, by `nameOf`. */
+  readonly strays = new Map<string, Buffer>();
   readonly #access: StoreAccess;
 
   constructor(access: StoreAccess) {
@@ -39,6 +47,17 @@ export class StoreReader {
     const { ranges, isRestricted } = await readableRanges(etcd, user, range, signal);
     this.isRestricted ||= isRestricted;
     return ranges;
+  }
+
+  /** Like `readable`, for keys outside the store. The export is complete without permission to read them. */
+  async readableOutside(range: KeyRange): Promise<KeyRange[]> {
+    const { etcd, user, signal } = this.#access;
+    try {
+      return (await readableRanges(etcd, user, range, signal)).ranges;
+    } catch (error) {
+      if (hasCode(error, 'PermissionDenied')) return [];
+      throw error;
+    }
   }
 
   /** The user must have permission to read `key`. */
@@ -57,16 +76,23 @@ export class StoreReader {
   async get(
     key: Buffer,
     revision: number,
-  ): Promise<{ row: KeyValue; object: JsonObject | null } | null> {
+  ): Promise<{ row: KeyValue; object: JsonObject | null; isComplete: boolean } | null> {
     const { keys, signal } = this.#access;
     try {
       const [row] = (await keys.range({ key, revision }, { signal })).kvs;
       if (row === undefined) return null;
-      return { row, object: this.readObject(row.key, row.value).decoded?.object ?? null };
+      const { decoded, problem } = this.readObject(row.key, row.value);
+      return { row, object: decoded?.object ?? null, isComplete: problem === null };
     } catch (error) {
       if (hasCode(error, 'PermissionDenied')) return null;
       throw error;
     }
+  }
+
+  /** Returns null unless the version is retained, permitted and decoded completely. */
+  async intact(key: Buffer, revision: number): Promise<JsonObject | null> {
+    const version = await this.get(key, revision).catch(nullIfCompacted);
+    return version?.isComplete ? version.object : null;
   }
 
   find(keys: readonly Buffer[], revision: number, keysOnly = false): Promise<(KeyValue | null)[]> {
@@ -93,8 +119,9 @@ export class StoreReader {
       const request = { key, rangeEnd: range.end, revision, limit: 1, keysOnly: true };
       const first = (await keys.range(request, { signal })).kvs[0]?.key;
       if (first === undefined) break;
-      const resource = parsePath(first.toString().slice(store.length))?.resource;
-      if (resource !== undefined) found.set(resource, first);
+      const resource = pathIn(store, first)?.resource;
+      if (resource === undefined) this.strays.set(nameOf(first), first);
+      else found.set(resource, first);
       const after = resource === undefined ? first : prefixEnd(Buffer.from(`${store}${resource}/`));
       // A folder whose name is not valid UTF-8 changes when it is decoded.
       key = compareBytes(after, first) > 0 ? after : successor(first);
@@ -102,20 +129,34 @@ export class StoreReader {
     return found;
   }
 
-  /** Returns the revision of the last retained deletion of each key, by `nameOf`. */
-  async deletions(keys: readonly Buffer[]): Promise<Map<string, number>> {
+  /** Returns the retained deletions in readable ranges, up to a revision. */
+  async deletions(ranges: readonly KeyRange[], until: number): Promise<Deletions> {
     const { etcd, signal, clock } = this.#access;
-    const sorted = keys.toSorted(compareBytes);
-    const [key, last] = [sorted[0], sorted.at(-1)];
-    const found = new Map<string, number>();
-    if (key === undefined || last === undefined) return found;
-    const wanted = new Set(keys.map(nameOf));
-    const note = (row: KeyValue): void => {
-      if (wanted.has(nameOf(row.key))) found.set(nameOf(row.key), row.modRevision);
+    const found: Deletions = new Map();
+    const note = ({ key, modRevision: revision }: KeyValue): void => {
+      if (revision <= until) found.set(nameOf(key), { key: Buffer.from(key), revision });
     };
-    for (const range of await this.readable({ key, end: successor(last) })) {
-      await replayDeletions(etcd, { key: range.key, rangeEnd: range.end }, note, { signal }, clock);
+    try {
+      for (const { key, end: rangeEnd } of ranges) {
+        const { isComplete } = await replayDeletions(
+          etcd,
+          { key, rangeEnd },
+          note,
+          { signal },
+          clock,
+        );
+        this.isHistoryPartial ||= !isComplete;
+      }
+    } catch (error) {
+      if (signal.aborted || !(error instanceof CodedError)) throw error;
+      // A replay needs a quorum, but the current objects can be exported without one.
+      this.isHistoryPartial = true;
     }
     return found;
   }
+}
+
+export function nullIfCompacted(error: unknown): null {
+  if (hasCode(error, 'Compacted')) return null;
+  throw error;
 }

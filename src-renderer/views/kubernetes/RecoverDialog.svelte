@@ -66,7 +66,7 @@ $effect(() => {
 });
 </script>
 
-<ManifestsDialog {client} {cluster} {scope} {revision} {onclose}>
+<ManifestsDialog {client} {cluster} {scope} {revision} onrevision={(earlier) => (revisionText = String(earlier))} {onclose}>
   <div class="fields">
     <TextField
       bind:value={namespaceText}

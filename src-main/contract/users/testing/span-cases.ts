@@ -1,4 +1,4 @@
-/** The cases for every user of spans.ts. A real etcd checks them in kubernetes.server.test.ts. */
+/** The cases for every user of spans.ts. A real etcd checks them in services/users/spans.server.test.ts. */
 import { utf8Encode } from '../../escapes.ts';
 import type { Permission } from '../users.ts';
 

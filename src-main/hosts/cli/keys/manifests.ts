@@ -4,11 +4,13 @@ import { resolve } from 'node:path';
 import { CodedError, errorMessage } from '../../../base/errors.ts';
 import type { ManifestScope } from '../../../contract/kubernetes/kubernetes-store.ts';
 import {
+  applyCommand,
   describeNote,
   LOSSES,
   type ManifestNote,
   type ManifestReport,
 } from '../../../contract/kubernetes/manifests.ts';
+import { shellQuote } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, withCluster } from './cluster.ts';
@@ -26,6 +28,9 @@ export interface ManifestFlags extends ClusterFlags, Spelling {
   /** Undefined if the user made no choice. Skipped Secrets are then a failure. */
   secrets?: boolean;
   generated?: true;
+  deleted?: true;
+  definitions?: true;
+  keepAssigned?: true;
   encryptionConfig?: string;
   output?: string;
 }
@@ -34,6 +39,14 @@ const NEXT_STEPS: Partial<Record<ManifestNote['id'], string>> = {
   skippedSecret: ' Add --secrets to include them, or --no-secrets to accept this.',
   skippedEncrypted: ' Pass it in --encryption-config.',
   skippedOwned: ' Add --generated to include them.',
+  skippedFinished: ' Add --generated to include them.',
+  skippedDeleted: ' Add --deleted to include them.',
+  skippedUndecoded: ' Read them with raftdeck keys get KEY --decode yaml.',
+  skippedForeign: ' Read them with raftdeck keys get KEY --decode yaml.',
+  needsNamespace: ' Create any that are missing, or add --definitions.',
+  needsDefinition: ' Install any that are missing, or add --definitions.',
+  removedClusterIp: ' Add --keep-assigned to keep them.',
+  removedNodePorts: ' Add --keep-assigned to keep them.',
 };
 
 /** Resolves with exit code 1 if an object was skipped that the cluster will not re-create. */
@@ -50,6 +63,9 @@ export async function exportManifests(
     revision: flags.rev,
     secrets: flags.secrets === true,
     generated: flags.generated === true,
+    deleted: flags.deleted === true,
+    definitions: flags.definitions === true,
+    keepAssigned: flags.keepAssigned === true,
     encryptionConfig: await readConfiguration(flags.encryptionConfig),
   };
   return withCluster(
@@ -65,10 +81,7 @@ export async function exportManifests(
           return false;
         });
         if (report === undefined) return undefined;
-        for (const note of report.notes) {
-          const isAccepted = note.id === 'skippedSecret' && flags.secrets === false;
-          output.err(`${describeNote(note)}${isAccepted ? '' : (NEXT_STEPS[note.id] ?? '')}\n`);
-        }
+        output.err(notesOf(report, flags));
         if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
         return report;
       };
@@ -82,11 +95,31 @@ export async function exportManifests(
       if (file === undefined) output.err(`${summaryOf(report)}\n`);
       else if (flags.json === true) output.out(jsonLine({ file, ...report }));
       else output.out(`${summaryOf(report)}, written to ${file}\n`);
+      if (file !== undefined && flags.json !== true) {
+        output.err(`To apply it, run: ${applyCommand(report.notes, shellQuote(file)).join(' ')}\n`);
+      }
       const isLost = ({ id }: ManifestNote): boolean =>
         LOSSES.includes(id) && (id !== 'skippedSecret' || flags.secrets === undefined);
       return report.notes.some(isLost) ? EXIT_FAILURE : EXIT_OK;
     },
   );
+}
+
+function notesOf(
+  { notes, objects, revision, earlierRevision }: ManifestReport,
+  flags: ManifestFlags,
+): string {
+  const earlier =
+    earlierRevision === undefined ? 'Use an older snapshot' : `Add --rev ${earlierRevision}`;
+  const choice = ` ${earlier} for the state before the deletion, or --rev ${revision} for this one.`;
+  const steps: typeof NEXT_STEPS = { ...NEXT_STEPS, recreated: choice, skippedRecreated: choice };
+  if (flags.secrets === false) delete steps.skippedSecret;
+  // Without objects there is no file that lists the rest.
+  const limitOf = (note: ManifestNote): number =>
+    objects === 0 ? note.count : note.examples.length;
+  return notes
+    .map((note) => `${describeNote(note, limitOf(note))}${steps[note.id] ?? ''}\n`)
+    .join('');
 }
 
 function scopeOf(args: readonly string[], flags: ManifestFlags): ManifestScope {

@@ -5,7 +5,7 @@ import type { Output } from '../output.ts';
 import type { ManifestFlags } from './manifests.ts';
 
 const HELP = `
-Without --rev, a deleted namespace or object is exported as it was before its deletion.
+Without --rev, a deleted namespace, kind or object is exported as it was before its deletion.
 
 Examples:
   raftdeck keys manifests --snapshot backup.db --namespace shop --secrets -o shop.yaml
@@ -21,7 +21,7 @@ export function addManifests(
     .description('export Kubernetes objects as YAML for kubectl apply')
     .argument('[keys...]', 'full keys')
     .option('-n, --namespace <name>', 'the objects in this namespace', nonEmpty)
-    .option('--kind <kind>', 'a kind or its plural name, such as Deployment', nonEmpty)
+    .option('--kind <kind>', 'kinds as kubectl names them, such as deploy,pvc', nonEmpty)
     .option('--name <name>', 'one object of that kind', nonEmpty)
     .option('--prefix <prefix>', 'the objects whose keys have this prefix')
     .option('--store <prefix>', "the API server's --etcd-prefix (default: detected)", nonEmpty)
@@ -32,6 +32,12 @@ export function addManifests(
       '--generated',
       'include objects that the cluster re-creates, and finished Jobs and Pods',
     )
+    .option('--deleted', 'also include deleted objects that are still in the history')
+    .option(
+      '--definitions',
+      'add the CRDs and namespaces that the objects need; they replace those of the cluster',
+    )
+    .option('--keep-assigned', 'keep assigned cluster IPs, node ports and nodes')
     .option('--encryption-config <file>', "the API server's EncryptionConfiguration", nonEmpty)
     .option('-o, --output <file>', 'a new file with mode 0600 (default: standard output)', nonEmpty)
     .addHelpText('after', HELP)

@@ -47,6 +47,8 @@ kind: Deployment
 metadata: { name: web, namespace: shop }
 spec:
   replicas: 2
+  # No Pod becomes ready without a kubelet.
+  strategy: { rollingUpdate: { maxUnavailable: 100% } }
   selector: { matchLabels: { app: web } }
   template:
     metadata: { labels: { app: web } }
@@ -122,3 +124,51 @@ spec:
       served: true
       storage: true
       schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: dbs.example.com }
+spec:
+  group: example.com
+  scope: Namespaced
+  names: { kind: Database, plural: dbs, shortNames: [pg] }
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources: { status: {} }
+      schema:
+        openAPIV3Schema: { type: object, properties: { spec: { type: object, properties: { size: { type: integer } } } } }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: paused, namespace: shop }
+spec:
+  replicas: 2
+  selector: { matchLabels: { app: paused } }
+  template:
+    metadata: { labels: { app: paused } }
+    spec: { containers: [{ name: web, image: example.com/web:1 }] }
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: agent, namespace: shop }
+spec:
+  selector: { matchLabels: { app: agent } }
+  template:
+    metadata: { labels: { app: agent } }
+    spec: { nodeSelector: { disk: none }, containers: [{ name: agent, image: example.com/agent:1 }] }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: legacy, namespace: shop }
+spec: { type: NodePort, clusterIP: 10.0.0.9, ports: [{ port: 80, nodePort: 30008 }] }
+---
+apiVersion: v1
+kind: Endpoints
+metadata: { name: legacy, namespace: shop }
+subsets: [{ addresses: [{ ip: 192.0.2.1 }], ports: [{ port: 80 }] }]
+---
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata: { name: reserved, namespace: shop }

@@ -119,7 +119,9 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
   it('reads and exports without revisions, and rejects the rest', inFull, async () => {
     const at = ['--endpoints', `${server.url}/shop`];
     const found = await keys(['search', '--values', '543', ...at]);
-    expect(found.stdout).toBe('/db/port: 5432\n');
+    expect(found).toMatchObject({ code: 1, stdout: '/db/port: 5432\n' });
+    expect((await keys(['search', '--values', '543', '/db/', ...at])).code).toBe(0);
+    expect((await keys(['list', ...at])).code).toBe(1);
     expect(found.stderr).toContain('no permission to read some keys, at or below /secret');
     const exported = await keys(['export', '--prefix', '/db/', ...at]);
     expect(exported.stdout).toBe('{"key":"/db/port","value":"5432"}\n');

@@ -104,6 +104,25 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
     );
   });
 
+  it.each([['--values'], ['--decode=yaml']])(
+    'fails a search with %s that cannot read a value',
+    async (flag) => {
+      const { code, stdout, stderr } = await keys('search', 'kind: Deployment', flag, '--summary');
+      const [hit, last] = stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+      expect([code, hit.key]).toEqual([1, WEB.key]);
+      expect(last.summary).toMatchObject({
+        matches: 1,
+        encrypted: 1,
+        masked: 1,
+        isComplete: false,
+      });
+      expect(stderr).toContain('Encrypted values that could not be searched: 1.');
+    },
+  );
+
   it('decrypts with the right key only', async () => {
     const locked = await keys('get', LOCKED, '--decode', 'yaml');
     expect(locked).toMatchObject({ code: 1, stdout: '' });

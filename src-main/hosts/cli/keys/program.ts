@@ -25,8 +25,9 @@ import type { OperationFlags } from './operations.ts';
 import { defineDiff, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
 import type { PutFlags } from './put.ts';
-import type { GetFlags, ListFlags, SearchFlags } from './read.ts';
+import type { GetFlags, ListFlags } from './read.ts';
 import type { Piece } from './scope.ts';
+import type { SearchFlags } from './search.ts';
 import type { UsageFlags } from './usage.ts';
 
 const KEYS_HELP = `
@@ -120,9 +121,14 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     .option('--values', 'also search in values')
     .option('--regex', 'treat the text as a regular expression')
     .option('-i, --ignore-case', 'ignore case')
+    .addOption(
+      new Option('--summary', 'end the JSON with a line that counts what was not searched').implies(
+        { json: true },
+      ),
+    )
     .option('--rev <revision>', 'read at this revision', revision)
     .action(async (text: string, prefix: string | undefined, flags: SearchFlags) => {
-      report(await (await load()).searchKeys(text, prefix, flags, output));
+      report(await (await import('./search.ts')).searchKeys(text, prefix, flags, output));
     });
   decoding(common(keys.command('history')))
     .description('list the versions of a key, newest first')

@@ -1,12 +1,11 @@
-/** Implements the read-only commands `raftdeck keys list`, `get` and `search`. */
-import { CodedError, errorMessage } from '../../../base/errors.ts';
+/** Implements the read-only commands `raftdeck keys list` and `get`. */
+import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { MAX_PAGE_ROWS } from '../../../contract/keys/keys.ts';
 import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '../../../contract/keys/level.ts';
 import type { KeyDetail, KeyRow } from '../../../contract/keys/rows.ts';
-import type { SearchHit } from '../../../contract/keys/search.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
@@ -37,6 +36,7 @@ export function listKeys(
     if (flags.oneLevel === true) return listLevel(target, range.prefix, flags, output);
     let left = flags.limit ?? Number.POSITIVE_INFINITY;
     let revision = flags.rev ?? 0;
+    let code = EXIT_OK;
     let after: Uint8Array | null | undefined;
     while (after !== null && left > 0) {
       const page = await target.client.call('keys.list', {
@@ -48,8 +48,9 @@ export function listKeys(
       left -= page.rows.length;
       revision = page.revision;
       after = page.next;
+      if (page.isPartial) code = EXIT_FAILURE;
     }
-    return EXIT_OK;
+    return code;
   });
 }
 
@@ -64,6 +65,7 @@ async function listLevel(
   const pageSize = flags.json === true ? MAX_COUNTED_FOLDERS : MAX_LEVEL_ENTRIES;
   let left = flags.limit ?? Number.POSITIVE_INFINITY;
   let revision = flags.rev ?? 0;
+  let code = EXIT_OK;
   let from: Uint8Array | null | undefined;
   while (from !== null && left > 0) {
     const page = await client.call('keys.level', {
@@ -71,6 +73,7 @@ async function listLevel(
       ...(from === undefined ? {} : { from }),
     });
     ({ revision, next: from } = page);
+    if (page.isPartial) code = EXIT_FAILURE;
     left -= page.entries.length;
     const prefixes = page.entries.flatMap((entry) => (entry.kind === 'key' ? [] : [entry.prefix]));
     const { counts } =
@@ -84,7 +87,7 @@ async function listLevel(
     });
     if (!(await output.write(lines.join('')))) break;
   }
-  return EXIT_OK;
+  return code;
 }
 
 export const OLDER_MISSING = 'The search reached its limit, so older deletions may be missing.\n';
@@ -110,7 +113,7 @@ function rowLine(row: KeyRow, flags: ReadFlags): string {
 }
 
 /** Returns a key in the format of exported files. */
-function rowJson(
+export function rowJson(
   row: Pick<KeyRow, 'key' | 'lease' | 'createRevision' | 'modRevision' | 'version'> &
     Pick<KeyDetail, 'metadata'>,
   value?: Uint8Array,
@@ -177,108 +180,6 @@ export function noSuchKey(
   const when = flags.rev ? ` at revision ${flags.rev}` : '';
   const names = keys.map((key) => formatBytes(key, flags)).join(', ');
   return new CodedError('NotFound', `there is no key ${names}${when}`);
-}
-
-export interface SearchFlags extends ReadFlags, RangeFlags, DecodeFlags {
-  regex?: true;
-  ignoreCase?: true;
-  values?: true;
-}
-
-/** Exits with 1 if nothing is found, as grep does. */
-export function searchKeys(
-  text: string,
-  prefix: string | undefined,
-  flags: SearchFlags,
-  output: Output,
-): Promise<number> {
-  if (flags.decode !== undefined) return searchDecoded(text, prefix, flags, output);
-  const input = {
-    ...oneRange(prefix, flags),
-    ...{ text, mode: flags.regex === true ? ('regex' as const) : ('contains' as const) },
-    ...{ foldCase: flags.ignoreCase === true, inValues: flags.values === true },
-    ...(flags.rev ? { revision: flags.rev } : {}),
-  };
-  return withCluster(
-    { ...flags, isLong: true, isScan: true },
-    output,
-    async ({ client, clusterId }) => {
-      let found = 0;
-      await client.follow('keys.search', { clusterId, ...input }, async ({ hits, isCapped }) => {
-        found += hits.length;
-        if (isCapped) output.err(`Showing only the first ${found} matches.\n`);
-        if (hits.length === 0) return false;
-        return !(await output.write(hits.map((hit) => hitLine(hit, flags)).join('')));
-      });
-      return found === 0 ? EXIT_FAILURE : EXIT_OK;
-    },
-  );
-}
-
-/** The context that is printed on each side of a match. */
-const EXCERPT_CHARS = 60;
-
-/** Searches keys and values in the text that `get` prints with the same flags. The app's search never reveals secrets. */
-function searchDecoded(
-  text: string,
-  prefix: string | undefined,
-  flags: SearchFlags,
-  output: Output,
-): Promise<number> {
-  const scope = { kind: 'prefix' as const, ...oneRange(prefix, flags) };
-  const input = { scope, ...(flags.rev ? { revision: flags.rev } : {}) };
-  const pattern = patternOf(text, flags);
-  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
-    const { decoderFor, readPages } = await import('./decode.ts');
-    const decode = await decoderFor(target, { ...flags, fold: false });
-    let found = 0;
-    let skipped = 0;
-    await readPages(target, input, async (rows) => {
-      const values = await decode(rows);
-      skipped += values.filter((value) => value?.text === null).length;
-      const lines = rows.flatMap((row, i) => {
-        const decoded = values[i] ?? null;
-        const content = decoded === null ? Buffer.from(row.value).toString() : decoded.text;
-        const match = content === null ? null : pattern.exec(content);
-        if (match === null && !pattern.test(Buffer.from(row.key).toString())) return [];
-        if (flags.json === true) return jsonLine({ ...rowJson(row), found: match?.[0] ?? null });
-        const excerpt = match === null ? '' : `: ${formatBytes(excerptOf(match), flags)}`;
-        return `${formatBytes(row.key, flags)}${excerpt}\n`;
-      });
-      found += lines.length;
-      return output.write(lines.join(''));
-    });
-    if (skipped > 0) output.err(`Values that could not be decrypted or decoded: ${skipped}.\n`);
-    return found === 0 ? EXIT_FAILURE : EXIT_OK;
-  });
-}
-
-function patternOf(text: string, { regex, ignoreCase }: SearchFlags): RegExp {
-  if (text === '') throw new UsageError('the text is empty', 'check for an unset variable');
-  const source = regex === true ? text : text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-  try {
-    return new RegExp(source, ignoreCase === true ? 'im' : 'm');
-  } catch (error) {
-    throw new UsageError(errorMessage(error), 'correct the expression, or remove --regex');
-  }
-}
-
-/** Returns the match with the rest of its line. */
-function excerptOf({ input, index, 0: match }: RegExpExecArray): Buffer {
-  const end = index + match.length;
-  const before = input
-    .slice(Math.max(0, index - EXCERPT_CHARS), index)
-    .split('\n')
-    .at(-1);
-  const [after] = input.slice(end, end + EXCERPT_CHARS).split('\n');
-  return Buffer.from(`${before}${match}${after}`.trim());
-}
-
-function hitLine({ row, inValue }: SearchHit, flags: SearchFlags): string {
-  const around = inValue === null ? null : inValue.before + inValue.match + inValue.after;
-  if (flags.json === true) return jsonLine({ ...rowJson(row), found: inValue?.match ?? null });
-  const value = around === null ? '' : `: ${formatBytes(Buffer.from(around), flags)}`;
-  return `${formatBytes(row.key, flags)}${value}\n`;
 }
 
 export function jsonLine(value: unknown): string {

@@ -47,6 +47,7 @@ export async function listenForClients(
     logger,
     clock,
     secrets,
+    counters: counters.streams,
     stopping: stopping.signal,
     watchProgressIntervalMs: config.watchProgressIntervalMs,
     // As in etcd, the leader is checked once per election timeout, and three failed checks close the stream.
@@ -68,6 +69,7 @@ export async function listenForClients(
         quotaBytes: node.quotaBytes,
         proposals: node.proposals,
         roundTrips: node.roundTrips,
+        snapshotTimes: node.snapshotTimes,
         ...(node.database === undefined ? {} : { database: node.database }),
         counters,
       }),

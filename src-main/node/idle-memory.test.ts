@@ -44,6 +44,19 @@ test('it does not collect while it is busy', () => {
   expect(tidiedIn([...times(30, 0.9), ...times(8, 0), ...times(30, 0.9)])).toEqual([]);
 });
 
+test('it clears the caches first, so that the collection frees them', () => {
+  const clock = new FakeClock();
+  const calls: string[] = [];
+  collectWhenIdle({
+    clock,
+    cpuMs: () => 0,
+    clearCaches: () => calls.push('clear'),
+    collect: () => calls.push('collect'),
+  });
+  clock.advance(60 * SECOND_MS);
+  expect(calls).toEqual(['clear', 'collect']);
+});
+
 test('garbage is collected', async () => {
   const garbage = new WeakRef(Buffer.alloc(1_000));
   // A WeakRef keeps its target alive until the end of the tick that created it.

@@ -17,16 +17,19 @@ export interface IdleMemoryOptions {
   clock: Clock;
   /** CPU time that this process has used, in milliseconds. */
   cpuMs?: () => number;
+  /** Called before each collection. */
+  clearCaches?: () => void;
   collect?: () => void;
 }
 
 /**
- * Collects garbage when the node becomes idle. V8 collects only while it allocates, so an idle process would never
+ * Frees caches and garbage when the node becomes idle. V8 collects only while it allocates, so an idle process would never
  * release its memory. Returns a function that stops the polling.
  */
 export function collectWhenIdle({
   clock,
   cpuMs = ownCpuMs,
+  clearCaches,
   collect = collectFromSmallHeap,
 }: IdleMemoryOptions): () => void {
   let cancel: () => void = () => {};
@@ -41,6 +44,7 @@ export function collectWhenIdle({
     hasWorked ||= isBusy;
     idlePolls = isBusy ? 0 : idlePolls + 1;
     if (hasWorked && idlePolls >= IDLE_POLLS) {
+      clearCaches?.();
       collect();
       hasWorked = false;
       // The collection itself does not count as work.

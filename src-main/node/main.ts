@@ -123,7 +123,7 @@ async function serve(
     onRemoved: leave,
   });
   let listener: ClientListener | undefined;
-  const stopTidying = collectWhenIdle({ clock });
+  const stopTidying = collectWhenIdle({ clock, clearCaches: () => node.state.clearCaches() });
   try {
     await node.start();
     node.electImmediately();

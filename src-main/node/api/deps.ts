@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Secrets } from '../auth/types.ts';
+import type { StreamCounters } from '../metrics/stream-counters.ts';
 
 /** How often a stream that requires a leader checks for one. */
 export const DEFAULT_LEADER_CHECK_INTERVAL_MS = 500;
@@ -12,6 +13,8 @@ export interface ApiDeps {
   secrets: Secrets;
   /** The interval between progress notifications to an idle watcher. */
   watchProgressIntervalMs: number;
+  /** Undefined if no metrics are served. */
+  counters?: StreamCounters;
   leaderCheckIntervalMs?: number;
   /** Aborted when the server starts to stop, which ends the calls that wait for other clients. */
   stopping?: AbortSignal;

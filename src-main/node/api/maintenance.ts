@@ -22,6 +22,7 @@ import {
 import { ETCD_API_VERSION, minorVersion } from '../version.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
+import type { ApiDeps } from './deps.ts';
 import { apiError } from './errors.ts';
 import type { Guard } from './guard.ts';
 import { hash, hashKv } from './hash.ts';
@@ -31,6 +32,7 @@ export function maintenanceService(
   backend: Backend,
   guard: Guard,
   authenticator: Authenticator,
+  deps: ApiDeps,
 ): ServiceImplementation {
   const maintenance = new MaintenanceApi(backend, authenticator);
   return {
@@ -71,7 +73,7 @@ export function maintenanceService(
         MaintenanceService.snapshot,
         guard.serverStream(
           (_, responses, context) =>
-            streamSnapshot(backend, authenticator.of(context), responses, context),
+            streamSnapshot(backend, authenticator.of(context), responses, context, deps),
           true,
         ),
       ),

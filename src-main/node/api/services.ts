@@ -29,7 +29,7 @@ export function createServices(
     watchService(backend, guard, authenticator, deps),
     leaseService(backend, guard, authenticator),
     clusterService(backend, guard),
-    maintenanceService(backend, guard, authenticator),
+    maintenanceService(backend, guard, authenticator, deps),
     authService(backend, guard, authenticator, deps.secrets.passwords),
     lockService(backend, guard, authenticator, deps, waiting),
     electionService(backend, guard, authenticator, deps, waiting),

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { HashKVRequest, MaintenanceService, type SnapshotResponse } from '../../proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import type { CallContext } from '../rpc/service.ts';
@@ -40,7 +41,7 @@ class TestCall {
       },
     };
     const context = { signal: this.abort.signal } as CallContext;
-    return streamSnapshot(this.backend, undefined, sink, context);
+    return streamSnapshot(this.backend, undefined, sink, context, { clock: new FakeClock() });
   }
 
   drain(): void {

@@ -3,6 +3,7 @@ import type { SnapshotResponse } from '../../proto/etcd/rpc.ts';
 import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { CallContext, ResponseSink } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
+import type { ApiDeps } from './deps.ts';
 import { StreamWriter } from './stream-writer.ts';
 
 /**
@@ -14,7 +15,9 @@ export async function streamSnapshot(
   principal: Principal | undefined,
   responses: ResponseSink<SnapshotResponse>,
   { signal }: CallContext,
+  { clock, counters }: Pick<ApiDeps, 'clock' | 'counters'>,
 ): Promise<void> {
+  const startedMs = clock.nowMs();
   const snapshot = await backend.openSnapshot(signal);
   try {
     // The snapshot may hold a newer state than the one that admitted the call.
@@ -29,6 +32,7 @@ export async function streamSnapshot(
       if (signal.aborted) return;
     }
     await writer.write({ header: undefined, remainingBytes, blob: digest.digest(), version: '' });
+    counters?.snapshots.observe(clock.nowMs() - startedMs);
   } finally {
     await snapshot.close();
   }

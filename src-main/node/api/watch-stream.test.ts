@@ -5,6 +5,7 @@ import {
   type WatchResponse,
   WatchService,
 } from '../../proto/etcd/rpc.ts';
+import { StreamCounters } from '../metrics/stream-counters.ts';
 import { GRPC_OVERHEAD_BYTES } from '../rpc/server.ts';
 import { batchOf, TestBackend, type TestWatcher } from './testing/backend.ts';
 import { TestCaller, type TestStream } from './testing/call.ts';
@@ -290,4 +291,23 @@ describe('progress', () => {
     caller.clock.advance(INTERVAL_MS);
     expect(caller.clock.pendingTimers).toBe(0);
   });
+});
+
+it('counts open streams, and events as pending until their stream drains or closes', async () => {
+  const backend = new TestBackend();
+  const counters = new StreamCounters();
+  const stream = new TestCaller(backend, { counters }).bidi(WatchService.watch);
+  stream.send(create());
+  const watcher = backend.hub.watchers[0] as TestWatcher;
+  watcher.deliver(11, 'a');
+  stream.full = true;
+  watcher.deliver(12, 'a');
+  expect(counters).toMatchObject({ openWatchStreams: 1, sentEvents: 2, pendingEvents: 1 });
+  stream.drain();
+  expect(counters.pendingEvents).toBe(0);
+  stream.full = true;
+  watcher.deliver(13, 'a');
+  stream.cancel();
+  await stream.ended;
+  expect(counters).toMatchObject({ openWatchStreams: 0, sentEvents: 3, pendingEvents: 0 });
 });

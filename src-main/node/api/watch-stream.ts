@@ -8,6 +8,7 @@ import {
 } from '../../proto/etcd/rpc.ts';
 import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
+import { StreamCounters } from '../metrics/stream-counters.ts';
 import type { WatchBatch, WatchEvent, WatchSpec } from '../mvcc/types.ts';
 import { GRPC_OVERHEAD_BYTES } from '../rpc/server.ts';
 import type { RequestStream, ResponseSink } from '../rpc/service.ts';
@@ -57,6 +58,9 @@ export class WatchStream implements EntryOwner {
   readonly #entries = new Map<WatchId, Entry>();
   /** The watchers paused by backpressure, longest waiting first. */
   readonly #held = new Set<Entry>();
+  readonly #counters: StreamCounters;
+  /** This stream's share of the counter. */
+  #pendingEvents = 0;
   #nextId = 0;
   /** True while the sink is full. No request is read and no watcher delivers. */
   #blocked = false;
@@ -82,6 +86,8 @@ export class WatchStream implements EntryOwner {
     this.#requests = requests;
     this.#responses = responses;
     this.#maxFragmentBytes = backend.limits.maxRequestBytes + GRPC_OVERHEAD_BYTES;
+    this.#counters = deps.counters ?? new StreamCounters();
+    this.#counters.openWatchStreams++;
     this.#barriers = new BarrierQueue(backend, deps.clock, () => this.#resume());
     responses.onDrain(() => this.#drained());
     requests.onMessage((request, bytes = 0) => this.#receive(request, bytes));
@@ -90,6 +96,8 @@ export class WatchStream implements EntryOwner {
   close(): void {
     this.#isClosed = true;
     this.#barriers.close();
+    this.#counters.openWatchStreams--;
+    this.#addPending(-this.#pendingEvents);
     this.#cancelProgressTimer?.();
     this.#cancelProgressRetry?.();
     this.#held.clear();
@@ -303,9 +311,16 @@ export class WatchStream implements EntryOwner {
   }
 
   #write(answer: SharedWatchResponse): void {
-    if (this.#responses.write(answer) || this.#blocked) return;
+    this.#counters.sentEvents += answer.events.length;
+    if (this.#responses.write(answer)) return;
+    this.#addPending(answer.events.length);
     this.#blocked = true;
     this.#requests.pause();
+  }
+
+  #addPending(events: number): void {
+    this.#pendingEvents += events;
+    this.#counters.pendingEvents += events;
   }
 
   #header(): ResponseHeader {
@@ -314,6 +329,7 @@ export class WatchStream implements EntryOwner {
 
   #drained(): void {
     this.#blocked = false;
+    this.#addPending(-this.#pendingEvents);
     for (const entry of [...this.#held]) {
       // A resumed watcher may fill the sink again immediately. The others keep their place in the queue.
       if (this.#blocked) return;

@@ -55,6 +55,10 @@ export interface BatchingStateMachine extends StateMachine {
    */
   beginBatch(): void;
   endBatch(): void;
+  /** Frees the memory that only speeds up later requests. */
+  clearCaches(): void;
+  /** The number of versions that compaction has removed since startup. */
+  readonly compactedKeys: number;
 }
 
 export interface StateMachineExtras {
@@ -129,6 +133,14 @@ class StoredStateMachine implements BatchingStateMachine {
 
   get revision(): number {
     return this.#kv.revision;
+  }
+
+  clearCaches(): void {
+    this.#kv.clearCaches();
+  }
+
+  get compactedKeys(): number {
+    return this.#compactor.removedVersions;
   }
 
   get operations(): Readonly<KvOperations> {

@@ -124,6 +124,10 @@ export class Tail implements WatchHub {
     this.#hub = new ReplayingWatchHub(this.#state, (task) => this.#replay(task));
   }
 
+  get slowWatcherCount(): number {
+    return this.#hub.slowWatcherCount;
+  }
+
   get watcherCount(): number {
     return this.#hub.watcherCount;
   }

@@ -9,6 +9,7 @@ const COUNTERS: Readonly<Record<keyof MemberEvents, readonly [name: string, help
   ],
   slowReadIndexes: ['server_slow_read_indexes', 'Read index requests without a timely response.'],
   failedReadIndexes: ['server_read_indexes_failed', 'Read index requests that failed.'],
+  compactedKeys: ['debugging_mvcc_db_compaction_keys', 'Key versions removed by compaction.'],
   leasesGranted: ['debugging_lease_granted', 'Leases granted.'],
   leasesRevoked: ['debugging_lease_revoked', 'Leases revoked, including expired ones.'],
   leasesRenewed: ['debugging_lease_renewed', 'Lease renewals handled as the leader.'],

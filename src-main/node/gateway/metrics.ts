@@ -3,6 +3,7 @@ import type { Backend } from '../api/backend.ts';
 import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
 import type { NodeCounters } from '../metrics/node-counters.ts';
+import type { SnapshotTimes } from '../metrics/snapshot-times.ts';
 import { MetricsText, type Sample } from '../metrics/text.ts';
 import type { PeerTraffic } from '../peer/traffic.ts';
 import type { CallCounts, MethodCount } from '../rpc/call-counts.ts';
@@ -10,6 +11,7 @@ import { minorVersion } from '../version.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
 import { addEventMetrics } from './event-metrics.ts';
 import { addProcessMetrics } from './process-metrics.ts';
+import { addSnapshotMetrics, addStreamMetrics } from './stream-metrics.ts';
 
 /** The results of /health requests. */
 export interface HealthCounters {
@@ -26,6 +28,8 @@ export interface NodeMetrics {
   proposals: { pending: number; failed: number };
   /** Keyed by member ID. */
   roundTrips: ReadonlyMap<bigint, LatencyHistogram>;
+  /** Set only for a Raft member. */
+  snapshotTimes?: SnapshotTimes | undefined;
   /** Set only for a database-backed node. */
   database?: DatabaseMetrics;
   counters: NodeCounters;
@@ -58,6 +62,8 @@ export function renderMetrics(
     addConnectionMetrics(text, node.counters.peers, backend.memberId);
     addCallMetrics(text, node.counters.calls);
     addCallTimes(text, node.counters);
+    addStreamMetrics(text, node.counters.streams);
+    if (node.snapshotTimes !== undefined) addSnapshotMetrics(text, node.snapshotTimes);
     if (node.database !== undefined) addDatabaseMetrics(text, node.database);
   }
   addProcessMetrics(text, startTimeMs);
@@ -96,6 +102,13 @@ function addStateMetrics(text: MetricsText, backend: Backend): void {
   debugging('compact_revision', 'Last compacted revision.', state.compactRevision);
   debugging('watcher_total', 'Watchers.', state.hub.watcherCount);
   debugging('keys_total', 'Keys.', state.keyCount);
+  debugging('slow_watcher_total', 'Watchers that are behind.', state.hub.slowWatcherCount);
+  text.add(
+    'etcd_debugging_auth_revision',
+    'gauge',
+    'Revision of users and roles.',
+    state.users.revision,
+  );
   for (const [name, count] of Object.entries(state.operations)) {
     text.add(`etcd_mvcc_${name}_total`, 'counter', `Operations of the kind "${name}".`, count);
   }

@@ -9,7 +9,8 @@ function id64(parts: string[]): bigint {
 }
 
 /**
- * Derives a member ID from its peer URLs and the cluster token, as etcd does, so that all members compute the same IDs.
+ * Derives a member ID from its peer URLs and the cluster token, so that all members compute the same IDs. They differ
+ * from etcd's, and changing that would stop members of different releases from founding a cluster together.
  */
 export function memberId(peerUrls: string[], token: string): bigint {
   return id64([...peerUrls].sort().concat(token));

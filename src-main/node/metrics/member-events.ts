@@ -4,6 +4,7 @@ export interface MemberEvents {
   lateHeartbeats: number;
   slowReadIndexes: number;
   failedReadIndexes: number;
+  compactedKeys: number;
   leasesGranted: number;
   leasesRevoked: number;
   leasesRenewed: number;

@@ -1,6 +1,7 @@
 import { PeerTraffic } from '../peer/traffic.ts';
 import { CallCounts } from '../rpc/call-counts.ts';
 import { callHistogram, diskHistogram, type LatencyHistogram } from './latency-histogram.ts';
+import { StreamCounters } from './stream-counters.ts';
 
 /** Counters that are updated as events occur, because they cannot be computed at scrape time. */
 export class NodeCounters {
@@ -15,5 +16,6 @@ export class NodeCounters {
     this.callTimes.set(path, times);
     return times;
   });
+  readonly streams: StreamCounters = new StreamCounters();
   readonly peers: PeerTraffic = new PeerTraffic();
 }

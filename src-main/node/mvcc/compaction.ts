@@ -53,6 +53,8 @@ export function compactTo(kv: KvState, revision: number): void {
  * that survived an earlier compaction need no rescan, because each newer row refers to the version that it replaced.
  */
 export class Compactor {
+  /** Counted since startup. */
+  removedVersions = 0;
   readonly #store: StateStore;
   readonly #kv: KvState;
   #meta = NEVER_COMPACTED;
@@ -144,6 +146,7 @@ export class Compactor {
   }
 
   #remove({ main, sub }: Revision): void {
+    this.removedVersions++;
     this.#store.delete('revisions', revisionKey(main, sub));
   }
 

@@ -155,6 +155,10 @@ export class KvState {
     this.revision = revision;
     this.compactRevision = compactRevision;
     this.counts.reset(keyCount);
+    this.clearCaches();
+  }
+
+  clearCaches(): void {
     this.#heads.clear();
     this.lists.clear();
   }

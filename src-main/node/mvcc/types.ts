@@ -62,6 +62,8 @@ export interface Watcher {
 export interface WatchHub {
   watch(spec: WatchSpec, sink: WatchSink): Watcher;
   readonly watcherCount: number;
+  /** The watchers that replay history or wait for a slow client. */
+  readonly slowWatcherCount: number;
 }
 
 export type { Event };
@@ -82,6 +84,8 @@ export interface PairEncoder extends PairSink {
   /** Returns those pairs in a buffer of their own. */
   copy(): Buffer;
   discard(): void;
+  /** Returns the key, in latin1, of the pair at this offset of a copy. */
+  keyAt(pairs: Buffer, offset: number): string;
 }
 
 /** The result of a list, with its pairs already encoded. */

@@ -40,7 +40,11 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
   }
 
   get watcherCount(): number {
-    return this.#synced.size + this.#unsynced.size + this.#held.size;
+    return this.#synced.size + this.slowWatcherCount;
+  }
+
+  get slowWatcherCount(): number {
+    return this.#unsynced.size + this.#held.size;
   }
 
   /** True if any watcher receives changes as they are applied. */

@@ -21,6 +21,7 @@ import type { Faults } from '../faults/faults.ts';
 import { minimumTtlSeconds } from '../lease/expiry.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
 import type { MemberEvents } from '../metrics/member-events.ts';
+import type { SnapshotTimes } from '../metrics/snapshot-times.ts';
 import { keyRangeOf } from '../mvcc/key-range.ts';
 import type { RaftStatus, Role } from '../raft/types.ts';
 import type { StoreSize } from '../storage/types.ts';
@@ -109,7 +110,18 @@ export class NodeServer implements Backend, InspectBackend {
   get events(): MemberEvents {
     const { slowApplies, reads } = this.#group.driver;
     const lateHeartbeats = this.#lateHeartbeats;
-    return { lateHeartbeats, slowApplies, ...reads.counts, ...this.#parts.leases.counts };
+    const { compactedKeys } = this.state;
+    return {
+      compactedKeys,
+      lateHeartbeats,
+      slowApplies,
+      ...reads.counts,
+      ...this.#parts.leases.counts,
+    };
+  }
+
+  get snapshotTimes(): SnapshotTimes {
+    return this.#group.snapshots.times;
   }
 
   /** Round-trip times to the other members, measured while this member was the leader. */

@@ -73,6 +73,7 @@ export function batchOf(revision: number, ...keys: string[]): WatchBatch {
 }
 
 class TestHub implements WatchHub {
+  readonly slowWatcherCount = 0;
   readonly watchers: TestWatcher[] = [];
   /** Called before `watch` returns, to imitate a hub that delivers immediately. */
   onWatch = (_watcher: TestWatcher): void => {};

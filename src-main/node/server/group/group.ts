@@ -103,6 +103,8 @@ export class RaftGroup {
         wal: opened.wal,
         persist: (item) => this.driver.persist(item),
         snapshotCount: config.snapshotCount,
+        clock: deps.clock,
+        onSaved: (ms) => this.snapshots.times.saved.observe(ms),
         logger,
       },
       opened.restore.snapshot.index,

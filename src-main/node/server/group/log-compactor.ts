@@ -1,3 +1,4 @@
+import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { RaftNode } from '../../raft/index.ts';
@@ -25,6 +26,9 @@ export interface LogCompactorDeps {
   /** Defaults to MAX_LOG_BYTES. */
   maxLogBytes?: number;
   logger: Logger;
+  clock: Clock;
+  /** Receives the time that flushing the state and marking it in the log took. */
+  onSaved(ms: number): void;
 }
 
 /**
@@ -49,9 +53,10 @@ export class LogCompactor {
    * Call this after each apply. Starts a compaction if one is due. Rejects only with errors that are fatal to the node.
    */
   async applied(index: number): Promise<void> {
-    const { snapshotCount, store, state, raft, wal, persist, logger } = this.#deps;
+    const { snapshotCount, store, state, raft, wal, persist, logger, clock, onSaved } = this.#deps;
     if (this.#running || !this.#isDue(index)) return;
     this.#running = true;
+    const startedMs = clock.nowMs();
     try {
       const durable = state.appliedIndex;
       await store.flush();
@@ -64,6 +69,7 @@ export class LogCompactor {
       if (confState === undefined) return;
       const mark = { index: upTo, term, confState };
       await persist({ batch: { group: GROUP, snapshot: mark }, messages: [] });
+      onSaved(clock.nowMs() - startedMs);
       raft.compact(upTo);
       await wal.releaseSegments();
       logger.info('log compacted', { upTo, durable });

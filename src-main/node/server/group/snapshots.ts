@@ -6,6 +6,7 @@ import { EventKind } from '../../../proto/raftdeck/inspect.ts';
 import { type Message, MessageType, type SnapshotHeader } from '../../../proto/raftdeck/raft.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { NodeDisk } from '../../io.ts';
+import { SnapshotTimes } from '../../metrics/snapshot-times.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import type { SnapshotMeta } from '../../raft/types.ts';
 import type { StateStore } from '../../storage/types.ts';
@@ -33,6 +34,7 @@ interface Spooled {
 
 /** Sends the complete state to a lagging member, and receives it from the leader. */
 export class Snapshots {
+  readonly times: SnapshotTimes = new SnapshotTimes();
   readonly #dir: string;
   readonly #disk: NodeDisk;
   readonly #clock: Clock;
@@ -87,9 +89,11 @@ export class Snapshots {
     const snapshot = this.#raft.snapshotMeta(this.#state.appliedIndex);
     const header: SnapshotHeader = { group: GROUP, message: { ...message, snapshot } };
     this.#logger.info('sending snapshot', { peer, index: snapshot.index });
+    const startedMs = this.#clock.nowMs();
     sendTo(message.to, header, chunks)
       .then(
         () => {
+          this.times.observeTransfer('send', message.to, this.#clock.nowMs() - startedMs);
           this.#logger.info('snapshot sent', { peer, index: snapshot.index });
           this.#note(EventKind.SNAPSHOT_SENT, message.to, snapshot);
           this.#report(message, true);
@@ -122,7 +126,9 @@ export class Snapshots {
     const incoming = await this.#begin(message.term);
     const path = join(this.#dir, `incoming-${meta.index}.snapshot`);
     try {
+      const startedMs = this.#clock.nowMs();
       await incoming.spool(this.#disk.files, path, chunks);
+      this.times.observeTransfer('receive', from, this.#clock.nowMs() - startedMs);
       await new Promise<void>((resolve, reject) => {
         const cancelTimer = this.#clock.setTimer(ACCEPT_TIMEOUT_MS, () =>
           reject(new CodedError('PeerBusy', 'the snapshot was not taken: state is newer')),

@@ -2,6 +2,7 @@
  * Encodes a range response while its keys are read. This creates no object per key, so the garbage collector handles
  * only the response buffer. A test compares it with the generated codec.
  */
+import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { varint64Bytes, varintBytes, writeVarint, writeVarint64 } from '../../base/varint.ts';
 import type { ResponseHeader } from '../../proto/etcd/rpc.ts';
 import type { Listed, PairEncoder, Walked } from '../mvcc/types.ts';
@@ -128,6 +129,16 @@ export class RangeWriter implements PairEncoder {
 
   discard(): void {
     this.#at = 0;
+  }
+
+  keyAt(pairs: Buffer, offset: number): string {
+    const reader = new BinaryReader(pairs);
+    // Skips the pair's tag and size, and the key's tag.
+    reader.pos = offset + 1;
+    reader.uint32();
+    reader.pos++;
+    const length = reader.uint32();
+    return pairs.toString('latin1', reader.pos, reader.pos + length);
   }
 
   /** Encodes a response around pairs that are already encoded, without copying them. */

@@ -13,6 +13,7 @@ function rig(cache: ListCache) {
       return text.length;
     },
     copy: () => Buffer.from(text, 'latin1'),
+    keyAt: (pairs: Buffer, at: number) => pairs.toString('latin1', at, pairs.indexOf('=', at)),
     discard: () => {
       text = '';
     },
@@ -22,7 +23,7 @@ function rig(cache: ListCache) {
   const pair = (key: string) => `${key}=${values.get(key)};`;
   const read: ReadPairs = (start, end, next) => {
     for (const key of keysIn(start, end)) {
-      if (!next(key)) return;
+      if (!next(Buffer.from(key, 'latin1'))) return;
       reads++;
       text += pair(key);
     }

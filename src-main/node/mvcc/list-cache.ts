@@ -1,12 +1,15 @@
 import { firstIndex } from '../../base/first-index.ts';
 import type { PairEncoder } from './types.ts';
 
-/** A write discards one block, and the next list reads that much again. */
-const BLOCK_BYTES = 64 * 1024;
+/**
+ * A write discards one block, and the next list reads that much again. The allocator maps blocks of this size separately
+ * (supervisor/node-runtime.ts), so their memory returns to the system.
+ */
+const BLOCK_BYTES = 128 * 1024;
 const CACHE_BYTES = 16 * 1024 * 1024;
-/** The estimated memory of a block's objects, and of a key's string and offset. */
+/** The estimated memory of a block's objects, and of a key's offset. */
 const BLOCK_OVERHEAD_BYTES = 2_048;
-const KEY_OVERHEAD_BYTES = 32;
+const KEY_OVERHEAD_BYTES = 8;
 /**
  * A full cache is emptied once it has turned away this many times its size. Evicting the oldest block instead would
  * let one long scan, or a repeated list that is larger than the cache, replace every block before its next use.
@@ -20,7 +23,6 @@ export const NO_END = '\u0100';
 interface Block {
   start: string;
   end: string;
-  keys: string[];
   /** The offset in `bytes` of each key's pair, followed by the length of `bytes`. */
   offsets: number[];
   bytes: Buffer;
@@ -28,7 +30,7 @@ interface Block {
 }
 
 /** Passes the current keys from `start` up to `end` to `next` and then to the encoder, until `next` returns false. */
-export type ReadPairs = (start: string, end: string, next: (key: string) => boolean) => void;
+export type ReadPairs = (start: string, end: string, next: (key: Buffer) => boolean) => void;
 
 export interface CachedList {
   /** Views of immutable blocks, which can be sent without a copy. */
@@ -94,12 +96,12 @@ export class ListCache {
         block = this.#read(at, gapEnd, limit - pairs, encoder, read);
         this.#admit(index, block);
       }
-      const { keys, offsets, bytes } = block;
-      const from = positionOf(at, keys);
-      const to = Math.min(positionOf(end, keys), from + limit - pairs);
+      const { offsets, bytes } = block;
+      const from = positionOf(at, block, encoder);
+      const to = Math.min(positionOf(end, block, encoder), from + limit - pairs);
       if (to > from) parts.push(bytes.subarray(offsets[from], offsets[to]));
       pairs += to - from;
-      at = keys[to] ?? block.end;
+      at = to < offsets.length - 1 ? encoder.keyAt(bytes, offsets[to] as number) : block.end;
     }
     return { parts, pairs, isComplete: at >= end };
   }
@@ -116,26 +118,24 @@ export class ListCache {
     encoder: PairEncoder,
     read: ReadPairs,
   ): Block {
-    const keys: string[] = [];
     const offsets: number[] = [];
     let end = gapEnd;
     let memoryBytes = BLOCK_OVERHEAD_BYTES;
     encoder.discard();
     read(start, gapEnd, (key) => {
-      if (keys.length >= limit || encoder.length >= this.#blockBytes) {
-        end = key;
+      if (offsets.length >= limit || encoder.length >= this.#blockBytes) {
+        end = key.toString('latin1');
         return false;
       }
-      keys.push(key);
       offsets.push(encoder.length);
-      memoryBytes += key.length + KEY_OVERHEAD_BYTES;
+      memoryBytes += KEY_OVERHEAD_BYTES;
       return true;
     });
     const bytes = encoder.copy();
     offsets.push(bytes.length);
     // The bounds come from a request, and may be as long as one.
     memoryBytes += bytes.length + start.length + end.length;
-    return { start, end, keys, offsets, bytes, memoryBytes };
+    return { start, end, offsets, bytes, memoryBytes };
   }
 
   #admit(index: number, block: Block): void {
@@ -150,6 +150,13 @@ export class ListCache {
 }
 
 /** Returns the number of keys before `key`. */
-function positionOf(key: string, keys: readonly string[]): number {
-  return firstIndex(0, keys.length, (i) => (keys[i] as string) >= key);
+function positionOf(
+  key: string,
+  { start, end, offsets, bytes }: Block,
+  encoder: PairEncoder,
+): number {
+  const pairs = offsets.length - 1;
+  if (key <= start) return 0;
+  if (key >= end) return pairs;
+  return firstIndex(0, pairs, (i) => encoder.keyAt(bytes, offsets[i] as number) >= key);
 }

@@ -14,7 +14,7 @@ import {
   keyNumbersOf,
 } from '../storage/schema/current.ts';
 import { putValueAt } from '../storage/schema/revisions.ts';
-import type { Row } from '../storage/types.ts';
+import type { RevisionReader, Row } from '../storage/types.ts';
 import { countChange } from './history.ts';
 import { isEmptyRange, isOpenEnd, isSingleKey, keyRangeOf, userKeyBounds } from './key-range.ts';
 import type { KvState } from './kv-state.ts';
@@ -102,11 +102,13 @@ export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Wa
   };
   let found = 0;
   const rows = kv.store.lend('current', { ...userKeyBounds(range), reverse: wanted.reverse });
-  const count = walkHead(kv, rows, wanted, (key, row) => {
-    if (++found > limit) return;
-    if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
-    else addPair(kv, sink, key, row);
-  });
+  const count = withRevisions(kv, (revisions) =>
+    walkHead(kv, rows, wanted, (key, row) => {
+      if (++found > limit) return;
+      if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
+      else addPair(revisions, sink, key, row);
+    }),
+  );
   return { more: found > limit, count };
 }
 
@@ -129,10 +131,12 @@ export function listKeys(
     (start, end, next) => {
       const gte = Buffer.from(start, 'latin1');
       const bounds = end === NO_END ? { gte } : { gte, lt: Buffer.from(end, 'latin1') };
-      for (const { key, value } of kv.store.lend('current', bounds)) {
-        if (!next(key.toString('latin1'))) break;
-        addPair(kv, encoder, key, value);
-      }
+      withRevisions(kv, (revisions) => {
+        for (const { key, value } of kv.store.lend('current', bounds)) {
+          if (!next(key)) break;
+          addPair(revisions, encoder, key, value);
+        }
+      });
     },
   );
   const count = isComplete ? pairs : countAt(kv, range, kv.head);
@@ -145,13 +149,25 @@ function isWalkable(kv: KvState, request: RangeRequest, range: KeyRange): boolea
   return !isSingleKey(range) && !isEmptyRange(range);
 }
 
-function addPair(kv: KvState, sink: PairSink, key: Buffer, row: Buffer): void {
+function withRevisions<T>({ store }: KvState, read: (revisions: RevisionReader) => T): T {
+  const revisions: RevisionReader = store.revisionReader?.() ?? {
+    peek: (key) => store.peek('revisions', key),
+    close() {},
+  };
+  try {
+    return read(revisions);
+  } finally {
+    revisions.close();
+  }
+}
+
+function addPair(revisions: RevisionReader, sink: PairSink, key: Buffer, row: Buffer): void {
   // Format 1 also stored the value in this row.
   if (row.length > CURRENT_BYTES) {
     sink.add(key, row, row, CURRENT_BYTES);
     return;
   }
-  const event = peekNewestEvent(kv.store, row);
+  const event = peekNewestEvent(revisions, row);
   sink.add(key, row, event, putValueAt(event));
 }
 

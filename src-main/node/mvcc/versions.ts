@@ -27,7 +27,7 @@ import {
   versionOf,
   writeRevisionKey,
 } from '../storage/schema/revisions.ts';
-import type { RangeBounds, StateStore, StateView } from '../storage/types.ts';
+import type { RangeBounds, RevisionReader, StateView } from '../storage/types.ts';
 import { isEmptyRange, isOpenEnd, userKeyBounds } from './key-range.ts';
 import type { KeyRange } from './types.ts';
 
@@ -97,9 +97,9 @@ export function newestKeyValue(store: Reader, key: Buffer, row: Buffer): KeyValu
 }
 
 /** Returns the row of `revisions` that holds the value, without copying; see StateStore.peek. */
-export function peekNewestEvent(store: Pick<StateStore, 'peek'>, row: Buffer): Buffer {
+export function peekNewestEvent(revisions: RevisionReader, row: Buffer): Buffer {
   copyRevisionKey(row, place);
-  const event = store.peek('revisions', place);
+  const event = revisions.peek(place);
   assert(event !== undefined, 'the newest version of a key is missing');
   return event;
 }

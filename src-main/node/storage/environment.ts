@@ -9,6 +9,7 @@ import { LentRows } from './lent-rows.ts';
 import { findLongRow, LongKeyWriter } from './long-keys.ts';
 import type { Overlay } from './overlay.ts';
 import { CHUNK_BYTES } from './physical-keys.ts';
+import { RevisionCursor } from './revision-cursor.ts';
 import { ROW_ENCODER } from './row-copies.ts';
 import { TOMBSTONE } from './row-memory.ts';
 import {
@@ -85,6 +86,7 @@ export interface Flushing {
  */
 export class LmdbEnvironment {
   readonly path: string;
+  readonly revisionCursor: RevisionCursor;
   readonly #root: RootDatabase<Buffer, Buffer>;
   readonly #tables: Record<TableName, BinaryDatabase>;
   /** A buffer for the current physical key: a zero root prefix byte and the key. LMDB copies it synchronously. */
@@ -109,6 +111,9 @@ export class LmdbEnvironment {
     const rows = new LentRows();
     const lent = { name: 'current', encoding: 'binary', ...rows.options } as const;
     this.#lentCurrent = { database: this.#root.openDB<Buffer, Buffer>(lent), rows, isLent: false };
+    this.revisionCursor = new RevisionCursor((options) =>
+      this.#root.openDB<Buffer, Buffer>({ name: 'revisions', encoding: 'binary', ...options }),
+    );
   }
 
   /**

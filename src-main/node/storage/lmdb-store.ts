@@ -24,7 +24,15 @@ import { MergedRange } from './merged-range.ts';
 import { TOMBSTONE } from './row-memory.ts';
 import { checkStateFile } from './state-file.ts';
 import type { TableCursor } from './table-cursor.ts';
-import type { RangeBounds, Row, StateStore, StateView, StoreSize, TableName } from './types.ts';
+import type {
+  RangeBounds,
+  RevisionReader,
+  Row,
+  StateStore,
+  StateView,
+  StoreSize,
+  TableName,
+} from './types.ts';
 import { ReadView } from './view.ts';
 import { WriteBuffer } from './write-buffer.ts';
 
@@ -151,6 +159,20 @@ export class LmdbStateStore implements StateStore {
     const value = this.#buffer.get(table, key);
     if (value === undefined) return this.#environment.peek(table, key);
     return value === TOMBSTONE ? undefined : value;
+  }
+
+  revisionReader(): RevisionReader {
+    this.#assertOpen();
+    const environment = this.#environment;
+    const cursor = environment.revisionCursor;
+    return {
+      peek: (key) => {
+        const value = this.#buffer.get('revisions', key);
+        if (value === undefined) return cursor.peek(key) ?? environment.peek('revisions', key);
+        return value === TOMBSTONE ? undefined : value;
+      },
+      close: () => cursor.close(),
+    };
   }
 
   put(table: TableName, key: Uint8Array, value: Uint8Array): void {

@@ -64,8 +64,10 @@ export class Overlay {
       const place = this.#named.get(nameOf(key));
       if (place !== undefined) return this.#rows.value(place);
     }
-    const leaf = this.#leaves[leafIndex(this.#rows, this.#leaves, key)];
-    if (leaf === undefined) return undefined;
+    // Most lookups of revisions are for rows that are older than all of these.
+    const first = this.#leaves[0]?.[0];
+    if (first === undefined || this.#rows.compare(first, key) > 0) return undefined;
+    const leaf = this.#leaves[leafIndex(this.#rows, this.#leaves, key)] as RowAddress[];
     const found = leaf[lowerBound(this.#rows, leaf, key)];
     if (found === undefined || this.#rows.compare(found, key) !== 0) return undefined;
     return this.#rows.value(found);

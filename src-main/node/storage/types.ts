@@ -45,6 +45,13 @@ export interface StateView {
   end(): void;
 }
 
+/** Looks up many rows of `revisions`. Close it within the current event-loop tick. */
+export interface RevisionReader {
+  /** See StateStore.peek. */
+  peek(key: Buffer): Buffer | undefined;
+  close(): void;
+}
+
 /**
  * The state of one node: a memory overlay over LMDB, read as one ordered view. Writes go synchronously into the overlay
  * and reach the disk in one LMDB transaction per flush. The writes between two flushes, including the applied index,
@@ -58,6 +65,8 @@ export interface StateStore {
    * `byteOffset`, because the result may be a larger buffer with an overridden `length`.
    */
   peek(table: TableName, key: Uint8Array): Buffer | undefined;
+  /** Defined if the store can read adjacent revisions faster than `peek` does. */
+  revisionReader?(): RevisionReader;
   put(table: TableName, key: Uint8Array, value: Uint8Array): void;
   delete(table: TableName, key: Uint8Array): void;
   /**

@@ -316,6 +316,9 @@ test.describe('a remote etcd that is full', inFull, () => {
     await page.getByTestId('space-row').first().getByRole('button').click();
     await expect(page.getByTestId('key-value')).toBeVisible();
 
+    // etcd's file grows in uneven steps, so it may have no space left for the first large put. Without any write, the scan
+    // would still be current, and the view would not offer another.
+    await client.put(RUNAWAY_KEY, 'changed after the scan');
     await fillUp(client, () => RUNAWAY_KEY);
     await leadOut(page, RUNAWAY_KEY, 'Unknown');
     await screenshots(page, 'storage-recovered');

@@ -15,7 +15,7 @@ permissions:
 jobs:
   suites:
     runs-on: ubuntu-24.04
-    # The tests install etcd, PostgreSQL, sshd and Chromium from Debian, which needs root.
+    # The tests unpack etcd, PostgreSQL, sshd and Chromium from Debian's packages.
     container:
       image: node:22-bookworm
       options: --init
@@ -26,20 +26,47 @@ jobs:
       - uses: actions/checkout@v4
       - name: Let Git read a checkout that another user owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
-      # Go builds the other versions of etcd.
+      # Go builds the other versions of etcd. micromamba provides Consul, PowerShell and Kubernetes.
       - uses: actions/setup-go@v5
-        if: env.IS_NIGHTLY == 'true'
         with:
           go-version: stable
           cache: false
-      - run: npm run test:all
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run
+      - run: npm run test:all -- --require-programs
         if: env.IS_NIGHTLY == 'true'
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: test-output
           path: test-output
+
+  # Without root, and with only the runner's own programs, the gate must skip tests instead of failing.
+  without-programs:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm ci
+      - run: npm test -- --no-download
+
+  planted-bugs:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm ci
+      - run: npm run sim -- --plant all
 
   window:
     strategy:

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { FLAGS } from './config/flags.ts';
 import { helpText } from './config/help.ts';
+import { readSettings } from './config/settings.ts';
 import { duration, parseRetention, parseUrl } from './config/values.ts';
 import { ConfigError, type NodeConfig, parseNodeFlags } from './config.ts';
 
@@ -228,10 +229,22 @@ describe('variables', () => {
   });
 
   test('every flag has its variable', () => {
-    for (const [name, { fallback }] of Object.entries(FLAGS)) {
+    const outcome = (args: string[], env: NodeJS.ProcessEnv) => {
+      try {
+        return readSettings(args, env, []);
+      } catch (error) {
+        if (error instanceof ConfigError) return 'rejected';
+        throw error;
+      }
+    };
+    const defaults = outcome([], {});
+    // `configFileOf` reads the remaining flag.
+    for (const name of Object.keys(FLAGS).filter((flag) => flag !== 'config-file')) {
       const variable = `ETCD_${name.replaceAll('-', '_').toUpperCase()}`;
-      if (fallback === undefined || fallback === '') continue;
-      expect(parseWith({ [variable]: fallback })).toEqual(parse());
+      // No flag has this default, so the value either changes a setting or is rejected.
+      const byVariable = outcome([], { [variable]: '77' });
+      expect(byVariable, variable).not.toEqual(defaults);
+      expect(byVariable, variable).toEqual(outcome([`--${name}=77`], {}));
     }
   });
 

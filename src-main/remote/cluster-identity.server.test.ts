@@ -195,7 +195,7 @@ describe.runIf(hasEtcd)('a connection with an address of another cluster', () =>
 const SERVERS = { installed: hasEtcd ? ETCD : undefined, '3.7': builtEtcd('3.7.4') };
 
 describe.each(Object.entries(SERVERS))('etcd (%s) of another cluster', (_, path) => {
-  it.runIf(path)(
+  it.runIf(path && hasEtcd)(
     'receives no call and no password, even while the own cluster is down',
     async () => {
       const options = { command: [path ?? ''] as const, flags: ['--bcrypt-cost=4'] };
@@ -222,7 +222,7 @@ describe.each(Object.entries(SERVERS))('etcd (%s) of another cluster', (_, path)
     },
   );
 
-  it.runIf(path)('is recognized behind a gRPC proxy before any login', async () => {
+  it.runIf(path && hasEtcd)('is recognized behind a gRPC proxy before any login', async () => {
     const options = { command: [path ?? ''] as const, flags: ['--bcrypt-cost=4'] };
     const [own, other] = await Promise.all([start(options), start(options)]);
     const proxy = await TestFront.grpcProxy([other.clientUrl], options.command);

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { startMember } from '../../test/support/cluster.ts';
+import { has } from '../../test/support/programs/find.mjs';
 import { seededRandom } from '../base/prng.ts';
 import {
   type Compare,
@@ -93,7 +94,7 @@ describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () 
     }
   });
 
-  it('serves somebody who may read some keys only', async () => {
+  it.runIf(has('openssl'))('serves somebody who may read some keys only', async () => {
     const etcd = await SecureEtcd.start();
     cleanups.push(() => etcd.dispose());
     etcd.enableAuth();

@@ -7,6 +7,7 @@ import { InstanceLock } from '../../src-main/supervisor/instance-lock.ts';
 import { processInfo } from '../../src-main/supervisor/process-info.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';
 import { type Exit, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
@@ -178,24 +179,28 @@ describe('raftdeck clusters, while no app runs', () => {
     expect(await json<Status[]>(dir, 'clusters')).toHaveLength(2);
   });
 
-  it('says how to get into what was restored with its users', inFull, async () => {
-    const dir = await tempDir();
-    const { endpoints } = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
-    const file = join(await tempDir(), 'dev.db');
-    for (const args of ['user add root:lost', 'user grant-role root root', 'auth enable']) {
-      expect(etcdctl(endpoints, ...args.split(' ')).code).toBe(0);
-    }
-    expect(etcdctl(endpoints, '--user=root:lost', 'snapshot', 'save', file).code).toBe(0);
-    const restored = await run(dir, 'clusters', 'restore', file, 'copy', '--nodes', '1');
-    expect(restored).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining(
-        '"raftdeck clusters secure copy --yes" gives you access as root',
-      ),
-    });
-    const secured = await run(dir, 'clusters', 'secure', 'copy', '--yes');
-    expect(secured).toMatchObject({ code: 0, stderr: '' });
-  });
+  it.runIf(has('etcdctl'))(
+    'says how to get into what was restored with its users',
+    inFull,
+    async () => {
+      const dir = await tempDir();
+      const { endpoints } = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
+      const file = join(await tempDir(), 'dev.db');
+      for (const args of ['user add root:lost', 'user grant-role root root', 'auth enable']) {
+        expect(etcdctl(endpoints, ...args.split(' ')).code).toBe(0);
+      }
+      expect(etcdctl(endpoints, '--user=root:lost', 'snapshot', 'save', file).code).toBe(0);
+      const restored = await run(dir, 'clusters', 'restore', file, 'copy', '--nodes', '1');
+      expect(restored).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining(
+          '"raftdeck clusters secure copy --yes" gives you access as root',
+        ),
+      });
+      const secured = await run(dir, 'clusters', 'secure', 'copy', '--yes');
+      expect(secured).toMatchObject({ code: 0, stderr: '' });
+    },
+  );
 
   it('leaves a guarded cluster alone unless its name is given', async () => {
     const dir = await tempDir();

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { TestServer } from '../../src-main/remote/testing/server.ts';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, freeBasePort, runNode, url } from '../support/cluster.ts';
+import { has } from '../support/programs/find.mjs';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 requireBuild();
@@ -42,35 +43,38 @@ test.each([
   expect(readdirSync(dir)).toEqual([]);
 });
 
-test('variables alone start a node, and a flag wins over its variable', async () => {
-  const dir = await tempDir();
-  const base = await freeBasePort(2);
-  const env = {
-    ETCD_NAME: 'from-env',
-    ETCD_DATA_DIR: join(dir, 'data'),
-    ETCD_LISTEN_CLIENT_URLS: url(base),
-    ETCD_ADVERTISE_CLIENT_URLS: url(base),
-    ETCD_LISTEN_PEER_URLS: url(base + 1),
-    ETCD_INITIAL_ADVERTISE_PEER_URLS: url(base + 1),
-    ETCD_INITIAL_CLUSTER: `from-env=${url(base + 1)}`,
-    ETCD_MAX_TXN_OPS: '2',
-    ETCD_MAX_REQUEST_BYTES: '2000',
-    ETCDCTL_API: '3',
-    ETCDCTL_WHATEVER: 'x',
-    ETCD_SERVICE_HOST: '127.0.0.1',
-  };
-  const started = node(['--max-request-bytes=1000'], env);
-  await started.says('serving clients');
-  expect(existsSync(join(dir, 'data/member'))).toBe(true);
-  expect(started.stderr).toMatch(/ETCD_SERVICE_HOST.*unrecognized environment variable/);
-  const client = connect(base);
-  await client.put('key', 'v');
-  await expect(client.put('key', 'v'.repeat(1_500))).rejects.toMatchObject({
-    details: 'etcdserver: request is too large',
-  });
-  const { stdout } = etcdctl([url(base)], 'member', 'list');
-  expect(stdout).toContain('from-env');
-});
+test.runIf(has('etcdctl'))(
+  'variables alone start a node, and a flag wins over its variable',
+  async () => {
+    const dir = await tempDir();
+    const base = await freeBasePort(2);
+    const env = {
+      ETCD_NAME: 'from-env',
+      ETCD_DATA_DIR: join(dir, 'data'),
+      ETCD_LISTEN_CLIENT_URLS: url(base),
+      ETCD_ADVERTISE_CLIENT_URLS: url(base),
+      ETCD_LISTEN_PEER_URLS: url(base + 1),
+      ETCD_INITIAL_ADVERTISE_PEER_URLS: url(base + 1),
+      ETCD_INITIAL_CLUSTER: `from-env=${url(base + 1)}`,
+      ETCD_MAX_TXN_OPS: '2',
+      ETCD_MAX_REQUEST_BYTES: '2000',
+      ETCDCTL_API: '3',
+      ETCDCTL_WHATEVER: 'x',
+      ETCD_SERVICE_HOST: '127.0.0.1',
+    };
+    const started = node(['--max-request-bytes=1000'], env);
+    await started.says('serving clients');
+    expect(existsSync(join(dir, 'data/member'))).toBe(true);
+    expect(started.stderr).toMatch(/ETCD_SERVICE_HOST.*unrecognized environment variable/);
+    const client = connect(base);
+    await client.put('key', 'v');
+    await expect(client.put('key', 'v'.repeat(1_500))).rejects.toMatchObject({
+      details: 'etcdserver: request is too large',
+    });
+    const { stdout } = etcdctl([url(base)], 'member', 'list');
+    expect(stdout).toContain('from-env');
+  },
+);
 
 test('idle watchers hear of progress as often as the flag says', async () => {
   const dir = await tempDir();
@@ -89,7 +93,7 @@ test('idle watchers hear of progress as often as the flag says', async () => {
   await expect.poll(() => told, { timeout: 60_000 }).toBeGreaterThanOrEqual(3);
 });
 
-test("a supervisor's ETCD_* variables stay out of its nodes", async () => {
+test.runIf(has('etcdctl'))("a supervisor's ETCD_* variables stay out of its nodes", async () => {
   const dir = await tempDir();
   // The second variable would make a node reject every put.
   const env = { ETCD_NO_SUCH_SETTING: 'x', ETCD_MAX_REQUEST_BYTES: '1' };

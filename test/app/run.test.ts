@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { processStat } from '../../src-main/base/fs/process-stat.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';
 import { BIN, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
@@ -111,7 +112,7 @@ describe('raftdeck fault', () => {
     expect(stderr).toMatch(/connection lost[\s\S]*no open watch/);
   });
 
-  it('acts on a saved local cluster', inFull, async () => {
+  it.runIf(has('etcdctl'))('acts on a saved local cluster', inFull, async () => {
     const env = { RAFTDECK_DATA_DIR: await tempDir(), RAFTDECK_RUN_URL: '' };
     const json = async (...args: string[]) => {
       const { stdout, stderr } = await raftdeck([...args, '--json'], env).exit;

@@ -9,6 +9,7 @@ import type { ClusterOptions } from '../../src-main/hosts/testing/api.d.ts';
 import { startCluster } from '../../src-main/hosts/testing/index.ts';
 import { enableAuth, withTimeToLogIn } from '../../src-main/remote/testing/etcdctl.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';
 import { tempDir } from './raftdeck.ts';
 
@@ -29,72 +30,80 @@ async function file(name: string, content: string | Buffer): Promise<string> {
   return path;
 }
 
-it('reset restores the seed, also after a compaction and a crash, and a watch sees the changes', async () => {
-  const seed = await file('seed.yaml.gz', gzipSync('app:\n  a: one\n  b: two\n  c: three\n'));
-  const { cluster, client, ctl } = await started({ seed });
-  const SEED = await client.getAll().strings();
-  expect(Object.values(SEED)).toEqual(['one', 'two', 'three']);
-  const [a = '', b = ''] = Object.keys(SEED);
-  const disturb = async () => {
-    await client.put(a).value('changed');
-    await client.put('added').value('');
-    await client.lease(600, { autoKeepAlive: false }).put('leased').value('');
-    return client.delete().key(b);
-  };
+it.runIf(has('etcdctl'))(
+  'reset restores the seed, also after a compaction and a crash, and a watch sees the changes',
+  async () => {
+    const seed = await file('seed.yaml.gz', gzipSync('app:\n  a: one\n  b: two\n  c: three\n'));
+    const { cluster, client, ctl } = await started({ seed });
+    const SEED = await client.getAll().strings();
+    expect(Object.values(SEED)).toEqual(['one', 'two', 'three']);
+    const [a = '', b = ''] = Object.keys(SEED);
+    const disturb = async () => {
+      await client.put(a).value('changed');
+      await client.put('added').value('');
+      await client.lease(600, { autoKeepAlive: false }).put('leased').value('');
+      return client.delete().key(b);
+    };
 
-  await disturb();
-  const events: string[] = [];
-  const watcher = await client.watch().prefix('').create();
-  watcher.on('put', ({ key }) => events.push(`put ${key}`));
-  watcher.on('delete', ({ key }) => events.push(`delete ${key}`));
-  await cluster.reset();
-  expect(await client.getAll().strings()).toEqual(SEED);
-  expect(ctl('lease', 'list').stdout).toContain('found 0 leases');
-  await expect
-    .poll(() => events.sort())
-    .toEqual(['delete added', 'delete leased', `put ${a}`, `put ${b}`]);
-  await watcher.cancel();
+    await disturb();
+    const events: string[] = [];
+    const watcher = await client.watch().prefix('').create();
+    watcher.on('put', ({ key }) => events.push(`put ${key}`));
+    watcher.on('delete', ({ key }) => events.push(`delete ${key}`));
+    await cluster.reset();
+    expect(await client.getAll().strings()).toEqual(SEED);
+    expect(ctl('lease', 'list').stdout).toContain('found 0 leases');
+    await expect
+      .poll(() => events.sort())
+      .toEqual(['delete added', 'delete leased', `put ${a}`, `put ${b}`]);
+    await watcher.cancel();
 
-  await client.kv.compact({ revision: (await disturb()).header.revision, physical: true });
-  const { pid } = await cluster.leader();
-  await cluster.fail('leader-dies');
-  expect(isAlive(pid as number)).toBe(false);
-  await cluster.reset();
-  expect(ctl('get', '--prefix', '', '--print-value-only').stdout).toBe('one\ntwo\nthree\n');
+    await client.kv.compact({ revision: (await disturb()).header.revision, physical: true });
+    const { pid } = await cluster.leader();
+    await cluster.fail('leader-dies');
+    expect(isAlive(pid as number)).toBe(false);
+    await cluster.reset();
+    expect(ctl('get', '--prefix', '', '--print-value-only').stdout).toBe('one\ntwo\nthree\n');
 
-  await cluster.stop();
-  await expect(cluster.reset()).rejects.toThrow('has been stopped');
-});
+    await cluster.stop();
+    await expect(cluster.reset()).rejects.toThrow('has been stopped');
+  },
+);
 
-it('reset clears alarms, users and authentication, and restores those of a snapshot', async () => {
-  const flags = ['--bcrypt-cost', '4'];
-  const { cluster, client, ctl } = await started({ flags });
-  const lease = client.lease(600, { autoKeepAlive: false });
-  await lease.put('/app/leased').value('v');
-  enableAuth(ctl);
-  const snapshot = join(await tempDir(), 'seed.db');
-  ctl('--user=root:secret', 'snapshot', 'save', snapshot);
-  const root = new Etcd3({
-    hosts: cluster.endpoints,
-    auth: { username: 'root', password: 'secret' },
-  });
-  await root.maintenance.alarm({ action: 'Activate', memberID: 1, alarm: 'Nospace' } as never);
-  root.close();
-  expect(ctl('--user=root:secret', 'put', 'a', 'b').stderr).toContain('space exceeded');
-  await cluster.reset();
-  expect([ctl('put', 'a', 'b').stdout, ctl('user', 'list').stdout]).toEqual(['OK\n', '']);
+it.runIf(has('etcdctl'))(
+  'reset clears alarms, users and authentication, and restores those of a snapshot',
+  async () => {
+    const flags = ['--bcrypt-cost', '4'];
+    const { cluster, client, ctl } = await started({ flags });
+    const lease = client.lease(600, { autoKeepAlive: false });
+    await lease.put('/app/leased').value('v');
+    enableAuth(ctl);
+    const snapshot = join(await tempDir(), 'seed.db');
+    ctl('--user=root:secret', 'snapshot', 'save', snapshot);
+    const root = new Etcd3({
+      hosts: cluster.endpoints,
+      auth: { username: 'root', password: 'secret' },
+    });
+    await root.maintenance.alarm({ action: 'Activate', memberID: 1, alarm: 'Nospace' } as never);
+    root.close();
+    expect(ctl('--user=root:secret', 'put', 'a', 'b').stderr).toContain('space exceeded');
+    await cluster.reset();
+    expect([ctl('put', 'a', 'b').stdout, ctl('user', 'list').stdout]).toEqual(['OK\n', '']);
 
-  const copy = await started({
-    flags,
-    seed: await file('seed.gz', gzipSync(readFileSync(snapshot))),
-  });
-  expect(copy.ctl('--user=root:secret', 'user', 'delete', 'somebody').stdout).toContain('deleted');
-  await copy.cluster.fail('lease-expires');
-  await copy.cluster.reset();
-  const read = (key: string) => copy.ctl('--user=somebody:word', 'get', key, '-w', 'fields');
-  expect(read('/app/leased').stdout).toContain(`"Lease" : ${await lease.grant()}`);
-  expect(read('/other').stderr).toContain('permission denied');
-});
+    const copy = await started({
+      flags,
+      seed: await file('seed.gz', gzipSync(readFileSync(snapshot))),
+    });
+    expect(copy.ctl('--user=root:secret', 'user', 'delete', 'somebody').stdout).toContain(
+      'deleted',
+    );
+    await copy.cluster.fail('lease-expires');
+    await copy.cluster.reset();
+    const read = (key: string) => copy.ctl('--user=somebody:word', 'get', key, '-w', 'fields');
+    expect(read('/app/leased').stdout).toContain(`"Lease" : ${await lease.grant()}`);
+    expect(read('/other').stderr).toContain('permission denied');
+  },
+);
 
 it('bad options are rejected with the reason', inFull, async () => {
   const rejects = (options: ClusterOptions, text: string) =>

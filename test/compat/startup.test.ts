@@ -7,6 +7,7 @@ import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import type { Command } from '../../src-main/remote/testing/server.ts';
 import { builtEtcd } from '../support/etcd-versions.mjs';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctl, url } from '../support/tools.ts';
 import { OUR_NODE, READY, Workplace } from './support/started.ts';
 
@@ -126,16 +127,19 @@ test("--version has Raftdeck's version and then etcd's line", () => {
   expect(stdout).toMatch(/^\d+\.\d+\.\d+\netcd Version: 3\.7\.\d+\n$/);
 });
 
-test('the process exits after it has stopped, even if something keeps the event loop alive', async () => {
-  const [client, peer] = (await freePorts(2)).map(url) as [string, string];
-  const [program, ...args] = OUR_NODE;
-  const server = new Workplace().start(
-    [program, '--import', 'data:text/javascript,setInterval(()=>{},1e6)', ...args],
-    `--listen-client-urls ${client} --listen-peer-urls ${peer}`,
-  );
-  await server.says(READY);
-  expect(etcdctl([client], 'lease', 'grant', String(30 * 86_400)).code).toBe(0);
-  const { code, stderr } = await server.kill('SIGTERM');
-  expect(code).toBe(0);
-  expect(stderr).not.toContain('TimeoutOverflowWarning');
-});
+test.runIf(has('etcdctl'))(
+  'the process exits after it has stopped, even if something keeps the event loop alive',
+  async () => {
+    const [client, peer] = (await freePorts(2)).map(url) as [string, string];
+    const [program, ...args] = OUR_NODE;
+    const server = new Workplace().start(
+      [program, '--import', 'data:text/javascript,setInterval(()=>{},1e6)', ...args],
+      `--listen-client-urls ${client} --listen-peer-urls ${peer}`,
+    );
+    await server.says(READY);
+    expect(etcdctl([client], 'lease', 'grant', String(30 * 86_400)).code).toBe(0);
+    const { code, stderr } = await server.kill('SIGTERM');
+    expect(code).toBe(0);
+    expect(stderr).not.toContain('TimeoutOverflowWarning');
+  },
+);

@@ -7,6 +7,7 @@ import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import type { Command } from '../../src-main/remote/testing/server.ts';
 import { builtEtcd } from '../support/etcd-versions.mjs';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctl, RAFTDECK, url } from '../support/tools.ts';
 import { OUR_NODE, READY, Workplace } from './support/started.ts';
 
@@ -24,7 +25,7 @@ function flagsOf(name: string, client: string, peer: string, advertised = client
 for (const [title, found, tier] of SERVERS) {
   const command = found as Command;
   describe.skipIf(found === undefined || process.platform === 'win32')(title, tier, () => {
-    test('serves http and https on one port', async () => {
+    test.runIf(has('etcdctl'))('serves http and https on one port', async () => {
       const [plain, peer] = (await freePorts(2)).map(url) as [string, string];
       const secure = plain.replace('http', 'https');
       const place = new Workplace();
@@ -39,21 +40,24 @@ for (const [title, found, tier] of SERVERS) {
       }
     });
 
-    test('replaces the sockets of a killed process, and removes its own', async () => {
-      const place = new Workplace();
-      const socket = join(place.dir, 'client.sock');
-      const flags = flagsOf('a', `unix://${socket}`, 'unix://localhost:1');
-      const first = place.start(command, flags);
-      await first.says(READY);
-      expect(etcdctl([`unix://${socket}`], 'put', 'k', 'v').stdout).toBe('OK\n');
-      await first.kill();
-      expect(existsSync(socket)).toBe(true);
-      const second = place.start(command, flags);
-      await second.says(READY);
-      expect(etcdctl([`unix://${socket}`], 'get', 'k').stdout).toBe('k\nv\n');
-      await second.kill('SIGTERM');
-      expect([socket, join(place.dir, 'localhost:1')].filter(existsSync)).toEqual([]);
-    });
+    test.runIf(has('etcdctl'))(
+      'replaces the sockets of a killed process, and removes its own',
+      async () => {
+        const place = new Workplace();
+        const socket = join(place.dir, 'client.sock');
+        const flags = flagsOf('a', `unix://${socket}`, 'unix://localhost:1');
+        const first = place.start(command, flags);
+        await first.says(READY);
+        expect(etcdctl([`unix://${socket}`], 'put', 'k', 'v').stdout).toBe('OK\n');
+        await first.kill();
+        expect(existsSync(socket)).toBe(true);
+        const second = place.start(command, flags);
+        await second.says(READY);
+        expect(etcdctl([`unix://${socket}`], 'get', 'k').stdout).toBe('k\nv\n');
+        await second.kill('SIGTERM');
+        expect([socket, join(place.dir, 'localhost:1')].filter(existsSync)).toEqual([]);
+      },
+    );
 
     // etcd's members dial unixs:// with TLS but listen without it, so they cannot reach each other.
     const schemes = command === OUR_NODE ? ['unix', 'unixs'] : ['unix'];

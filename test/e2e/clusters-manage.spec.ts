@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { expectAccessible } from './a11y.ts';
 import {
   endpoints,
@@ -101,6 +102,7 @@ test('a cluster is renamed, then removed after a data loss warning', {
 });
 
 test('connection settings that were copied reach the cluster', inFull, async ({ page }) => {
+  test.skip(!has('etcdctl'), 'etcdctl was not found');
   await page.getByTestId('cluster-menu').click();
   await page.getByTestId('menu-connect').click();
   const code = page.getByTestId('connection-code').locator('code');

@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { expectAccessible } from './a11y.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
@@ -52,6 +53,7 @@ test(
       nodes: [endpoint = ''],
     },
   }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
     await goTo(page, 'members');
     await expect(page.getByTestId('members-sentence')).toContainText('3 voters, quorum is 2');
     await page.getByTestId('member-add').click();

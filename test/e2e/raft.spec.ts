@@ -2,6 +2,7 @@ import type { Page } from '@playwright/test';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import {
   addRemote,
   endpoints,
@@ -318,6 +319,7 @@ test(
   'the Clients tab triggers failures, and explains one that affects nobody',
   inFull,
   async ({ page }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
     const [endpoint = ''] = await endpoints(page);
     await goTo(page, 'raft');
     const leader = await leaderOf(page);

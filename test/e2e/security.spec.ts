@@ -1,4 +1,5 @@
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';
 import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
@@ -7,6 +8,7 @@ test(
   'securing a cluster shows the client settings, and can be reverted',
   inFull,
   async ({ page }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
     const nodes = await endpoints(page);
     const menu = async (item: string) => {
       await page.getByTestId('cluster-menu').click();

@@ -1,4 +1,5 @@
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';
 import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
@@ -7,6 +8,7 @@ test(
   'creates users and roles, enables authentication, shows permissions and revokes them',
   ownApp,
   async ({ page }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
     const nodes = await endpoints(page);
     for (const key of ['billing/a', 'billing/b', 'config/limits', 'config/shared/x', 'jobs/1']) {
       etcdctl(nodes, 'put', `/${key}`, '1');
@@ -113,6 +115,7 @@ test(
   'a stale form keeps the changes of another client or reports a conflict',
   ownApp,
   async ({ page }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
     const nodes = await endpoints(page);
     const ctl = (command: string) => etcdctl(nodes, ...command.split(' ')).stdout;
     const range = '/gateways/europe-west/production/routes/a-rather-long-name-of-a-route';
@@ -167,6 +170,7 @@ test(
 
 test.describe('a user who can only read one prefix', inFull, () => {
   test('is named, lands there and is offered no writes', ownApp, async ({ page }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
     const nodes = await endpoints(page);
     for (const key of ['/admin/a', '/app/public/a']) etcdctl(nodes, 'put', key, '1');
     await goTo(page, 'users');

@@ -5,7 +5,7 @@ export interface EtcdVersion {
 export const BUILT_VERSIONS: string[];
 /** Returns the path of an already built version, or undefined. */
 export function builtEtcd(version: string): string | undefined;
-/** Returns the etcd on PATH, or undefined. */
+/** Returns the registry's etcd, or undefined. */
 export function installedEtcd(): EtcdVersion | undefined;
 /** Returns all available versions, oldest first. Builds nothing. */
 export function etcdVersions(): EtcdVersion[];
@@ -22,5 +22,3 @@ export interface GoProgram {
 export function ensureGoProgram(program: GoProgram): Promise<string | undefined>;
 /** Returns the path of a version, building it if necessary, or undefined without Go. */
 export function ensureEtcd(version: string): Promise<string | undefined>;
-/** Builds the missing versions. Without Go, skips them and prints a notice. */
-export function ensureEtcdVersions(): Promise<void>;

@@ -1,5 +1,5 @@
 // Provides several etcd versions: Debian's, and others built from etcd's Go module into a cache that all checkouts
-// share. Run as a command, it builds the missing versions and lists the available ones.
+// share. Run as a command, it builds the versions in its arguments, or all of them.
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
@@ -94,16 +94,18 @@ export function ensureEtcd(version) {
 }
 
 /** Builds the missing versions. Without Go, skips them and prints a notice. Throws if a build fails. */
-export async function ensureEtcdVersions() {
-  for (const version of BUILT_VERSIONS) {
+async function ensureEtcdVersions(versions) {
+  for (const version of versions) {
     const path = await ensureEtcd(version);
     console.log(`etcd ${version}: ${path ?? 'LEFT OUT, there is no Go to build it'}`);
   }
 }
 
 if (process.argv[1] === import.meta.filename) {
-  ensureEtcdVersions().catch((error) => {
-    console.error(error.message);
-    process.exit(1);
-  });
+  ensureEtcdVersions(process.argv.length > 2 ? process.argv.slice(2) : BUILT_VERSIONS).catch(
+    (error) => {
+      console.error(error.message);
+      process.exit(1);
+    },
+  );
 }

@@ -12,7 +12,7 @@ import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root, spawnFile, spawnScript, spawnTool } from './commands.mjs';
-import { etcdVersions } from './etcd-versions.mjs';
+import { BUILT_VERSIONS, etcdVersions } from './etcd-versions.mjs';
 import { ALL_PROGRAMS, GATE_PROGRAMS, PREPARE_OPTIONS, prepare } from './prepare.mjs';
 import { countsOfPlaywright, countsOfVitest, shortened } from './reports.mjs';
 import { secondTierFiles } from './second-tier-files.mjs';
@@ -158,7 +158,10 @@ async function test() {
     check('types', inSpareTime(script('typecheck'))),
   );
   const isReady = await provide(GATE_PROGRAMS);
+  // Some tests of the gate compare with the newest etcd. It takes minutes to build, so they are otherwise skipped.
+  const newestEtcd = isReady && flags['require-programs'] && buildEtcds(BUILT_VERSIONS.at(-1));
   if (isReady) await vitest(['unit'], '!full');
+  await newestEtcd;
   if ((await build) && isReady) {
     await vitest(ON_SERVERS, '!full');
     await playwright('end-to-end tests', '!full', ['--grep-invert', '@full']);
@@ -168,9 +171,9 @@ async function test() {
 
 const buildIfNeeded = () => check('build', script('build -- --if-needed'));
 
-async function buildEtcds() {
+async function buildEtcds(...versions) {
   if (flags['no-download']) return;
-  const start = (options) => spawnFile('test/support/etcd-versions.mjs', options);
+  const start = (options) => spawnFile('test/support/etcd-versions.mjs', options, ...versions);
   await check('etcd in other versions', inSpareTime(start));
 }
 

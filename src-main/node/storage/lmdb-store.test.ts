@@ -4,6 +4,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { has } from '../../../test/support/programs/find.mjs';
 import type { CodedError } from '../../base/errors.ts';
 import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { LmdbStateStore, type LmdbStoreOptions } from './lmdb-store.ts';
@@ -403,7 +404,7 @@ describe.each([
   ['the package', Number.POSITIVE_INFINITY],
   ['a thread', 1],
 ])('a disk that fails while %s writes', (_who, threadRows) => {
-  it.skipIf(process.platform !== 'linux')('gives up at a failed flush and says so', async () => {
+  it.runIf(has('prlimit'))('gives up at a failed flush and says so', async () => {
     const failures: Error[] = [];
     const onFailure = (error: Error) => failures.push(error);
     await open({ clock: new FakeClock(), onFailure, threadRows });
@@ -431,7 +432,7 @@ describe.each([
     expect(all()).toEqual(['safe=1']);
   });
 
-  it.skipIf(process.platform !== 'linux')('keeps the old state when an import fails', async () => {
+  it.runIf(has('prlimit'))('keeps the old state when an import fails', async () => {
     await open({ clock: new FakeClock(), threadRows });
     store.put('current', Buffer.from('big'), Buffer.alloc(3_000_000));
     const chunks: Buffer[] = [];
@@ -451,22 +452,19 @@ describe.each([
     expect([...store.keys('current', {})].map(String)).toEqual(['a', 'b', 'big']);
   });
 
-  it.skipIf(process.platform !== 'linux')(
-    'keeps the old file when defragmenting fails',
-    async () => {
-      await open({ clock: new FakeClock(), threadRows });
-      store.put('current', Buffer.from('big'), Buffer.alloc(3_000_000));
-      await store.flush();
-      expect(limitFileSize('300000')).toBe(true);
-      try {
-        expect((await refusal(store.defragment())).code).toBe('DefragmentFailed');
-      } finally {
-        limitFileSize('unlimited');
-      }
-      put('a', '1');
-      await reopen();
-      expect(get('a')).toBe('1');
-      expect(store.get('current', Buffer.from('big'))?.length).toBe(3_000_000);
-    },
-  );
+  it.runIf(has('prlimit'))('keeps the old file when defragmenting fails', async () => {
+    await open({ clock: new FakeClock(), threadRows });
+    store.put('current', Buffer.from('big'), Buffer.alloc(3_000_000));
+    await store.flush();
+    expect(limitFileSize('300000')).toBe(true);
+    try {
+      expect((await refusal(store.defragment())).code).toBe('DefragmentFailed');
+    } finally {
+      limitFileSize('unlimited');
+    }
+    put('a', '1');
+    await reopen();
+    expect(get('a')).toBe('1');
+    expect(store.get('current', Buffer.from('big'))?.length).toBe(3_000_000);
+  });
 });

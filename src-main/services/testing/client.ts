@@ -6,16 +6,16 @@ import type { ContractError } from '../../contract/errors.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { StreamInput, StreamItem, StreamName } from '../../contract/streams.ts';
 import type { ServerFrame } from '../../contract/wire.ts';
-import { ETCD } from '../../remote/testing/etcd.ts';
+import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
 import { type App, createApp } from '../app/app.ts';
 
-/** Opens an app whose new local clusters run the real etcd. */
+/** Opens an app whose new local clusters run the real etcd, or our node if there is none. */
 export function openApp(dataDir: string): Promise<App> {
   return createApp({
     dataDir,
     hostKind: 'browser',
     logger: silentLogger,
-    engine: { kind: 'binary', path: ETCD },
+    engine: hasEtcd ? { kind: 'binary', path: ETCD } : { kind: 'bundled' },
   });
 }
 

@@ -106,12 +106,12 @@ export function compatSuite(
   const cases: NamedCase[] = [];
   define((name, run, options = {}) => cases.push({ name, options, run }));
   if (!databaseWanted && withInstalled)
-    describe.skipIf(skip)(title, suiteOptions, () => compare(title, 'raftdeck', flags, cases));
+    describe.skipIf(skip)(title, suiteOptions, () => compare('raftdeck', flags, cases));
   if (!databaseWanted && withCurrent) {
     describe.skipIf(skip || CURRENT_ETCD === undefined)(
       `${title}, against etcd ${ETCD_RELEASE}`,
       inFull,
-      () => compare(title, 'raftdeck', flags, cases, CURRENT_ETCD),
+      () => compare('raftdeck', flags, cases, CURRENT_ETCD),
     );
   }
   if (!withInstalled || !(databaseWanted || onDatabase)) return;
@@ -121,17 +121,11 @@ export function compatSuite(
     return;
   }
   describe.skipIf(skip || !hasPostgres)(`${title}, on PostgreSQL`, inFull, () =>
-    compare(title, 'database', flags, possible),
+    compare('database', flags, possible),
   );
 }
 
-function compare(
-  title: string,
-  engine: Engine,
-  flags: string[],
-  cases: NamedCase[],
-  current?: string,
-): void {
+function compare(engine: Engine, flags: string[], cases: NamedCase[], current?: string): void {
   const isWanted = engine === 'database' || raftdeckWanted;
   const hasReference = etcdWanted || current !== undefined;
   const reference: ClusterOptions = current === undefined ? {} : { command: [current] };

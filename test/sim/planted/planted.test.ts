@@ -19,7 +19,7 @@ test.each(EDITED)('$name: every edit still matches once', ({ name, edits }) => {
   }
 });
 
-test('names are unique, and every bug is caught as it should be, or is known not to be', () => {
+test('names are unique, and every bug has a recorded catch or a reason why it is missed', () => {
   expect(new Set(PLANTED.map(({ name }) => name)).size).toBe(PLANTED.length);
   for (const { name, missed, violates } of PLANTED) {
     if (missed === undefined) expect(violates, name).toContain(RECORDED[name]?.property);
@@ -49,7 +49,7 @@ describe('the simulator', { ...inFull, timeout: TIMEOUT_MS }, () => {
     plain = await buildPlanted(undefined);
   }, TIMEOUT_MS);
 
-  // One bug that a crash exposes and one that a client observes. Recorded results cover the others.
+  // One bug that a crash exposes and one that a client observes. The nightly workflow plants them all.
   const QUICK = ['follower-acknowledges-before-sync', 'read-without-readindex'];
   const bugs = PLANTED.filter(({ name }) => QUICK.includes(name));
 

@@ -8,13 +8,13 @@ import {
   tempDir,
 } from '../../../../test/support/cluster.ts';
 import { inFull } from '../../../../test/support/full.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { has } from '../../../../test/support/programs/find.mjs';
 import { etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { said } from '../testing/in-process.ts';
 
-describe.runIf(hasEtcd)('two clusters', () => {
+describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
   const dir = tempDir();
   const dataDir = join(dir, 'data');
   let plain: TestMember;

@@ -176,6 +176,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(await diff('/shop/db')).toMatchObject({ code: 0, stdout: '' });
     const copy = ['copy', '--all', '--dry-run', '--to-endpoints', (await startTarget()).address];
     expect(await keys([...copy, ...at])).toMatchObject(partial(1));
+    expect(await keys(['list', ...at])).toMatchObject(partial(1));
   });
 
   it('does not report an unreadable key as missing', inFull, async () => {

@@ -1,5 +1,6 @@
+import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
-import { expect, goTo, healthy, screenshots, test, withNode } from './fixtures.ts';
+import { addRemote, expect, goTo, healthy, screenshots, test, withNode } from './fixtures.ts';
 
 test('a guarded cluster requires its name for destructive actions only', async ({
   page,
@@ -51,3 +52,32 @@ test('a guarded cluster requires its name for destructive actions only', async (
   await page.getByTestId('guard-do').click();
   await expect(page.getByTestId('guarded')).toBeHidden();
 });
+
+test(
+  'a second connection to a guarded cluster requires its name, also for an undo',
+  inFull,
+  async ({ page, target }) => {
+    await target.client.put('/old/a', 'v');
+    await page.getByTestId('cluster-menu').click();
+    await page.getByTestId('menu-guard').click();
+    await addRemote(page, target.nodes[0]?.address ?? '');
+    await goTo(page, 'keys');
+    await page.getByTestId('keys-search').fill('/old/');
+    await page.getByTestId('keys-more').click();
+    await page.getByTestId('menu-bulk-copy').click();
+    await page.getByTestId('bulk-to').fill('/new/');
+    await page.getByTestId('bulk-to').press('Enter');
+    for (const button of ['bulk-run', 'bulk-undo']) {
+      await page.getByTestId(button).click();
+      await expect(page.getByTestId('guard-dialog')).toContainText('same ID as dev');
+      await screenshots(page, 'guard-same-id');
+      await page.getByTestId('guard-name').fill('dev');
+      await page.getByTestId('guard-do').click();
+    }
+    await expect(page.getByTestId('bulk-outcome')).toContainText('Undone: 1 key deleted.');
+    await page.getByTestId('bulk-close').click();
+    await page.getByTestId('cluster-menu').click();
+    await page.getByTestId('menu-distinct').click();
+    await expect(page.getByText('far now ignores the protections')).toBeVisible();
+  },
+);

@@ -1,13 +1,17 @@
 /** Compares and applies between a real etcd and a Raftdeck node, through the dispatcher. */
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TestClient as EtcdClient } from '../../../test/support/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '../../../test/support/cluster.ts';
+import { inFull } from '../../../test/support/full.ts';
 import { until } from '../../base/testing/wait.ts';
 import type { DiffProgress } from '../../contract/diff/diff.ts';
 import { DIFF_KINDS } from '../../contract/diff/kinds.ts';
 import type { StreamInput } from '../../contract/streams.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import { etcdctl } from '../../remote/testing/etcdctl.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
@@ -143,6 +147,36 @@ describe('a comparison', () => {
     await expect(apply(ids.again, id)).rejects.toMatchObject({ code: 'PermissionDenied' });
     await expect(apply(ids.two, id)).rejects.toMatchObject({ code: 'InvalidArgument' });
     expect(await stored(one, '/q/')).toEqual({});
+    await client.call('clusters.setReadOnly', { clusterId: ids.again, readOnly: false });
+    await client.call('clusters.unguard', { clusterId: ids.again }, 'again');
+  });
+
+  it('writes nothing if the target leads to another cluster by now', async () => {
+    await one.put('/m/key', '1');
+    const [first = '', second = ''] = members.map(({ address }) => address);
+    const { id: clusterId } = await client.call('clusters.addRemote', {
+      name: 'moved',
+      endpoints: [first],
+    });
+    const { id } = await compare({ left: side(ids.one, '/m/'), right: side(clusterId, '/moved/') });
+    await client.call('profiles.edit', { clusterId, name: 'moved', endpoints: [second] });
+    await expect(apply(clusterId, id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    expect(await stored(two, '/moved/')).toEqual({});
+  });
+
+  it('deletes nothing because a damaged snapshot lacks it', inFull, async () => {
+    const path = join(dataDir, 'damaged.db');
+    etcdctl(`--endpoints=${members[0]?.address}`, 'snapshot', 'save', path);
+    const content = await readFile(path);
+    await writeFile(path, content.fill(0, content.length - 8));
+    const snapshot = await client.call('snapshots.open', { path, verify: true });
+    await two.put('/kept/key', '1');
+    const { id } = await compare({
+      left: side(snapshot.id, '/kept/'),
+      right: side(ids.two, '/kept/'),
+    });
+    await expect(apply(ids.two, id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    expect(await stored(two, '/kept/')).toEqual({ '/kept/key': '1' });
   });
 
   it('recognises one cluster behind two connections, and never deletes a nested side', async () => {

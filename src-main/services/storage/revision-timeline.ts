@@ -15,7 +15,11 @@ export class RevisionTimeline {
 
   record(atMs: number, revision: number): void {
     const last = this.#recent.at(-1);
-    if (last !== undefined && atMs - last.atMs < RECENT_STEP_MS) return;
+    if (last !== undefined && revision < last.revision) {
+      // A restored or re-created cluster can keep its ID. Compacting or reverting to its former revisions loses data.
+      this.#old = [];
+      this.#recent = [];
+    } else if (last !== undefined && atMs - last.atMs < RECENT_STEP_MS) return;
     this.#recent.push({ atMs, revision });
     while (this.#recent.length > 0 && atMs - (this.#recent[0] as RevisionAt).atMs > RECENT_MS) {
       const aged = this.#recent.shift() as RevisionAt;

@@ -261,6 +261,13 @@ describe('the digest behind a snapshot', () => {
 });
 
 describe('the timeline of revisions', () => {
+  it('starts again if the revision decreases', () => {
+    const timeline = new RevisionTimeline();
+    for (const [hour, revision] of [2, 90, 5].entries())
+      timeline.record(hour * 3_600_000, revision);
+    expect(timeline.entries()).toEqual([{ atMs: 7_200_000, revision: 5 }]);
+  });
+
   it('is fine lately and coarse before', () => {
     const timeline = new RevisionTimeline();
     for (let second = 0; second <= 3_600; second++) timeline.record(second * 1_000, second);

@@ -98,6 +98,7 @@ async function run(): Promise<void> {
     {/if}
     {#if n > 0}<CommandLine command={commands} />{/if}
   {/if}
+  {#if plan.hasNewKeys}<Notice tone="warn">{w('revokeNewKeys')}</Notice>{/if}
   {#if plan.phase === 'failed'}
     <Notice tone="danger" testid="revoke-error">
       {plan.ranOnce

@@ -103,6 +103,7 @@ const en = {
 
   revokeTitle: { one: 'Revoke lease {id}', other: 'Revoke {n} leases' },
   revokeChecked: 'Checked just now. Nothing has been changed yet.',
+  revokeNewKeys: 'More keys were attached after the preview. Review the list and confirm again.',
   revokeChecking: 'Reading the attached keys',
   revokeRowDeletes: 'Deletes',
   revokeDeletes: '{keys}, in one revision per lease',
@@ -235,6 +236,7 @@ const zh: Translation<typeof en> = {
 
   revokeTitle: { one: '撤销租约 {id}', other: '撤销 {n} 个租约' },
   revokeChecked: '刚刚核对。尚未作任何改动。',
+  revokeNewKeys: '预览之后又绑定了新的键。请核对列表后再次确认。',
   revokeChecking: '正在读取绑定的键',
   revokeRowDeletes: '删除',
   revokeDeletes: '{keys}，每个租约产生一个新修订版本',

@@ -1,4 +1,5 @@
 import { asCallError } from '../../api/client.ts';
+import { displayBytes } from '../../lib/bytes.ts';
 
 /** The number of keys listed in the dialog. The rest are only counted. */
 export const SAMPLE_KEYS = 8;
@@ -29,6 +30,9 @@ export class RevokePlan {
   error = $state.raw<unknown>(null);
   /** Whether a revoke request has failed, as opposed to the preview. */
   ranOnce = $state(false);
+  /** Keys were attached after the preview, so nothing more was revoked and the preview was updated. */
+  hasNewKeys = $state(false);
+  #previewed: ReadonlySet<string> = new Set();
   readonly #port: RevokePort;
 
   constructor(ids: readonly string[], port: RevokePort) {
@@ -36,8 +40,12 @@ export class RevokePlan {
     this.#port = port;
   }
 
-  async check(): Promise<void> {
+  check(): Promise<void> {
     this.phase = 'checking';
+    return this.#preview();
+  }
+
+  async #preview(): Promise<void> {
     this.error = null;
     try {
       const found = await this.#readAll();
@@ -45,6 +53,7 @@ export class RevokePlan {
       this.goneCount += this.ids.length - living.length;
       this.ids = living;
       const keys = living.flatMap((id) => (found.get(id) ?? []).map((key) => ({ key, lease: id })));
+      this.#previewed = new Set(keys.map(({ key }) => displayBytes(key)));
       this.keyCount = keys.length;
       this.sample = keys.slice(0, SAMPLE_KEYS);
       this.phase = 'ready';
@@ -60,29 +69,24 @@ export class RevokePlan {
    */
   async run(): Promise<boolean> {
     if (this.phase !== 'ready' || this.ids.length === 0) return false;
-    this.phase = 'running';
-    try {
-      await this.#port.revoke([...this.ids]);
-      return true;
-    } catch (error) {
-      // A lease can expire between the preview and the revoke. That is not an error, so revoke the rest.
-      if (asCallError(error).code === 'NotFound') return this.#runRest();
-      this.ranOnce = true;
-      this.error = error;
-      this.phase = 'failed';
-      return false;
-    }
+    return this.#revoke(true);
   }
 
-  async #runRest(): Promise<boolean> {
-    await this.check();
-    if (this.error !== null) return false;
+  /** etcd has no conditional revoke, so the keys are read again immediately before it. */
+  async #revoke(mayRetry: boolean): Promise<boolean> {
+    const confirmed = this.#previewed;
+    this.phase = 'running';
+    await this.#preview();
+    this.hasNewKeys = [...this.#previewed].some((key) => !confirmed.has(key));
+    if (this.error !== null || this.hasNewKeys) return false;
     if (this.ids.length === 0) return true;
     this.phase = 'running';
     try {
       await this.#port.revoke([...this.ids]);
       return true;
     } catch (error) {
+      // A lease can expire between the preview and the revoke. That is not an error, so revoke the rest.
+      if (mayRetry && asCallError(error).code === 'NotFound') return this.#revoke(false);
       this.ranOnce = true;
       this.error = error;
       this.phase = 'failed';

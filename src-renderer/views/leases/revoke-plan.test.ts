@@ -57,7 +57,7 @@ test('a failure is shown and may be tried again', async () => {
   expect([plan.phase, plan.ranOnce]).toEqual(['failed', false]);
   leases.failure = null;
   await plan.check();
-  leases.failure = new Error('no leader');
+  leases.revoke = () => Promise.reject(new Error('no leader'));
   expect(await plan.run()).toBe(false);
   expect([plan.phase, plan.ranOnce]).toEqual(['failed', true]);
 });
@@ -67,4 +67,17 @@ test('nothing is left to revoke', async () => {
   await plan.check();
   expect([plan.ids.length, plan.goneCount]).toEqual([0, 1]);
   expect(await plan.run()).toBe(false);
+});
+
+test('revokes nothing if a key was attached after the preview, or the keys cannot be read again', async () => {
+  const leases = new Leases();
+  leases.living.set('a', 0);
+  const plan = new RevokePlan(['a'], leases);
+  await plan.check();
+  leases.living.set('a', 1);
+  expect(await plan.run()).toBe(false);
+  expect([plan.phase, plan.hasNewKeys, plan.keyCount]).toEqual(['ready', true, 1]);
+  leases.keys = () => Promise.reject(new Error('permission denied'));
+  expect(await plan.run()).toBe(false);
+  expect(leases.revoked).toEqual([]);
 });

@@ -50,7 +50,7 @@ export function listKeys(
       after = page.next;
       if (page.isPartial) code = EXIT_FAILURE;
     }
-    return code;
+    return endListing(code, flags, output);
   });
 }
 
@@ -87,6 +87,11 @@ async function listLevel(
     });
     if (!(await output.write(lines.join('')))) break;
   }
+  return endListing(code, flags, output);
+}
+
+async function endListing(code: number, { json }: ListFlags, output: Output): Promise<number> {
+  if (code !== EXIT_OK && json === true) await output.write(jsonLine({ isPartial: true }));
   return code;
 }
 

@@ -21,6 +21,7 @@ import { bytes, TestClient } from '../../src-main/services/testing/client.ts';
 import { ChildProcessLauncher, type Launcher } from '../../src-main/supervisor/launcher.ts';
 import { APP_BASE_PORT } from '../../src-main/supervisor/ports.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { builtNodes, requireBuild, tempDir } from './raftdeck.ts';
 
 requireBuild();
@@ -72,12 +73,13 @@ describe('experiments on the bundled node', () => {
 
   for (const experiment of EXPERIMENT_IDS) {
     const isLeft = EXPENSIVE.includes(experiment) && !OFTEN.includes(experiment);
-    it.concurrent(`${experiment} holds`, isLeft ? inFull : {}, async () => {
+    it.concurrent(`${experiment} holds`, isLeft ? inFull : {}, async ({ skip }) => {
+      const needsEtcd = experimentOf(experiment)?.own?.engine === 'etcd';
+      skip(needsEtcd && !has('etcd'), 'etcd was not found');
       const items = await run(experiment);
       expect(checks(items).filter(([, held]) => held !== true)).toEqual([]);
       expect(items.at(-2)).toMatchObject({ kind: 'cleanup', left: 0 });
       expect(items.at(-1)).toEqual({ kind: 'verdict', held: true });
-      const needsEtcd = experimentOf(experiment)?.own?.engine === 'etcd';
       const etcd = needsEtcd ? expect.stringMatching(/^3\./) : null;
       expect(items).toContainEqual({ kind: 'server', etcd });
       if (experiment === 'quorum-reads') expectCutOff(items);

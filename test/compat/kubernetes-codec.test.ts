@@ -21,7 +21,7 @@ import { withoutManagedFields } from '../../src-main/services/kubernetes-codec/o
 import { toYaml } from '../../src-main/services/kubernetes-codec/yaml.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.mjs';
 import { ROOT, removeDir, tempDir } from '../support/tools.ts';
 
 const EVERY_KIND = join(ROOT, 'src-main/services/kubernetes-codec/testing/every-kind.yaml');
@@ -190,7 +190,7 @@ describe.skipIf(!hasKubernetes || !has('etcd', 'etcdctl'))(
       );
       const args = ['--kubeconfig', kubernetes.kubeconfig, '--cache-dir', join(dir, 'cache')];
       const printed = execFileSync(
-        'kubectl',
+        programPath('kubectl'),
         [...args, 'get', names.join(), '-n', 'shop', '-o', 'yaml'],
         {
           encoding: 'utf8',

@@ -5,21 +5,21 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { etcdctl, onPath, startMember } from '../../../test/support/cluster.ts';
-import { condaProgram } from '../../../test/support/conda.mjs';
+import { etcdctl, startMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
+import { findProgram, has } from '../../../test/support/programs/find.mjs';
 import { said } from '../../hosts/cli/testing/in-process.ts';
 import { hasKubernetes, TestKubernetes } from '../../remote/testing/kubernetes.ts';
 import { TestServer } from '../../remote/testing/server.ts';
 import { contentOf, listEverything } from './testing/cluster-content.ts';
 
-const KUBECTL = condaProgram('kubectl', 'kubectl') ?? (onPath('kubectl') ? 'kubectl' : '');
-const CONTROLLERS = condaProgram('kubernetes', 'kube-controller-manager') ?? '';
+const KUBECTL = findProgram('kubectl') ?? '';
+const CONTROLLERS = findProgram('kube-controller-manager') ?? '';
 const SETTLED = { timeout: 90_000, interval: 500 };
 
 const SCHEMA = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties';
 
-it.skipIf(!hasKubernetes || KUBECTL === '' || CONTROLLERS === '')(
+it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-manager'))(
   'recovers a deleted namespace from a snapshot and from history',
   { ...inFull, timeout: 240_000 },
   async () => {

@@ -3,8 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { hasPostgres, TestPostgres } from '../../../../test/support/postgres.ts';
-import { postgresFolder } from '../../../../test/support/postgres-programs.mjs';
+import { hasPostgres, postgresProgram, TestPostgres } from '../../../../test/support/postgres.ts';
 import { removeDir, tempDir } from '../../../../test/support/tools.ts';
 import { freePorts } from '../../../base/testing/free-ports.ts';
 import { until } from '../../../base/testing/wait.ts';
@@ -13,7 +12,7 @@ import { Connections } from '../connections.ts';
 import { unusable } from '../errors.ts';
 import { getValue, nodeForTest, putKey } from '../testing/nodes.ts';
 
-const PSQL = process.env.RAFTDECK_TEST_PSQL ?? join(postgresFolder() ?? '', 'psql');
+const PSQL = process.env.RAFTDECK_TEST_PSQL ?? (hasPostgres ? postgresProgram('psql') : 'psql');
 const PASSWORD = "p@ss: w/rd'+#%é";
 const REPORT =
   "SELECT concat_ws(' ', current_user, current_database(), CASE WHEN inet_server_port() IS NULL THEN 'socket' " +

@@ -48,6 +48,52 @@ export const snapshotsMessage = defineMessages('snapshots', {
     en: 'the archive {path} contains no etcd snapshot',
     zh: '压缩包 {path} 中没有 etcd 快照',
   },
+  severalEntries: {
+    en: 'the archive {path} contains several databases: {entries}',
+    zh: '压缩包 {path} 中有多个数据库：{entries}',
+  },
+  noSuchEntry: {
+    en: 'the archive {path} has no database named {entry}, only {entries}',
+    zh: '压缩包 {path} 中没有名为 {entry} 的数据库，只有 {entries}',
+  },
+  entryHint: {
+    en: 'Unpack the one that you need, or choose it with --entry NAME.',
+    zh: '请解压所需的数据库，或用 --entry NAME 选择。',
+  },
+  noEntries: {
+    en: '{path} is not a zip or tar file, so it has no entry to choose',
+    zh: '{path} 不是 zip 或 tar 文件，没有可选择的条目',
+  },
+  inArchive: { en: '{entry} in {path}', zh: '{path} 中的 {entry}' },
+  packed: {
+    en: '{path} is packed in the {format} format, which Raftdeck cannot unpack here',
+    zh: '{path} 使用 {format} 格式打包，Raftdeck 无法在此解压',
+  },
+  packedHint: {
+    en: 'Unpack it with "{command}", and open the result.',
+    zh: '请用“{command}”解压，再打开解压后的文件。',
+  },
+  sqlite: {
+    en: '{path} is an SQLite database, as kine and k3s use, and not an etcd snapshot',
+    zh: '{path} 是 SQLite 数据库（kine 和 k3s 使用），不是 etcd 快照',
+  },
+  sqliteHint: {
+    en: 'Read it with sqlite3; the keys are in the table "kine".',
+    zh: '请用 sqlite3 读取，键位于“kine”表中。',
+  },
+  wal: {
+    en: '{path} is a write-ahead log of etcd, not a snapshot',
+    zh: '{path} 是 etcd 的预写日志，不是快照',
+  },
+  walHint: {
+    en: 'Open member/snap/db of the same data folder.',
+    zh: '请打开同一数据目录中的 member/snap/db。',
+  },
+  folder: { en: '{path} is a folder, not a file', zh: '{path} 是文件夹，不是文件' },
+  folderHint: {
+    en: 'Choose a snapshot in it. The database of an etcd data folder is member/snap/db.',
+    zh: '请选择其中的快照。etcd 数据目录的数据库是 member/snap/db。',
+  },
   cannotUnpack: { en: 'cannot unpack {path}: {cause}', zh: '无法解压 {path}：{cause}' },
   unpackHint: {
     en: 'Unpack it with another tool, and open the snapshot itself.',

@@ -1,3 +1,4 @@
+import { formatOf, HEAD_BYTES } from '../../src-main/contract/snapshots/formats.ts';
 /** Handlers for `dragover` that accept or reject dragged files. */
 
 export type Drag = Pick<DragEvent, 'defaultPrevented'> & {
@@ -23,16 +24,7 @@ export function refuseFiles(event: Drag): void {
   event.dataTransfer.dropEffect = 'none';
 }
 
-/** The offsets and bytes that identify bbolt, gzip, zip and tar. */
-const SNAPSHOT_SIGNATURES = [
-  [16, '\xed\xda\x0c\xed'],
-  [0, '\x1f\x8b'],
-  [0, 'PK\x03\x04'],
-  [257, 'ustar'],
-] as const;
-
-/** Returns true for an etcd database, and for an archive that may hold one. Rejects if the file cannot be read. */
+/** Returns true for an etcd database, and for a file that may hold one. Rejects if the file cannot be read. */
 export async function isSnapshotFile(file: Blob): Promise<boolean> {
-  const head = String.fromCharCode(...new Uint8Array(await file.slice(0, 512).arrayBuffer()));
-  return SNAPSHOT_SIGNATURES.some(([at, bytes]) => head.startsWith(bytes, at));
+  return formatOf(new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer())) !== null;
 }

@@ -46,11 +46,27 @@ describe.skipIf(!hasEtcd)('a snapshot file', () => {
       ...{ code: 0, stdout: 'old\n', stderr: '' },
     });
     const flipped = file('flipped', Buffer.concat([saved.subarray(0, -32), Buffer.alloc(32)]));
-    expect(await run('keys', 'list', '--deleted', '--snapshot', flipped)).toMatchObject({
-      stdout: '/app/gone\n',
+    expect(await run('keys', 'list', '--deleted', '--json', '--snapshot', flipped)).toMatchObject({
+      code: 3,
+      stdout: '{"key":"/app/gone","deletedRevision":5,"snapshotDamaged":true}\n',
       stderr: expect.stringContaining('checksum does not match. Keys may be missing'),
     });
     expect([existsSync(data), readdirSync(tmp)]).toEqual([false, []]);
+  });
+
+  test('overwrites keys only on request if it is damaged', inFull, async () => {
+    const { file, run } = await sandbox();
+    const corrupt = file(
+      'corrupt',
+      Buffer.from(saved.toString('latin1').replaceAll('new', 'bad'), 'latin1'),
+    );
+    const copy = async (...flags: string[]) => {
+      const sides = ['--snapshot', corrupt, '--to-endpoints', member.address];
+      const { code } = await run('keys', 'copy', '/app/a', '--overwrite', ...sides, ...flags);
+      return [code, `${(await member.client.get('/app/a')).kvs[0]?.value}`];
+    };
+    expect(await copy()).toEqual([1, 'new']);
+    expect(await copy('--allow-damaged')).toEqual([3, 'bad']);
   });
 
   test('leaves no cluster if it cannot be restored', inFull, async () => {

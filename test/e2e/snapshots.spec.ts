@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
+import { zipSync } from 'fflate';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
 import { removeDir, tempDir } from '../support/cluster.ts';
@@ -80,11 +81,20 @@ test(
     await page.getByTestId('snapshot-path').fill(path);
     await page.keyboard.press('Enter');
     await expect(page.getByTestId('snapshot-problem')).toContainText('no key can be read');
-    writeFileSync(path, bytes.subarray(0, -100_000));
+    const entries = {
+      'backups/production-eu-west/etcd-snapshot-2026-12-01.db': bytes,
+      'backups/production-eu-west/etcd-snapshot-2026-12-05.db': bytes.subarray(0, -100_000),
+    };
+    writeFileSync(path, zipSync(entries, { level: 0 }));
     await page.getByTestId('snapshot-submit').click();
+    await expect(page.getByTestId('snapshot-problem')).toContainText('several databases');
+    await screenshots(page, 'snapshot-entries');
+    await page.getByRole('listitem').filter({ hasText: '12-05' }).getByRole('button').click();
     await expect(page.getByTestId('snapshot-damage')).toContainText('truncated');
     await expect(page.getByTestId('snapshot-contents')).toContainText(/1,\d{3} readable/);
     await expect(page.getByTestId('cluster-health')).toHaveText('Damaged file');
+    await goTo(page, 'keys');
+    await expect(page.getByTestId('snapshot-damage')).toBeVisible();
     await screenshots(page, 'snapshot-truncated');
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-close-snapshot').click();

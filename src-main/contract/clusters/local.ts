@@ -43,6 +43,8 @@ export const localClusterInput = z
     throwAway: z.boolean().optional(),
     /** The absolute path of a snapshot to restore. */
     restoreFrom: z.string().min(1).max(4_096).optional(),
+    /** The database to restore, if `restoreFrom` is an archive with several. */
+    restoreEntry: z.string().min(1).max(4_096).optional(),
     /** Rejects a snapshot without a checksum with Conflict, so that the user can be asked first. */
     checkedOnly: z.boolean().optional(),
     start: z.boolean().default(true),

@@ -22,6 +22,8 @@ export interface SnapshotInfo {
   archive: ArchiveFormat | null;
   /** The name of the snapshot inside a zip or tar file. */
   archiveEntry?: string | null;
+  /** The other databases in the archive, and the packed files in it that could not be examined. */
+  otherEntries?: string[];
   /** The size of the database, after unpacking. */
   databaseBytes: number;
   revision: number;

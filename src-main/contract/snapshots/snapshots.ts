@@ -11,6 +11,8 @@ const openInput = z
   .object({
     /** An absolute path or, with `upload`, the name of the file. */
     path: z.string().min(1).max(4_096),
+    /** The database to open, if the file is an archive with several. */
+    entry: z.string().min(1).max(4_096).optional(),
     upload: z.object({ id: uploadId, modifiedMs: z.number().finite() }).strict().optional(),
     /** Waits until the checksum is verified. Otherwise that continues in the background. */
     verify: z.boolean().optional(),

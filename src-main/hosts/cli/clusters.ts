@@ -110,6 +110,7 @@ export interface CreateOptions extends CommonOptions {
   tls?: true;
   /** The absolute path of a snapshot to restore. */
   restoreFrom?: string;
+  entry?: string;
 }
 
 export async function createCluster(
@@ -117,14 +118,14 @@ export async function createCluster(
   options: CreateOptions,
   output: Output,
 ): Promise<number> {
-  const { nodes, basePort, start, restoreFrom, tls } = options;
+  const { nodes, basePort, start, restoreFrom, entry, tls } = options;
   const overview = await withDataFolder(options, async (client) => {
     const input = {
       name,
       nodes: nodes as CallInput<'clusters.createLocal'>['nodes'],
       start,
       ...(basePort === undefined ? {} : { basePort }),
-      ...(restoreFrom === undefined ? {} : { restoreFrom }),
+      ...(restoreFrom === undefined ? {} : { restoreFrom, ...(entry && { restoreEntry: entry }) }),
       ...(tls === true ? { secure: true } : {}),
     };
     const { id } = await client

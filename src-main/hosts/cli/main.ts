@@ -1,6 +1,7 @@
 import { CommanderError } from 'commander';
 import { BUNDLED_NODE_ENTRY } from '../../supervisor/launcher.ts';
 import { replaceWithNode } from '../../supervisor/node-runtime.ts';
+import { markable } from './marked-output.ts';
 import {
   EXIT_FAILURE,
   EXIT_OK,
@@ -22,11 +23,12 @@ export async function run(args: string[], output: Output = processOutput()): Pro
       process.exit(await runNode(args.slice(1)));
     }
     let exitCode = EXIT_OK;
-    const program = buildProgram(args, output, (code) => {
+    const marked = markable(output);
+    const program = buildProgram(args, marked.output, (code) => {
       exitCode = code;
     });
     await program.parseAsync(args, { from: 'user' });
-    return exitCode;
+    return marked.exitCode(exitCode);
   } catch (error) {
     // Commander has already printed its message. It exits with 0 only for help and the version.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;

@@ -7,7 +7,7 @@ import { openAppWindow } from '../browser/app-window.ts';
 import { connectToApp, runningAddress } from '../control/client.ts';
 import { type AppOptions, runApp } from './app.ts';
 import { hasDisplay } from './display.ts';
-import { openSnapshotFile } from './keys/snapshot.ts';
+import { openSnapshotFile, type SnapshotFlags } from './keys/snapshot.ts';
 import { EXIT_OK, type Output, printError } from './output.ts';
 
 const RETRY_MS = 200;
@@ -15,13 +15,13 @@ const RETRY_MS = 200;
 /** Shows the snapshot in the running app. If there is none, it starts the app and runs until that quits. */
 export async function openSnapshot(
   file: string,
-  options: AppOptions,
+  options: AppOptions & SnapshotFlags,
   output: Output,
 ): Promise<number> {
   const dataDir = options.dataDir ?? defaultDataDir();
   // A mistyped name must not start the app.
   await (await openFile(resolve(file))).close();
-  if (await showInApp(file, dataDir, output)) {
+  if (await showInApp(file, options, dataDir, output)) {
     const address = await runningAddress(dataDir);
     if (address !== null) output.out(`Raftdeck is at ${address.url}\n`);
     if (address !== null && hasDisplay(process.platform, process.env)) {
@@ -31,7 +31,7 @@ export async function openSnapshot(
   }
   let isRunning = true;
   const showOnceStarted = async () => {
-    while (isRunning && !(await showInApp(file, dataDir, output))) {
+    while (isRunning && !(await showInApp(file, options, dataDir, output))) {
       await sleep(RETRY_MS, systemClock);
     }
   };
@@ -42,12 +42,17 @@ export async function openSnapshot(
 }
 
 /** Returns false if no app with a window runs on the data folder. */
-async function showInApp(file: string, dataDir: string, output: Output): Promise<boolean> {
+async function showInApp(
+  file: string,
+  { entry }: SnapshotFlags,
+  dataDir: string,
+  output: Output,
+): Promise<boolean> {
   const client = await connectToApp(dataDir);
   if (client === null) return false;
   try {
     if ((await client.call('app.info', {})).host === 'cli') return false;
-    await openSnapshotFile(client, file, output, true);
+    await openSnapshotFile(client, { file, entry, show: true }, output);
     output.err(`Opened ${file} in Raftdeck.\n`);
     return true;
   } finally {

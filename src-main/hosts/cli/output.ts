@@ -13,6 +13,8 @@ export interface Output {
   err(text: string): void;
   /** Writes part of a long result, with backpressure. Resolves with false once the reader has gone. */
   write(data: string | Uint8Array): Promise<boolean>;
+  /** Marks the results as read from a damaged snapshot: in the exit code, and in each line if they are JSON lines. */
+  markDamaged?(isJsonLines: boolean): void;
 }
 
 export function processOutput(): Output {

@@ -20,6 +20,7 @@ import {
   TLS_HELP,
 } from './options.ts';
 import type { Output } from './output.ts';
+import { entryOption } from './program-open.ts';
 import type { RecoverOptions } from './recover.ts';
 import type { SecureOptions } from './security.ts';
 
@@ -143,6 +144,7 @@ function addMakers(clusters: Command, output: Output, report: Report): void {
     .description('create a cluster from a snapshot and start it')
     .argument('<file>', 'a snapshot from etcd or Raftdeck, also in a .gz, .zip or .tar.gz file')
     .argument('<name>', 'name of the new cluster')
+    .addOption(entryOption())
     .action(async (file: string, name: string, options: CreateOptions) => {
       const restoreFrom = resolve(file);
       report(await (await load()).createCluster(name, { ...options, restoreFrom }, output));

@@ -2,17 +2,28 @@
 import { type Command, Option } from 'commander';
 import { DATA_DIR_HELP, folder, nonEmpty } from './options.ts';
 import type { Output } from './output.ts';
+import { UsageError } from './output.ts';
 
 const FILE_HELP = "a snapshot or a member's database, also in a .gz, .zip or .tar.gz file";
+
+const DAMAGED_HELP = `
+With a damaged snapshot, the exit code is 3, and each line of --json has "snapshotDamaged":true.`;
+
+export function entryOption(): Option {
+  return new Option('--entry <name>', 'the database to read, if the archive has several').argParser(
+    nonEmpty,
+  );
+}
 
 export function addOpen(program: Command, output: Output, report: (code: number) => void): void {
   program
     .command('open')
     .description('open a snapshot in the app, read-only')
     .argument('<file>', FILE_HELP, nonEmpty)
+    .addOption(entryOption())
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .allowExcessArguments(false)
-    .action(async (file: string, options: { dataDir?: string }) => {
+    .action(async (file: string, options: { dataDir?: string; entry?: string }) => {
       const { openSnapshot } = await import('./open.ts');
       report(await openSnapshot(file, options, output));
     });
@@ -25,5 +36,14 @@ export function addSnapshotFlag(keys: Command, names: readonly string[]): void {
     if (hasFlag || !names.includes(command.name())) continue;
     const option = new Option('--snapshot <file>', `read ${FILE_HELP}`);
     command.addOption(option.argParser(nonEmpty).conflicts(['cluster', 'endpoints']));
+    command.addOption(entryOption()).addHelpText('after', DAMAGED_HELP);
+    if (command.options.some(({ long }) => long === '--overwrite')) {
+      command.option('--allow-damaged', 'let --overwrite use the values of a damaged snapshot');
+    }
+    command.hook('preAction', () => {
+      const { entry, snapshot } = command.opts();
+      if (entry === undefined || snapshot !== undefined) return;
+      throw new UsageError('--entry names a database in an archive', 'add --snapshot FILE');
+    });
   }
 }

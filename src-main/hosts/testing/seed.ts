@@ -3,10 +3,12 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
+import { formatOf, HEAD_BYTES } from '../../contract/snapshots/formats.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import { readKeyFile } from '../../services/keys/files/read-file.ts';
 import { readStaged } from '../../services/keys/files/staged-entries.ts';
-import { isBolt, MAGIC_END, openFile, readAt } from '../../services/snapshots/files.ts';
+import { verifyChecksum } from '../../services/snapshots/checksum.ts';
+import { openFile, readAt, unusable } from '../../services/snapshots/files.ts';
 import { isArchive, unpack } from '../../services/snapshots/unpack.ts';
 
 export interface Seed {
@@ -58,16 +60,23 @@ async function snapshotIn(
   path: string,
   folder: string,
 ): Promise<string | undefined> {
-  if (isBolt(await readAt(file, 0, MAGIC_END))) return path;
-  if (!(await isArchive(file))) return undefined;
+  const format = formatOf(await readAt(file, 0, HEAD_BYTES));
+  if (format === 'bolt') return path;
+  if (!(await isArchive(file, { path }))) return undefined;
   const unpacked = join(folder, 'seed.db');
   const target = await open(unpacked, 'wx+');
   try {
-    await unpack(file, target, { path, signal: new AbortController().signal });
+    const { isDamaged } = await unpack(file, target, {
+      path,
+      signal: new AbortController().signal,
+    });
+    if (isDamaged && !(await verifyChecksum(target, path))) throw unusable('damaged', path);
     return unpacked;
   } catch (error) {
     // An archive without a snapshot may be a compressed file of keys.
-    if (error instanceof CodedError && error.code === 'InvalidArgument') return undefined;
+    const isEmpty = (await target.stat()).size === 0;
+    if (isEmpty && error instanceof CodedError && error.code === 'InvalidArgument')
+      return undefined;
     throw error;
   } finally {
     await target.close();

@@ -97,11 +97,11 @@ export class LocalClusters {
   ): Promise<ClusterSummary> {
     return this.runTask(async () => {
       const settings = await newCluster(input, this.#context.engine);
-      const { restoreFrom: path, checkedOnly = false } = input;
+      const { restoreFrom: path, restoreEntry: entry, checkedOnly = false } = input;
       if (path !== undefined) {
         const { dataDir } = this.#context.registry;
         const { signal } = this.#closing;
-        settings.restoreFrom = await prepareRestore({ path, checkedOnly, dataDir, signal });
+        settings.restoreFrom = await prepareRestore({ path, entry, checkedOnly, dataDir, signal });
       }
       return this.#create({ ...settings, ...extra }, input.start);
     });

@@ -86,13 +86,13 @@ export class OpenedSnapshots {
 
   async #load(
     file: FileHandle,
-    { path, upload }: OpenInput,
+    { path, entry, upload }: OpenInput,
     signal: AbortSignal,
     onProgress: (progress: OpenProgress) => void,
   ): Promise<Opened> {
     const { size, mtimeMs } = await file.stat();
     const modifiedMs = upload?.modifiedMs ?? mtimeMs;
-    const identity = JSON.stringify([path, size, modifiedMs, upload?.id]);
+    const identity = JSON.stringify([path, size, modifiedMs, upload?.id, entry]);
     // The ids of other clusters have no underscore.
     const id = `snapshot_${createHash('sha256').update(identity).digest('hex').slice(0, 12)}`;
     if (this.#opened.get(id)?.crash !== undefined) await this.close(id);
@@ -103,7 +103,14 @@ export class OpenedSnapshots {
       throw failure('FailedPrecondition', message, snapshotsMessage('tooManyHint'));
     }
     const isPrivate = upload !== undefined;
-    const { server, info } = await loadSnapshot({ file, path, isPrivate, signal, onProgress });
+    const { server, info } = await loadSnapshot({
+      file,
+      path,
+      entry,
+      isPrivate,
+      signal,
+      onProgress,
+    });
     // The same file was opened twice concurrently.
     const first = this.#opened.get(id);
     if (first === undefined) return this.#add(id, { server, info: { ...info, modifiedMs } });

@@ -14,6 +14,7 @@ import { newSnapshotPath } from './cluster-clone.ts';
 
 export interface RestoreRequest {
   path: string;
+  entry: string | undefined;
   checkedOnly: boolean;
   /** An archive is unpacked into this folder, where `deleteUnusedSnapshots` finds it later. */
   dataDir: string;
@@ -28,10 +29,10 @@ export async function prepareRestore(request: RestoreRequest): Promise<string> {
   let restoreFrom = path;
   try {
     let isDamaged = false;
-    if (await isArchive(given)) {
+    if (await isArchive(given, request)) {
       restoreFrom = newSnapshotPath(dataDir);
       file = await open(restoreFrom, 'wx+', 0o600);
-      ({ isDamaged } = await unpack(given, file, { path, signal }));
+      ({ isDamaged } = await unpack(given, file, request));
     }
     const hasChecksum = await verifyChecksum(file, path);
     if (isDamaged && !hasChecksum) throw unusable('damaged', path);

@@ -1,10 +1,18 @@
 // Verifies the length and the trailing SHA-256 of a snapshot.
 import { createHash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
+import { formatOf } from '../../contract/snapshots/formats.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { snapshotsMessage } from '../../messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
-import { DIGEST_BYTES, isBolt, notASnapshot, PAGE_BYTES, readAt, unusable } from './files.ts';
+import {
+  DIGEST_BYTES,
+  foreignFormat,
+  notASnapshot,
+  PAGE_BYTES,
+  readAt,
+  unusable,
+} from './files.ts';
 
 /** Where the first meta page stores the size and number of pages. */
 const PAGE_SIZE_AT = 24;
@@ -15,7 +23,8 @@ const CHUNK_BYTES = 256 * 1024;
 export async function verifyChecksum(file: FileHandle, path: string): Promise<boolean> {
   const { size } = await file.stat();
   const head = await readAt(file, 0, PAGE_BYTES);
-  if (!isBolt(head)) throw notASnapshot(path);
+  const format = formatOf(head);
+  if (format !== 'bolt') throw format === null ? notASnapshot(path) : foreignFormat(path, format);
   const rest = size % PAGE_BYTES;
   const isComplete =
     head.length === PAGE_BYTES &&

@@ -3,21 +3,31 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { isAbsolute } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
 import { temporaryFolder } from '../../base/fs/temporary-file.ts';
+import type { Text } from '../../base/message.ts';
+import type { FileFormat } from '../../contract/snapshots/formats.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { snapshotsMessage } from '../../messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 
-/** bbolt's magic number, which follows the header of the first page. */
-const MAGIC = 0xed0cdaed;
-const MAGIC_AT = 16;
-export const MAGIC_END = MAGIC_AT + 4;
 /** Every page size is a multiple of this, so any remainder belongs to the checksum. */
 export const PAGE_BYTES = 512;
 export const DIGEST_BYTES = 32;
 
-export function isBolt(head: Buffer): boolean {
-  return head.length >= MAGIC_END && head.readUInt32LE(MAGIC_AT) === MAGIC;
-}
+/** A sparse file in a POSIX tar archive is recognised by its header, not by its content. */
+export type ForeignFormat = Exclude<FileFormat, 'bolt'> | 'sparse tar';
+
+const UNPACK_COMMANDS: Record<Exclude<ForeignFormat, 'sqlite' | 'wal'>, string> = {
+  gz: 'gunzip',
+  zip: 'unzip',
+  tar: 'tar -xf',
+  'sparse tar': 'tar -xf',
+  zstd: 'unzstd',
+  xz: 'unxz',
+  bzip2: 'bunzip2',
+  lz4: 'unlz4',
+  '7z': '7z x',
+  zlib: 'pigz -dz',
+};
 
 /** Opens a regular file for reading. Throws NotFound, InvalidArgument. */
 export async function openFile(path: string): Promise<FileHandle> {
@@ -26,8 +36,16 @@ export async function openFile(path: string): Promise<FileHandle> {
   const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0)).catch((error) => {
     throw failure('NotFound', clustersMessage('cannotRead', { path, cause: errorMessage(error) }));
   });
-  if ((await file.stat()).isFile()) return file;
+  const stats = await file.stat();
+  if (stats.isFile()) return file;
   await file.close();
+  if (stats.isDirectory()) {
+    throw failure(
+      'InvalidArgument',
+      snapshotsMessage('folder', { path }),
+      snapshotsMessage('folderHint'),
+    );
+  }
   throw failure('InvalidArgument', clustersMessage('notAFile', { path }));
 }
 
@@ -66,4 +84,17 @@ export function notASnapshot(path: string): Error {
 export function unusable(reason: 'truncated' | 'damaged', path: string): Error {
   const message = snapshotsMessage(reason, { path });
   return failure('InvalidArgument', message, snapshotsMessage('salvageHint'));
+}
+
+/** Returns an error that names the format and the next step. */
+export function foreignFormat(path: Text, format: ForeignFormat): Error {
+  if (format === 'sqlite' || format === 'wal') {
+    return failure(
+      'InvalidArgument',
+      snapshotsMessage(format, { path }),
+      snapshotsMessage(`${format}Hint`),
+    );
+  }
+  const hint = snapshotsMessage('packedHint', { command: UNPACK_COMMANDS[format] });
+  return failure('InvalidArgument', snapshotsMessage('packed', { path, format }), hint);
 }

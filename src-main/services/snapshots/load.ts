@@ -9,6 +9,8 @@ export interface LoadOptions {
   /** The caller closes it. */
   file: FileHandle;
   path: string;
+  /** The database to open, if the file is an archive with several. */
+  entry?: string | undefined;
   /** True if no other process can write to the file, so that it needs no private copy. */
   isPrivate: boolean;
   signal: AbortSignal;
@@ -22,7 +24,7 @@ export interface Loaded {
 
 /** Unpacks the file if it is an archive, and starts its server. A failure leaves no process and no file. */
 export async function loadSnapshot(options: LoadOptions): Promise<Loaded> {
-  const { file, path, isPrivate, signal } = options;
+  const { file, path, entry, isPrivate, signal } = options;
   const progress = (phase: OpenProgress['phase']) => (fraction: number) =>
     options.onProgress?.({ phase, fraction: Math.min(1, fraction) });
   const { size, mtimeMs } = await file.stat();
@@ -33,9 +35,14 @@ export async function loadSnapshot(options: LoadOptions): Promise<Loaded> {
   try {
     let unpacked: Unpacked | undefined;
     let files: { database: FileHandle; copy?: FileHandle } = { database: file };
-    if (await isArchive(file)) {
+    if (await isArchive(file, options)) {
       temporary = await temporaryFile();
-      unpacked = await unpack(file, temporary, { path, signal, onProgress: progress('unpacking') });
+      unpacked = await unpack(file, temporary, {
+        path,
+        entry,
+        signal,
+        onProgress: progress('unpacking'),
+      });
       files = { database: temporary };
     } else if (!isPrivate && size % PAGE_BYTES === 0) {
       // Without a checksum, this may be the database of a member that runs now or will run later.
@@ -52,6 +59,7 @@ export async function loadSnapshot(options: LoadOptions): Promise<Loaded> {
       ...{ path, fileBytes: size, modifiedMs: mtimeMs, ...contents },
       archive: unpacked?.format ?? null,
       archiveEntry: unpacked?.entry ?? null,
+      otherEntries: unpacked?.otherEntries ?? [],
       checksum: hasChecksum ? 'checking' : 'absent',
       damage: isDamaged ? { missingBytes, skipped } : null,
     };

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
-import { gzipSync } from 'node:zlib';
+import { deflateSync, gzipSync } from 'node:zlib';
 import { zipSync } from 'fflate';
 import { pack } from 'tar-stream';
 import { expect, test } from 'vitest';
@@ -24,7 +24,7 @@ async function unpacked(bytes: Uint8Array, options: Partial<UnpackOptions> = {})
   const [archive, target] = [await temporaryFile(), await temporaryFile()];
   try {
     await archive.writeFile(bytes);
-    expect(await isArchive(archive)).toBe(true);
+    expect(await isArchive(archive, { path: '/x' })).toBe(true);
     const signal = new AbortController().signal;
     const result = await unpack(archive, target, { path: '/x', signal, ...options });
     const written = await readAt(target, 0, 2 * DATABASE.length);
@@ -45,7 +45,13 @@ const ARCHIVES: [format: string, make: () => Uint8Array | Promise<Uint8Array>][]
 
 test.each(ARCHIVES)('finds the database in %s by its content', async (format, make) => {
   const entry = format === 'gz' ? null : 'backup/x';
-  expect(await unpacked(await make())).toEqual({ format, entry, isDamaged: false, share: 1 });
+  expect(await unpacked(await make())).toEqual({
+    format,
+    entry,
+    otherEntries: [],
+    isDamaged: false,
+    share: 1,
+  });
 });
 
 test.each(ARCHIVES)('keeps the readable part of a truncated %s', async (_, make) => {
@@ -76,4 +82,32 @@ test('rejects archives without a database, malformed or too large ones, and can 
   await expect(unpacked(padded, { signal: AbortSignal.abort() })).rejects.toMatchObject({
     name: 'AbortError',
   });
+});
+
+const SMALL = DATABASE.subarray(0, 7_000);
+const OTHER = Buffer.from(DATABASE.subarray(0, 9_000)).fill(1, 100);
+
+test.each([
+  ['tar', tar],
+  ['zip', async (files: Record<string, Buffer>) => zipSync(files)],
+])('never guesses between the databases of a %s file', async (_, make) => {
+  const two = await make({ 'a.db': OTHER, 'b.db.gz': gzipSync(SMALL) });
+  await expect(unpacked(two)).rejects.toThrow('several databases: "a.db", "b.db.gz"');
+  await expect(unpacked(two, { entry: 'c' })).rejects.toThrow('no database named c');
+  const chosen = { isDamaged: false, share: 0.01 };
+  expect(await unpacked(two, { entry: 'b.db.gz' })).toMatchObject(chosen);
+  const folder = { 'member/snap/05.snap.db': OTHER, 'member/snap/db': SMALL };
+  expect(await unpacked(await make(folder))).toMatchObject({
+    ...chosen,
+    otherEntries: ['member/snap/05.snap.db'],
+  });
+  await expect(unpacked(await make({ ...folder, 'n2/member/snap/db': OTHER }))).rejects.toThrow(
+    'several databases',
+  );
+});
+
+test('names a format that it cannot read, also inside an archive', async () => {
+  await expect(unpacked(deflateSync(SMALL))).rejects.toThrow('zlib format');
+  const sqlite = await tar({ 'state.db': Buffer.from('SQLite format 3\0') });
+  await expect(unpacked(sqlite)).rejects.toThrow('state.db in /x is an SQLite database');
 });

@@ -7,6 +7,7 @@ import Notice from '../../components/Notice.svelte';
 import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ReadOnlyOffer from '../connect/ReadOnlyOffer.svelte';
+import SnapshotNotice from '../snapshots/SnapshotNotice.svelte';
 import { identityMessages } from './identity-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
@@ -28,6 +29,7 @@ function dismiss(): void {
     {/snippet}
   </Notice>
 {/if}
+{#if cluster.snapshot !== undefined}<SnapshotNotice info={cluster.snapshot} />{/if}
 <ReadOnlyOffer {app} {cluster} />
 {#if cluster.wrongCluster !== undefined}
   <Notice tone="warn" testid="wrong-cluster">

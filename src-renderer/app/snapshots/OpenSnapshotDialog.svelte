@@ -1,10 +1,10 @@
 <script lang="ts">
 import { MAX_UNPACKED_GIB } from '../../../src-main/contract/snapshots/info.ts';
-import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Meter from '../../components/Meter.svelte';
 import Notice from '../../components/Notice.svelte';
+import SnapshotProblem from '../../components/SnapshotProblem.svelte';
 import TextField from '../../components/TextField.svelte';
 import { displayText } from '../../lib/bytes.ts';
 import { useMessages, useT } from '../../lib/context.ts';
@@ -89,9 +89,11 @@ function close(): void {
       submit();
     }}
   />
-  {#if problem !== null}
+  {#if problem?.kind === 'failed'}
+    <SnapshotProblem error={problem.error} testid="snapshot-problem" onchoose={(entry) => opener.openEntry(entry)} />
+  {:else if problem !== null}
     <Notice tone="danger" testid="snapshot-problem">
-      {problem.kind === 'failed' ? errorText(problem.error) : w(problem.kind, { name: displayText(problem.name) })}
+      {w(problem.kind, { name: displayText(problem.name) })}
     </Notice>
   {/if}
   {#snippet footer()}

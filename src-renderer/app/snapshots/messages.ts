@@ -18,6 +18,12 @@ const en = {
   progress: 'Progress',
   notASnapshot: '{name} is not an etcd snapshot or an archive. To import keys, drop it on Keys.',
   unreadable: 'Cannot read {name}. If it is in use or has changed, enter its path instead.',
+  truncated: 'This file is truncated: its last {size} are missing.',
+  damaged: 'This file is damaged: parts of it cannot be read.',
+  mismatch: 'This file is damaged: its checksum does not match.',
+  unreliable:
+    'Keys may be missing, values may be outdated or corrupt, and deleted keys may appear. Check each value before you restore it.',
+  otherEntries: 'Showing {entry}. The archive also contains {others}.',
   close: 'Close snapshot',
 } as const;
 
@@ -38,6 +44,11 @@ const zh: Translation<typeof en> = {
   progress: '进度',
   notASnapshot: '{name} 不是 etcd 快照或压缩包。如需导入键，请将它拖放到“键”页面。',
   unreadable: '无法读取 {name}。如果文件正在使用或已更改，请改为输入其路径。',
+  truncated: '此文件已被截断：缺少末尾的 {size}。',
+  damaged: '此文件已损坏：部分内容无法读取。',
+  mismatch: '此文件已损坏：校验和不匹配。',
+  unreliable: '键可能缺失，值可能已过时或损坏，已删除的键也可能出现。恢复前请检查每个值。',
+  otherEntries: '正在显示 {entry}。压缩包中还有 {others}。',
   close: '关闭快照',
 };
 

@@ -23,6 +23,8 @@ export class SnapshotOpener {
   problem = $state.raw<OpenProblem | null>(null);
   readonly #client: Pick<ContractClient, 'call' | 'open'>;
   readonly #onOpened: (cluster: ClusterSummary) => void;
+  /** The path or file that was opened last. */
+  #source: string | File = '';
   #controller = new AbortController();
 
   constructor(
@@ -33,13 +35,21 @@ export class SnapshotOpener {
     this.#onOpened = onOpened;
   }
 
-  openPath(path: string): void {
-    this.cancel();
-    this.#load({ path }, path.split(/[\\/]/).at(-1) ?? path);
+  /** Opens the last archive again, with one of its databases. */
+  openEntry(entry: string): void {
+    if (typeof this.#source === 'string') this.openPath(this.#source, { entry });
+    else void this.openFile(this.#source, { entry });
   }
 
-  async openFile(file: File): Promise<void> {
+  openPath(path: string, choice: { entry?: string } = {}): void {
     this.cancel();
+    this.#source = path;
+    this.#load({ ...choice, path }, path.split(/[\\/]/).at(-1) ?? path);
+  }
+
+  async openFile(file: File, choice: { entry?: string } = {}): Promise<void> {
+    this.cancel();
+    this.#source = file;
     const { signal } = this.#controller;
     const { name } = file;
     let id: string | undefined;
@@ -54,7 +64,7 @@ export class SnapshotOpener {
         ({ id } = await this.#client.call('snapshots.upload', id ? { id, bytes } : { bytes }));
       }
       if (signal.aborted || id === undefined) return;
-      this.#load({ path: name, upload: { id, modifiedMs: file.lastModified } }, name);
+      this.#load({ ...choice, path: name, upload: { id, modifiedMs: file.lastModified } }, name);
       id = undefined;
     } catch (error) {
       if (signal.aborted) return;

@@ -80,6 +80,8 @@ export const en = {
   'snapshot.open': 'Open snapshot…',
   'snapshot.kind': 'snapshot',
   'snapshot.frozen': 'Frozen',
+  'snapshot.severalEntries': 'This archive contains several databases.',
+  'snapshot.chooseEntry': 'Choose',
   'snapshot.damaged': 'Damaged file',
   'cluster.remote': 'remote',
   'cluster.up': '{up} of {n} up',

@@ -78,6 +78,8 @@ export const zh: Translation<typeof en> = {
   'snapshot.open': '打开快照…',
   'snapshot.kind': '快照',
   'snapshot.frozen': '已冻结',
+  'snapshot.severalEntries': '此压缩包中有多个数据库。',
+  'snapshot.chooseEntry': '选择',
   'snapshot.damaged': '文件已损坏',
   'cluster.remote': '远程',
   'cluster.up': '{up}/{n} 在线',

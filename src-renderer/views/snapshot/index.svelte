@@ -1,6 +1,5 @@
 <!-- The overview of an opened snapshot. -->
 <script lang="ts">
-import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
 import { ContractCallError, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
@@ -9,7 +8,7 @@ import Notice from '../../components/Notice.svelte';
 import { displayText } from '../../lib/bytes.ts';
 import { inShell } from '../../lib/code/command.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatDateTime, formatInteger, joinSentences } from '../../lib/format.ts';
+import { formatBytes, formatDateTime, formatInteger } from '../../lib/format.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import { snapshotMessages } from './messages.ts';
 
@@ -18,11 +17,6 @@ const app = useApp();
 const w = useMessages(snapshotMessages);
 
 const info = $derived(cluster.snapshot);
-const missingBytes = $derived(info?.damage?.missingBytes ?? 0);
-const damage = $derived.by(() => {
-  if (missingBytes > 0) return w('truncated', { size: formatBytes(missingBytes) });
-  return w(info?.damage ? 'damaged' : 'mismatch');
-});
 </script>
 
 {#if info !== undefined}
@@ -43,8 +37,6 @@ const damage = $derived.by(() => {
           <Button size="sm" onclick={() => app.openSnapshot()}>{w('reopen')}</Button>
         {/snippet}
       </Notice>
-    {:else if isUnreliable(info)}
-      <Notice tone="warn" testid="snapshot-damage">{joinSentences(damage, w('unreliable'))}</Notice>
     {/if}
     <div class="body">
       <section aria-labelledby="snapshot-recover">
@@ -108,7 +100,7 @@ const damage = $derived.by(() => {
           </dd>
           <dt>{w('checksum')}</dt>
           <dd class:t-danger={info.checksum === 'mismatch'} data-testid="snapshot-checksum">
-            {w(missingBytes > 0 ? 'checksum_lost' : `checksum_${info.checksum}`)}
+            {w(info.damage?.missingBytes ? 'checksum_lost' : `checksum_${info.checksum}`)}
           </dd>
         </dl>
       </section>

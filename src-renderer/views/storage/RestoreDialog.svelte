@@ -1,7 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
+import type { ContractClient } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
@@ -9,6 +9,7 @@ import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
+import SnapshotProblem from '../../components/SnapshotProblem.svelte';
 import TextField from '../../components/TextField.svelte';
 import { inShell } from '../../lib/code/command.ts';
 import { operands } from '../../lib/code/etcdctl.ts';
@@ -55,7 +56,7 @@ async function submit(): Promise<void> {
   <TextField
     bind:value={form.file}
     label={w('restoreFile')}
-    hint={w('restoreFileHint')}
+    hint={form.entry ?? w('restoreFileHint')}
     mono
     testid="restore-file"
   />
@@ -92,7 +93,7 @@ async function submit(): Promise<void> {
     <Checkbox bind:checked={form.consent} testid="restore-consent">{w('restoreConsent')}</Checkbox>
   {/if}
   {#if form.error !== null}
-    <Notice tone="danger" testid="restore-error">{errorText(form.error)}</Notice>
+    <SnapshotProblem error={form.error} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
   {/if}
   {#snippet footer()}
     <CancelButton running={form.running} {onclose} />

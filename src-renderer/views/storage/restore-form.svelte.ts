@@ -19,12 +19,18 @@ export class RestoreForm {
   consent = $state(false);
   /** The path of a file that was found to have no checksum. */
   #unchecked = $state<string | null>(null);
+  /** The database that the user chose from an archive with several. */
+  #chosen = $state.raw<{ file: string; entry: string } | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
 
   constructor(client: Pick<ContractClient, 'call'>, clusterName: string) {
     this.#client = client;
     this.name = `${clusterName}-restored`.slice(0, MAX_CLUSTER_NAME_CHARS);
   }
+
+  readonly entry: string | null = $derived.by(() =>
+    this.#chosen?.file === this.file.trim() ? this.#chosen.entry : null,
+  );
 
   readonly isUnchecked = $derived(this.#unchecked === this.file.trim());
 
@@ -37,6 +43,11 @@ export class RestoreForm {
     return this.isUnchecked && !this.consent ? 'restoreNoConsent' : null;
   });
 
+  choose(entry: string): void {
+    this.#chosen = { file: this.file.trim(), entry };
+    this.error = null;
+  }
+
   /** Returns the new cluster, or null if the restore failed (see `error`) or needs the user's consent. */
   async submit(): Promise<ClusterSummary | null> {
     if (this.running || this.problem !== null) return null;
@@ -48,6 +59,7 @@ export class RestoreForm {
         name: this.name.trim(),
         nodes: Number(this.nodes) as 1 | 3 | 5,
         restoreFrom: file,
+        ...(this.entry !== null && { restoreEntry: this.entry }),
         checkedOnly: !(this.isUnchecked && this.consent),
       });
     } catch (error) {
@@ -56,6 +68,7 @@ export class RestoreForm {
         this.consent = false;
       } else {
         this.error = error;
+        this.#chosen = null;
       }
       return null;
     } finally {

@@ -32,10 +32,14 @@ import {
 import { withReadableKeys } from './readable-keys.ts';
 import { separateAccess } from './saved-access.ts';
 import { clusterAt, isAnySaved, onlyCluster } from './saved-clusters.ts';
-import { withSnapshot } from './snapshot.ts';
+import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
 import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
 
-export interface ClusterFlags extends OwnConnectionOptions, AddressFlags, StoreFlags {
+export interface ClusterFlags
+  extends OwnConnectionOptions,
+    AddressFlags,
+    SnapshotFlags,
+    StoreFlags {
   /** Id or name. */
   cluster?: string;
   /** A snapshot file to read instead of a cluster. */
@@ -78,7 +82,7 @@ export async function withCluster<T>(
 ): Promise<T> {
   // Deprecation warnings about bundled packages are of no use to the user.
   process.noDeprecation = true;
-  if (flags.snapshot !== undefined) return withSnapshot(flags.snapshot, output, work);
+  if (flags.snapshot !== undefined) return withSnapshot(flags.snapshot, flags, output, work);
   const command = { flags, output, work };
   if (flags.endpoints !== undefined && productOf(flags.endpoints) !== undefined) {
     const access = storeAccess(flags.endpoints, flags);

@@ -1,5 +1,9 @@
 /** Runs a reading command on a snapshot file, in a private app that leaves nothing behind. */
 import { resolve } from 'node:path';
+import { CodedError } from '../../../base/errors.ts';
+import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
+import type { ContractErrorCode } from '../../../contract/errors.ts';
+import { shownName } from '../../../contract/escapes.ts';
 import { isUnreliable, type SnapshotInfo } from '../../../contract/snapshots/info.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder } from '../data-folder.ts';
@@ -7,34 +11,73 @@ import { shellQuote } from '../environment.ts';
 import type { Output } from '../output.ts';
 import { inTemporaryFolder } from './own-connection.ts';
 
+export interface SnapshotFlags {
+  /** The database to read, if the snapshot is an archive with several. */
+  entry?: string | undefined;
+  allowDamaged?: true;
+}
+
+/** The flags of a command that decide how it treats a damaged snapshot. */
+interface CommandFlags extends SnapshotFlags {
+  json?: boolean;
+  format?: string;
+  overwrite?: boolean;
+  dryRun?: boolean | undefined;
+}
+
 export function withSnapshot<T>(
   file: string,
+  flags: CommandFlags,
   output: Output,
   work: (target: { client: ContractClient; clusterId: string; again: string }) => Promise<T>,
 ): Promise<T> {
   return inTemporaryFolder((dataDir) =>
     withDataFolder({ dataDir, keepsSecrets: false }, async (client) => {
-      const clusterId = await openSnapshotFile(client, file, output);
-      return work({ client, clusterId, again: ` --snapshot ${shellQuote(file)}` });
+      const { entry, format = 'jsonl' } = flags;
+      const isJsonLines = flags.json === true && format === 'jsonl';
+      const { id, snapshot } = await openSnapshotFile(client, { file, entry, isJsonLines }, output);
+      if (isUnreliable(snapshot) && flags.overwrite && !flags.dryRun && !flags.allowDamaged) {
+        const message = `${file} is damaged, so its values cannot safely replace existing ones`;
+        const hint =
+          'omit --overwrite to copy only missing keys, or check the values with keys diff and add --allow-damaged';
+        throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+      }
+      const chosen = entry === undefined ? '' : ` --entry ${shellQuote(entry)}`;
+      return work({ client, clusterId: id, again: ` --snapshot ${shellQuote(file)}${chosen}` });
     }),
   );
 }
 
-/** Opens and verifies a snapshot in the client's app, prints any warning about it, and returns its cluster id. */
+interface OpenRequest {
+  file: string;
+  entry: string | undefined;
+  show?: boolean;
+  isJsonLines?: boolean;
+}
+
+/** Opens and verifies a snapshot in the client's app, and reports any warning about it. */
 export async function openSnapshotFile(
   client: ContractClient,
-  file: string,
+  { file, entry, show = false, isJsonLines = false }: OpenRequest,
   output: Output,
-  show = false,
-): Promise<string> {
-  const input = { path: resolve(file), verify: true, show };
-  const { id, snapshot } = await client.call('snapshots.open', input);
+): Promise<ClusterSummary> {
+  const input = { path: resolve(file), verify: true, show, ...(entry && { entry }) };
+  const opened = await client.call('snapshots.open', input);
+  const { snapshot } = opened;
+  if (entry === undefined && snapshot?.otherEntries?.length) {
+    const others = snapshot.otherEntries.join(', ');
+    output.err(
+      `${shownName(`Reading ${snapshot.archiveEntry}. ${file} also contains ${others}.`)}\n`,
+    );
+  }
+  // The app shows the damage itself, and its exit code is not about the file.
+  if (isUnreliable(snapshot) && !show) output.markDamaged?.(isJsonLines);
   const problem = snapshot === undefined ? null : problemOf(snapshot);
   const effect = isUnreliable(snapshot)
     ? 'Keys may be missing, values may be outdated or corrupt, and deleted keys may appear.'
     : 'Its integrity cannot be verified.';
   if (problem !== null) output.err(`Warning: ${file} ${problem}. ${effect}\n`);
-  return id;
+  return opened;
 }
 
 function problemOf({ damage, checksum }: SnapshotInfo): string | null {

@@ -1,0 +1,53 @@
+<!-- Shows why a snapshot cannot be read. For an archive with several databases, it offers them instead. -->
+<script lang="ts">
+import { ContractCallError, errorText } from '../api/client.ts';
+import { displayText } from '../lib/bytes.ts';
+import { useT } from '../lib/context.ts';
+import Button from './Button.svelte';
+import Notice from './Notice.svelte';
+
+interface Props {
+  error: unknown;
+  testid: string;
+  onchoose: (entry: string) => void;
+}
+
+const { error, testid, onchoose }: Props = $props();
+const t = useT();
+
+const entries = $derived.by(() => {
+  const ref = error instanceof ContractCallError ? error.refs.messageRef : undefined;
+  const list = ref?.id.startsWith('snapshots.') ? ref.params?.entries : undefined;
+  return typeof list === 'string' ? (JSON.parse(`[${list}]`) as string[]) : [];
+});
+</script>
+
+{#if entries.length === 0}
+  <Notice tone="danger" {testid}>{errorText(error)}</Notice>
+{:else}
+  <Notice tone="warn" {testid}>{t('snapshot.severalEntries')}</Notice>
+  <ul>
+    {#each entries as entry}
+      <li>
+        <span class="mono sm">{displayText(entry)}</span>
+        <Button size="sm" onclick={() => onchoose(entry)}>{t('snapshot.chooseEntry')}</Button>
+      </li>
+    {/each}
+  </ul>
+{/if}
+
+<style>
+  ul {
+    display: grid;
+    gap: var(--s-2);
+    margin: 0;
+    padding: 0;
+  }
+  li {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: center;
+    gap: var(--s-3);
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Metrics } from '../../src-main/services/shared/prometheus-text.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { compatSuite } from './support/compat.ts';
 import { etcdctl } from './support/etcdctl.ts';
 import { failure } from './support/grpc.ts';
@@ -18,19 +19,23 @@ compatSuite(
   'counted events',
   ['--metrics', 'extensive'],
   (compat) => {
-    compat('leases that are granted, renewed, revoked and expire', async (target) => {
-      const { clients } = target;
-      for (const id of [1n, 2n, 3n]) await clients.grant(id, 600);
-      await etcdctl(target, ['lease', 'keep-alive', '--once', '1']);
-      await clients.revoke(2n);
-      await failure(clients.revoke(2n));
-      await clients.grant(4n, 1);
-      await eventually(target, 'etcd_debugging_server_lease_expired_total').toBe(1);
-      const counts = ['granted', 'renewed', 'revoked'].map((what) =>
-        metric(target, `etcd_debugging_lease_${what}_total`),
-      );
-      expect(await Promise.all(counts)).toEqual([4, 1, 2]);
-    });
+    compat(
+      'leases that are granted, renewed, revoked and expire',
+      async (target) => {
+        const { clients } = target;
+        for (const id of [1n, 2n, 3n]) await clients.grant(id, 600);
+        await etcdctl(target, ['lease', 'keep-alive', '--once', '1']);
+        await clients.revoke(2n);
+        await failure(clients.revoke(2n));
+        await clients.grant(4n, 1);
+        await eventually(target, 'etcd_debugging_server_lease_expired_total').toBe(1);
+        const counts = ['granted', 'renewed', 'revoked'].map((what) =>
+          metric(target, `etcd_debugging_lease_${what}_total`),
+        );
+        expect(await Promise.all(counts)).toEqual([4, 1, 2]);
+      },
+      { skip: !has('etcdctl') },
+    );
 
     compat('the durations of calls, with their labels and buckets', async (target) => {
       await target.clients.set('a', '1');

@@ -8,6 +8,7 @@ import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { ROOT, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { has } from '../support/programs/find.mjs';
 import { canLaunch, launchApp, type RunningApp } from './hosts.ts';
 import { createDev, SharedApp } from './shared-app.ts';
 
@@ -207,12 +208,14 @@ export async function endpoints(page: Page): Promise<string[]> {
 
 /** Runs a copied command with `raftdeck` on PATH and returns its output. Throws with its stderr if it fails. */
 export function inShell(line: string, cwd: string = ROOT): string {
+  test.skip(line.includes('etcdctl ') && !has('etcdctl'), 'etcdctl was not found');
   const env = { ...process.env, PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` };
   return execFileSync('bash', ['-c', line], { encoding: 'utf8', cwd, env });
 }
 
 /** Runs a copied program and returns its output. The file is inside the project so that its imports resolve. */
 export function asProgram(source: string, name: string, cwd: string = ROOT): string {
+  test.skip(line.includes('etcdctl ') && !has('etcdctl'), 'etcdctl was not found');
   const folder = join(ROOT, 'test-output');
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `${name}-${process.pid}.mjs`);

@@ -1,6 +1,5 @@
 import type { Page } from '@playwright/test';
 import type { Etcd3 } from 'etcd3';
-import { has } from '../support/programs/find.mjs';
 import { stumbles } from './a11y.ts';
 import {
   asProgram,
@@ -96,7 +95,6 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
 
 /** Tests ranges, selection by keyboard and mouse, and row actions. */
 async function workOnRows(page: Page, client: Etcd3): Promise<void> {
-  test.skip(!has('etcdctl'), 'etcdctl was not found');
   const rows = page.getByTestId('key-row');
   const marked = page.getByTestId('keys-marked');
   await client.delete().all();

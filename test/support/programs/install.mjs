@@ -15,6 +15,8 @@ const TIMEOUT_MS = 300_000;
 const run = (program, args, env) =>
   promisify(execFile)(program, args, { env: { ...process.env, ...env }, timeout: TIMEOUT_MS });
 
+const userFile = (name) => [join(homedir(), name)].find(existsSync);
+
 export async function installFromConda(folder, spec) {
   const bin = inCache(folder, 'bin');
   // micromamba writes this file last.
@@ -34,8 +36,8 @@ export async function installFromConda(folder, spec) {
       XDG_CACHE_HOME: home,
       MAMBA_ROOT_PREFIX: home,
       CONDA_PKGS_DIRS: join(home, 'pkgs'),
-      CONDARC: process.env.CONDARC ?? join(homedir(), '.condarc'),
-      MAMBARC: process.env.MAMBARC ?? join(homedir(), '.mambarc'),
+      CONDARC: process.env.CONDARC ?? userFile('.condarc'),
+      MAMBARC: process.env.MAMBARC ?? userFile('.mambarc'),
     },
   );
   return bin;

@@ -306,9 +306,9 @@ describe.skipIf(!hasPostgres)('a connection string', () => {
 
   for (const one of CASES) {
     const [text, outcome, { since = 0 } = {}] = one;
-    test(`means what it means to psql: ${titleOf(one)}`, async () => {
+    test(`means what it means to psql: ${titleOf(one)}`, async ({ skip }) => {
       await expectOutcome(one);
-      if (version < since) return;
+      skip(version < since, `the comparison needs psql ${since}`);
       const psql = spawnSync(PSQL, ['-XAtw', '-d', fill(text), '-c', REPORT], { encoding: 'utf8' });
       expect([psql.status, psql.stdout.trim()], psql.stderr).toEqual(
         typeof outcome === 'string' ? [0, outcome] : [2, ''],

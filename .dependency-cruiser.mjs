@@ -20,7 +20,11 @@ const FOLDERS = [
   ['src-main/start/', main('start/', 'node/main.ts'), ['node:*']],
   ['src-main/contract/', main('contract/'), ['zod']],
 
-  ['src-main/node/', [...NODE, ...main('certificates/')], ['node:*', 'commander', 'pino', 'yaml']],
+  [
+    'src-main/node/',
+    [...NODE, ...main('certificates/'), 'package.json'],
+    ['node:*', 'commander', 'pino', 'yaml'],
+  ],
   ['src-main/node/api/', NODE, ['node:*']],
   ['src-main/node/auth/', NODE, ['node:*', 'jose']],
   ['src-main/node/config/', NODE, ['node:*', 'commander', 'yaml', '@bufbuild/protobuf']],

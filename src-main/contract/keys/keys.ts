@@ -32,6 +32,8 @@ export const KEY_CALLS = {
       revision: revision.optional(),
       /** Lets the first page return before all keys are counted, in which case `count` is null. */
       mayCountLater: z.boolean().optional(),
+      /** Lets `lease` be null where reading it would make the server load every value, as on etcd 3.7. */
+      mayOmitLeases: z.boolean().optional(),
     }),
     output: gives<KeyPage>(),
     effect: 'read',

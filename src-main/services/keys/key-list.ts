@@ -28,7 +28,10 @@ export async function listKeys(
     skip === 0 ? { key, left: 0 } : await seekOffset(etcd, { key, end, revision }, skip, options);
   const isFirst = input.after === undefined && skip === 0;
   const firstUntil = isFirst && input.mayCountLater ? endWithin(ends.after(key), end) : undefined;
-  const reachBytes = isFirst && firstUntil === undefined ? undefined : ROW_REACH_BYTES;
+  const reachBytes =
+    isFirst && firstUntil === undefined
+      ? undefined
+      : (ends.reachBytesAt(position.key) ?? ROW_REACH_BYTES);
   const cursor = new RangeCursor((request) => etcd.range({ ...request, keysOnly: true }, options), {
     key: position.key,
     end,
@@ -43,13 +46,17 @@ export async function listKeys(
     const wanted = left + limit - rows.length;
     const kvs = await cursor.read(Math.min(chunkRows, wanted));
     const { revision: at } = cursor;
-    const wantedKvs = await withLeases(etcd, kvs.slice(left), { revision: at }, options);
+    const shown = kvs.slice(left);
+    const wantedKvs = input.mayOmitLeases
+      ? shown
+      : await withLeases(etcd, shown, { revision: at }, options);
     for (const kv of wantedKvs) rows.push(toRow(kv, null));
     left = Math.max(0, left - kvs.length);
     if (kvs.length > 0) chunkRows = rowsPerChunk(kvs);
   }
   const next = cursor.hasEnded ? null : (rows.at(-1)?.key ?? null);
   if (isFirst && next !== null) ends.learn(key, successor(next), rows.length);
+  if (next !== null) ends.learnContinuation(successor(next), cursor.sharedBytes);
   const count = isFirst && next === null ? rows.length : cursor.count;
   return { rows, count, revision: cursor.revision, next };
 }

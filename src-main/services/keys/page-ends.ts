@@ -1,7 +1,7 @@
 /**
  * Remembers where the first page of each listing ended. etcd counts all keys of the range for every response, which
  * takes a quarter of a second for a million keys. Requesting only the keys before the remembered end is fast. If that
- * end is out of date, the listing continues from there.
+ * end is out of date, the listing continues from there. For later pages, it remembers how wide the last request was.
  */
 import { compareBytes } from '../../base/bytes.ts';
 
@@ -17,6 +17,18 @@ interface FirstPage {
 
 export class PageEnds {
   #pages: FirstPage[] = [];
+  #continuations: { from: Buffer; reachBytes: number }[] = [];
+
+  /** Records the cursor's prefix length for the page that will start at `from`. */
+  learnContinuation(from: Buffer, sharedBytes: number): void {
+    const reachBytes = Math.max(0, from.length - sharedBytes);
+    this.#continuations = [{ from, reachBytes }, ...this.#continuations].slice(0, MAX_ENDS);
+  }
+
+  /** Returns the cursor's `reachBytes` for a page that continues a recent one. */
+  reachBytesAt(from: Buffer): number | undefined {
+    return this.#continuations.find((known) => known.from.equals(from))?.reachBytes;
+  }
 
   /**
    * Records where the first rows of a listing from `from` ended. A result with fewer rows than the recorded one is

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { prefixEnd } from '../../base/bytes.ts';
 import { KeyValue } from '../../proto/etcd/kv.ts';
@@ -189,4 +190,29 @@ it('crosses from folder to folder without having everything counted', async () =
   // Keys are visited once for the count, and about twice while the folders are read.
   expect(keys.visited).toBeLessThan(6 * keys.all.length);
   expect(keys.requests).toBeLessThan(200);
+});
+
+const hashOf = (i: number, encoding: 'hex' | 'base64url') =>
+  createHash('md5').update(String(i)).digest(encoding);
+
+describe.each<[string, (i: number) => string]>([
+  ['random IDs in one folder', (i) => `/sessions/${hashOf(i, 'hex')}`],
+  ['random IDs after a common name', (i) => `/jobs/nightly-report-${hashOf(i, 'base64url')}`],
+  ['numbers before a common suffix', (i) => `/users/${i}-profile-settings`],
+  ['a folder for each random ID', (i) => `/hosts/${hashOf(i >> 1, 'hex')}/status/${i % 2}`],
+  ['large folders', (i) => `/registry/pods/team-${i % 20}/web-7d9f8c6b5-${i}`],
+])('with %s', (_, keyOf) => {
+  it('makes the server count each key only a few times in a scan or a listing', async () => {
+    const keys = new Keys(Array.from({ length: 60_000 }, (_, i) => keyOf(i)));
+    const cursor = new RangeCursor(keys.range, { key: FIRST, end: NO_END, revision: 1 });
+    while (!cursor.hasEnded) await cursor.read(2_000);
+    expect(keys.visited).toBeLessThan(9 * keys.all.length);
+    keys.visited = 0;
+    const ends = new PageEnds();
+    const page = { clusterId: 'c', prefix: Buffer.alloc(0), skip: 0, limit: 2_000, revision: 1 };
+    for (let after: Uint8Array | null | undefined; after !== null; ) {
+      after = (await listKeys(keys, { ...page, after }, {}, ends)).next;
+    }
+    expect(keys.visited).toBeLessThan(9 * keys.all.length);
+  });
 });

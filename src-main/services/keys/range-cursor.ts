@@ -13,6 +13,9 @@ const FEW_KEYS = 10_000;
 /** Number of trailing bytes in which the keys of the next request may differ. */
 export const ROW_REACH_BYTES = 4;
 
+/** This many empty responses may be gaps in the alphabet of the names, such as between 9 and a. */
+const SMALL_STEPS = 2;
+
 /** The common folder separators. */
 const SEPARATORS = new Set(Buffer.from('/:.|'));
 
@@ -74,6 +77,11 @@ export class RangeCursor {
     return this.#key;
   }
 
+  /** The length of the prefix that the keys of the next request share. */
+  get sharedBytes(): number {
+    return this.#shared;
+  }
+
   /** Returns up to `limit` keys, and an empty list only at the end. It can be called again after a failure. */
   async read(limit: number): Promise<readonly KeyValue[]> {
     while (!this.hasEnded) {
@@ -98,7 +106,7 @@ export class RangeCursor {
       else this.#goPast(bound, page.kvs.length / limit);
       if (last === undefined) continue;
       // The server had to count too many keys, so narrow the next request.
-      if (page.count > FEW_KEYS) this.#shared = Math.max(0, this.#key.length - ROW_REACH_BYTES);
+      if (page.count > FEW_KEYS) this.#shared = narrowedBytes(page.kvs, last);
       return page.kvs;
     }
     return [];
@@ -127,21 +135,30 @@ export class RangeCursor {
   }
 
   /**
-   * Moves past an exhausted bound, and widens the next request if this one found few keys: first to the folder, then
-   * byte by byte, because widening too far makes the server count everything.
+   * Moves past an exhausted bound, and widens the next request if this one found few keys: byte by byte, because
+   * widening too far makes the server count everything, and to the whole folder after repeated empty responses.
    */
   #goPast(bound: Buffer, filled: number): void {
     this.#key = bound;
     if (filled === 0) {
       this.#empty += 1;
       const step = Math.ceil(this.#empty / 2);
-      this.#shared = this.#shared > this.#folder ? this.#folder : this.#shared - step;
+      const leavesName = this.#empty > SMALL_STEPS && this.#shared > this.#folder;
+      this.#shared = leavesName ? this.#folder : this.#shared - step;
+      if (leavesName) this.#empty = 0;
     } else {
       this.#empty = 0;
       if (filled < 0.25) this.#shared -= 1;
     }
     this.#shared = Math.max(0, Math.min(this.#shared, bound.length));
   }
+}
+
+/** Returns the length of a prefix that about one page of keys shares, judging by the second half of this page. */
+function narrowedBytes(rows: readonly KeyValue[], last: Buffer): number {
+  const middle = rows[(rows.length - 1) >> 1]?.key ?? last;
+  const differsAt = last.findIndex((byte, i) => byte !== middle[i]);
+  return differsAt < 0 ? Math.max(0, last.length - ROW_REACH_BYTES) : differsAt + 1;
 }
 
 /** Returns the length of the folder that contains a key, without its separator. */

@@ -13,6 +13,9 @@ import { pathIn } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
 import { hasCode, type KeyRange, readableRanges } from './readable-ranges.ts';
 
+/** etcd counts the rest of the store for every request, so small resources share a request. */
+const RESOURCE_ROWS = 2_000;
+
 export interface StoreAccess {
   etcd: EtcdConnection;
   /** Reads keys, also while the cluster has no quorum. */
@@ -111,20 +114,24 @@ export class StoreReader {
     }
   }
 
-  /** Returns the resources in a range of a store, each with one of its keys. It takes one request per resource. */
+  /** Returns the resources in a range of a store, each with one of its keys. It skips the rest of a large resource. */
   async resources(store: string, range: KeyRange, revision: number): Promise<Map<string, Buffer>> {
     const { keys, signal } = this.#access;
     const found = new Map<string, Buffer>();
     for (let { key } = range; compareBytes(key, range.end) < 0; ) {
-      const request = { key, rangeEnd: range.end, revision, limit: 1, keysOnly: true };
-      const first = (await keys.range(request, { signal })).kvs[0]?.key;
-      if (first === undefined) break;
-      const resource = pathIn(store, first)?.resource;
-      if (resource === undefined) this.strays.set(nameOf(first), first);
-      else found.set(resource, first);
-      const after = resource === undefined ? first : prefixEnd(Buffer.from(`${store}${resource}/`));
-      // A folder whose name is not valid UTF-8 changes when it is decoded.
-      key = compareBytes(after, first) > 0 ? after : successor(first);
+      const request = { key, rangeEnd: range.end, revision, limit: RESOURCE_ROWS, keysOnly: true };
+      const { kvs, more } = await keys.range(request, { signal });
+      for (const { key: first } of kvs) {
+        if (compareBytes(first, key) < 0) continue;
+        const resource = pathIn(store, first)?.resource;
+        if (resource === undefined) this.strays.set(nameOf(first), first);
+        else found.set(resource, first);
+        const after =
+          resource === undefined ? first : prefixEnd(Buffer.from(`${store}${resource}/`));
+        // A folder whose name is not valid UTF-8 changes when it is decoded.
+        key = compareBytes(after, first) > 0 ? after : successor(first);
+      }
+      if (!more || kvs.length === 0) break;
     }
     return found;
   }

@@ -9,9 +9,8 @@ const MAX_PAGES = 12;
 const SLASH = Uint8Array.of(0x2f);
 /** The minimum interval between reads. */
 export const READ_MS = 1_000;
-/** etcd visits every key to count it. Above this many keys, counting may take only `READ_SHARE` of the time. */
-const MANY_KEYS = 100_000;
-const READ_SHARE = 0.05;
+/** etcd visits every key to count it. The interval therefore grows with the keys, to five minutes for a million. */
+const READ_MS_PER_KEY = 0.3;
 
 export interface Folder {
   prefix: Uint8Array;
@@ -48,14 +47,13 @@ export class KeyMap {
   async read(): Promise<void> {
     clearTimeout(this.#timer);
     const reading = ++this.#newest;
-    const startedAtMs = performance.now();
     this.#readRevision = this.#revision;
     this.#isThrottled = true;
     const folders = await this.#read().catch(() => []);
     if (reading !== this.#newest) return;
     this.folders = folders;
-    const isLong = folders.reduce((sum, { keys }) => sum + (keys ?? 0), 0) > MANY_KEYS;
-    const delayMs = isLong ? (performance.now() - startedAtMs) / READ_SHARE : READ_MS;
+    const total = folders.reduce((sum, { keys }) => sum + (keys ?? 0), 0);
+    const delayMs = Math.max(READ_MS, total * READ_MS_PER_KEY);
     this.#timer = setTimeout(() => {
       this.#isThrottled = false;
       this.follow(this.#revision);

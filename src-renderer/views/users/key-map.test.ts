@@ -60,7 +60,7 @@ test('finds folders behind pages that are short, and says if there are more', as
   map.dispose();
 });
 
-test('a slow answer delays the next one only where there are very many keys', async () => {
+test('delays the next read by the number of keys, not by the response time', async () => {
   const fake = new FakeClient();
   let count = 1;
   let reads = 0;
@@ -81,7 +81,7 @@ test('a slow answer delays the next one only where there are very many keys', as
   expect(reads).toBe(2);
   count = 1_000_000;
   map.follow(3);
-  await vi.advanceTimersByTimeAsync(20_000);
+  await vi.advanceTimersByTimeAsync(590_000);
   expect(reads).toBe(2);
   await vi.advanceTimersByTimeAsync(15_000);
   expect(reads).toBe(3);

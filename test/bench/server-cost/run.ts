@@ -32,8 +32,11 @@ export async function runServerCost(plan: ServerCostPlan): Promise<void> {
     for (const keys of plan.keys === undefined ? SIZES : [plan.keys]) {
       const store = await Store.start(plan.etcd, keys);
       plan.say(`\n${keys.toLocaleString('en-US')} keys:\n`);
-      for await (const cells of measureRows(store, plan)) plan.say(`| ${cells.join(' | ')} |`);
-      await store.destroy();
+      try {
+        for await (const cells of measureRows(store, plan)) plan.say(`| ${cells.join(' | ')} |`);
+      } finally {
+        await store.destroy();
+      }
     }
   } finally {
     await closeChromium();

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { programPath } from '../../support/programs/find.mjs';
 import { RAFTDECK, removeDir, tempDir } from '../../support/tools.ts';
 import { keyOf, LAST_VALUE, PREFIX } from './store.ts';
 
@@ -24,7 +25,8 @@ export const SCANS: Record<string, [args: string, ...data: Baseline[]]> = {
   'keys export': [`keys export --prefix ${PREFIX} -o out.jsonl`, 'values'],
   'keys diff': [`keys diff ${PREFIX}widgets/ --to-rev REVISION`, 'values', 'values'],
   'keys copy --dry-run': [`keys copy --prefix ${PREFIX} --to /copy/ --dry-run`, 'values'],
-  'keys delete --dry-run': [`keys delete --prefix ${PREFIX} --dry-run`, 'names'],
+  // The preview reports leases, which etcd 3.7 returns only with the values.
+  'keys delete --dry-run': [`keys delete --prefix ${PREFIX} --dry-run`, 'values'],
   'keys manifests': ['keys manifests --namespace shop --no-secrets', 'history'],
   'keys usage': [`keys usage ${PREFIX}`, 'history'],
   'keys list --deleted': [`keys list ${PREFIX} --deleted`, 'history'],
@@ -34,7 +36,7 @@ export const SCANS: Record<string, [args: string, ...data: Baseline[]]> = {
 
 export function runBaseline(name: Baseline, url: string): Promise<void> {
   const args = [...BASELINES[name].split(' '), '--endpoints', url, '--command-timeout=10m'];
-  return run('etcdctl', args, name === 'history' ? LAST_VALUE : undefined);
+  return run(programPath('etcdctl'), args, name === 'history' ? LAST_VALUE : undefined);
 }
 
 export function runScan(args: string, url: string, revision: number): Promise<void> {

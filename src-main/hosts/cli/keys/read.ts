@@ -41,7 +41,9 @@ export function listKeys(
     while (after !== null && left > 0) {
       const page = await target.client.call('keys.list', {
         ...{ clusterId: target.clusterId, ...range, revision },
-        ...{ limit: Math.min(left, MAX_PAGE_ROWS), mayCountLater: true },
+        limit: Math.min(left, MAX_PAGE_ROWS),
+        mayCountLater: true,
+        mayOmitLeases: flags.json !== true,
         ...(after === undefined ? {} : { after }),
       });
       if (!(await output.write(page.rows.map((row) => rowLine(row, flags)).join('')))) break;

@@ -40,5 +40,13 @@ export function surroundings({ inMemory = false } = {}) {
     XDG_DATA_HOME: join(TMPDIR, 'data'),
     KUBECACHEDIR: join(TMPDIR, 'kube'),
   };
-  return { TMPDIR, ...folders, NODE_EXTRA_CA_CERTS: undefined, REGISTRY_CA_CERTS, ...go };
+  const powershell = { POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off' };
+  return {
+    TMPDIR,
+    ...folders,
+    ...powershell,
+    NODE_EXTRA_CA_CERTS: undefined,
+    REGISTRY_CA_CERTS,
+    ...go,
+  };
 }

@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { removeDir, startMember, tempDir } from '../../../test/support/cluster.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 
-it('detects v2 keys as soon as the empty list has loaded', async () => {
+it.runIf(hasEtcd)('detects v2 keys as soon as the empty list has loaded', async () => {
   const dir = tempDir();
-  const [etcd, app] = await Promise.all([startMember(ANY_ENGINE, ['--enable-v2']), openApp(dir)]);
+  const [etcd, app] = await Promise.all([startMember('etcd', ['--enable-v2']), openApp(dir)]);
   onTestFinished(async () => {
     await app.close();
     await etcd.dispose();

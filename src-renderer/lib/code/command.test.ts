@@ -96,6 +96,7 @@ describe.each(PASTED_INTO)('pasted into %s', (_, shell, args, before) => {
     const isFile = args.includes('-File');
     const { stdout } = spawnSync(path, isFile ? [...args, file] : args, {
       input: isFile ? '' : script,
+      env: { ...process.env, HISTFILE: join(dir, 'history') },
       encoding: 'utf8',
     });
     return stdout.split('\n').filter((line) => /^([0-9a-f]{2})+$/.test(line));

@@ -26,17 +26,23 @@ export async function downloadBackup(
   signal: AbortSignal,
 ): Promise<NewBackup> {
   const tried: (Download & { path: string })[] = [];
+  const errors: unknown[] = [];
   const download = async (from: { clusterId: string; node?: string }): Promise<void> => {
     const path = await folder.prepare(Date.now());
-    tried.push({ ...(await writeSnapshot(client, from, path, signal)), path });
+    try {
+      tried.push({ ...(await writeSnapshot(client, from, path, signal)), path });
+    } catch (error) {
+      errors.push(error);
+    }
   };
   try {
     await download({ clusterId });
     for (const node of members) {
+      if (signal.aborted || members.length === 1) break;
       if (tried.some(({ saved, isCurrent }) => isCurrent || saved.node === node)) continue;
-      // If this member fails too, the flaw of the first download is reported.
-      await download({ clusterId, node }).catch(() => {});
+      await download({ clusterId, node });
     }
+    if (tried.length === 0) throw errors[0];
     tried.sort((a, b) => (b.contents?.revision ?? 0) - (a.contents?.revision ?? 0));
     const best = tried.find(({ isCurrent }) => isCurrent) ?? tried[0];
     const warnings = tried

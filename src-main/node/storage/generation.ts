@@ -1,7 +1,9 @@
+import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cleanUp } from '../../base/fs/clean-up.ts';
+import { sizeOf } from '../../base/fs/log-rotation.ts';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
 import { retryWhileHeld } from '../../base/held-file.ts';
 import { storageError } from './errors.ts';
@@ -63,6 +65,12 @@ export async function writeGeneration(dir: string, generation: number): Promise<
 export async function removeFile(path: string): Promise<void> {
   await rm(path, { force: true });
   await rm(`${path}-lock`, { force: true });
+}
+
+/** Renames a first state file that no pointer names. It has data if the pointer was lost rather than never written. */
+export async function setAside(path: string): Promise<void> {
+  if ((await sizeOf(path)) > 0) await rename(path, `${path}.orphaned-${randomUUID()}`);
+  await removeFile(path);
 }
 
 /** Removes what interrupted rewrites left behind. */

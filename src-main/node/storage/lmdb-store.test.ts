@@ -348,6 +348,18 @@ describe('opening', () => {
     expect(all()).toEqual(['a=1']);
   });
 
+  it('deletes no state file if the pointer is lost or names a damaged file', async () => {
+    await writeFile(join(dir, 'state-000001.mdb'), 'data');
+    await open();
+    await store.close();
+    const aside = (await readdir(dir)).find((name) => name.includes('.orphaned-'));
+    expect(await readFile(join(dir, aside ?? ''), 'utf8')).toBe('data');
+    await writeFile(join(dir, 'state-000002.mdb'), Buffer.alloc(20_000, 'x'));
+    await writeFile(join(dir, 'CURRENT'), 'state-000002.mdb');
+    expect((await refusal(LmdbStateStore.open(dir))).code).toBe('StateCorrupt');
+    expect(await readdir(dir)).toContain('state-000001.mdb');
+  });
+
   it('refuses what is no state', async () => {
     await open();
     await store.close();

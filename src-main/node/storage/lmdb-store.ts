@@ -15,6 +15,7 @@ import {
   readGeneration,
   removeFile,
   removeOtherGenerations,
+  setAside,
   stateFile,
   writeGeneration,
 } from './generation.ts';
@@ -120,10 +121,10 @@ export class LmdbStateStore implements StateStore {
     const lock = LockFile.acquire(dir);
     try {
       const { generation, isNew } = await readGeneration(dir);
-      await removeOtherGenerations(dir, generation);
       const path = stateFile(dir, generation);
-      if (isNew) await removeFile(path);
+      if (isNew) await setAside(path);
       else checkStateFile(path);
+      await removeOtherGenerations(dir, generation);
       const flushing = {
         thread: new FlushThread({ clock: options.clock ?? systemClock }),
         threadRows: options.threadRows ?? THREAD_ROWS,

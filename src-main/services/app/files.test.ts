@@ -28,6 +28,13 @@ describe('SettingsService', () => {
     expect(await readFile(join(dir, 'settings.json.broken'), 'utf8')).toBe('{"theme": "pink"');
   });
 
+  it('keeps an earlier broken file when another one is moved aside', async () => {
+    await writeFile(join(dir, 'settings.json.broken'), 'first');
+    await writeFile(join(dir, 'settings.json'), 'second');
+    await SettingsService.open(dir, silentLogger);
+    expect(await readFile(join(dir, 'settings.json.broken.1'), 'utf8')).toBe('first');
+  });
+
   it('lets the last of many writes win', async () => {
     const settings = await SettingsService.open(dir, silentLogger);
     await Promise.all([settings.set({ theme: 'dark' }), settings.set({ theme: 'light' })]);

@@ -125,6 +125,6 @@ export class ClusterLogins {
 async function removeStalePasswordFile({ supervisor }: Cluster, login: Login): Promise<void> {
   if (supervisor === null || login.name !== ROOT) return;
   const file = certificateFiles(supervisor.clusterDir).password;
-  const stored = await readFile(file, 'utf8').catch(() => '');
-  if (stored.trim() !== login.password) await cleanUp(file);
+  const stored = await readFile(file, 'utf8').catch(() => null);
+  if (stored !== null && stored.trim() !== login.password) await cleanUp(file);
 }

@@ -1,5 +1,5 @@
 /** Tests creating local clusters, including temporary ones. */
-import { cp, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -163,6 +163,17 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     app = await openApp(dir);
     expect(await new TestClient(app).call('clusters.list', {})).toEqual([]);
     expect(await readdir(join(dir, 'clusters'))).toEqual([]);
+  });
+
+  it('keeps the snapshot of a clone while a definition is unreadable', async () => {
+    const [copy, broken] = ['clone-0123456789ab.snapshot', join(dir, 'clusters', 'broken')];
+    await mkdir(broken, { recursive: true });
+    for (const file of [join(dir, copy), join(broken, 'cluster.json')]) await writeFile(file, '{');
+    const { id } = await client.call('clusters.createLocal', { name: 'a', nodes: 1, start: false });
+    expect(await readdir(dir)).toContain(copy);
+    await rm(broken, { recursive: true });
+    await client.call('clusters.remove', { clusterId: id, deleteData: true });
+    expect(await readdir(dir)).not.toContain(copy);
   });
 
   it('guard, colour and group go with their cluster, not to the next of its name', async () => {

@@ -1,6 +1,7 @@
 import { readFile, rename } from 'node:fs/promises';
 import type { z } from 'zod';
 import { errorMessage, systemErrorCode } from '../../base/errors.ts';
+import { rotateLog } from '../../base/fs/log-rotation.ts';
 import { retryWhileHeld } from '../../base/held-file.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Sequencer } from '../../base/sequencer.ts';
@@ -43,6 +44,8 @@ export class JsonFile<T> {
       const aside = `${this.path}.broken`;
       const fields = { file: this.path, aside, error: errorMessage(error) };
       this.#logger.warn('renamed an invalid file', fields);
+      // An earlier invalid file may be the only copy of the user's settings.
+      rotateLog(aside, Number.POSITIVE_INFINITY);
       await retryWhileHeld(() => rename(this.path, aside));
       return null;
     }

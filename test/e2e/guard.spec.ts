@@ -60,7 +60,7 @@ test(
     await target.client.put('/old/a', 'v');
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-guard').click();
-    await addRemote(page, target.nodes[0]?.address ?? '');
+    await addRemote(page, target.nodes[0] ?? '');
     await goTo(page, 'keys');
     await page.getByTestId('keys-search').fill('/old/');
     await page.getByTestId('keys-more').click();

@@ -108,6 +108,8 @@ export class SharedApp {
         if (clusterId === dev.clusterId) continue;
         await app.call('clusters.remove', { clusterId, deleteData: true });
       }
+      app.confirm = 'dev';
+      await app.call('clusters.unguard', dev);
       await app.call('clusters.start', dev);
       await app.follow('cluster.overview', dev, ({ cluster }) => cluster.health === 'healthy');
       // The overview has its own connections. The other connections may take longer to be ready after a start.

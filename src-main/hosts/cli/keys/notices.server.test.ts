@@ -1,4 +1,5 @@
 /** Tests what `raftdeck keys` reports about dropped leases, truncated values and denied scans. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -8,6 +9,7 @@ import {
   type TestMember,
   tempDir,
 } from '../../../../test/support/cluster.ts';
+import { inFull } from '../../../../test/support/full.ts';
 import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { said } from '../testing/in-process.ts';
@@ -54,12 +56,29 @@ describe.runIf(hasEtcd)('notices', () => {
     expect((await keys('history', '/escape')).stdout).toContain('a\\x01\\x02…');
   });
 
+  let hasAuth = false;
+  function requireLogin(): void {
+    if (!hasAuth) enableAuth(ctl);
+    hasAuth = true;
+  }
+
   it('lists the readable keys when a scan is denied', async () => {
-    enableAuth(ctl);
+    requireLogin();
     for (const command of [['list'], ['search', 'x'], ['export']]) {
       const { code, stderr } = await keys(...command, '--user', 'somebody:word');
       expect(code).toBe(1);
       expect(stderr).toContain('somebody can read only the prefix /app/;');
     }
+  });
+
+  it('fails every command whose range is only partly readable', inFull, async () => {
+    requireLogin();
+    const as = (line: string) => keys(...line.split(' '), '--user', 'somebody:word');
+    await as('put /app/kept 1');
+    for (const line of ['usage', 'delete --all --yes', 'copy --prefix / --to /app/new/']) {
+      expect(await as(line), line).toMatchObject({ code: 1, stdout: '' });
+    }
+    expect(await as('diff / --to /app/')).toMatchObject({ code: 2, stdout: '' });
+    expect((await as('get /app/kept')).stdout).toBe('1\n');
   });
 });

@@ -31,6 +31,10 @@ export const databaseMessage = defineMessages('database', {
     en: 'name its CA certificate with sslrootcert=FILE in the URL, or use sslmode=require without a root certificate to skip verification',
     zh: '请在 URL 中用 sslrootcert=FILE 指定其 CA 证书，或使用 sslmode=require 且不提供根证书以跳过验证',
   },
+  renewCertificate: {
+    en: "renew the server's certificate, or use sslmode=require without a root certificate to skip verification",
+    zh: '请更新服务器证书，或使用 sslmode=require 且不提供根证书以跳过验证',
+  },
   protectPassfile: {
     en: 'the password file is ignored until you run chmod 600 {file}',
     zh: '密码文件已被忽略，请先运行 chmod 600 {file}',

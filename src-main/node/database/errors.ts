@@ -92,6 +92,7 @@ const ADVICE: Readonly<Record<string, Text>> = {
   // A prepared statement already exists, or does not exist.
   '42P05': databaseMessage('useSessionMode'),
   '26000': databaseMessage('useSessionMode'),
+  CERT_HAS_EXPIRED: databaseMessage('renewCertificate'),
   ENOENT: databaseMessage('startDatabase'),
   ENOTFOUND: databaseMessage('startDatabase'),
   ETIMEDOUT: databaseMessage('startDatabase'),
@@ -126,7 +127,8 @@ export function unusable(error: unknown): unknown {
     return new Error(String(databaseMessage('unusable', { cause })), { cause: error });
   }
   const message = databaseMessage('unusableWithAdvice', { cause, advice });
-  return isUnreachable(error) || isTooManyConnections(error)
+  const isExpired = systemErrorCode(error) === 'CERT_HAS_EXPIRED';
+  return isUnreachable(error) || isTooManyConnections(error) || isExpired
     ? new Error(String(message), { cause: error })
     : new CodedError('DatabaseUnusable', message, { cause: error });
 }

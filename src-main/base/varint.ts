@@ -18,6 +18,12 @@ export function writeVarint(target: Uint8Array, value: number, start: number): n
   return at;
 }
 
+/** Reads a varint that `writeVarint` wrote. */
+export function readVarint(source: Buffer, start: number): number {
+  const byte = source.readUInt8(start);
+  return byte < 128 ? byte : byte - 128 + 128 * readVarint(source, start + 1);
+}
+
 /** How many bytes `writeVarint64` needs. */
 export function varint64Bytes(high32: number, low32: number): number {
   const high = high32 >>> 0;

@@ -43,3 +43,13 @@ test('an answer is written as the generated codec writes it, however long the on
     expect(bytes.equals(expected)).toBe(true);
   }
 });
+
+test.each([1, 127, 128, 20_000])('finds a key of %i bytes in encoded pairs', (length) => {
+  const writer = new RangeWriter(new HeaderWriter());
+  const key = Buffer.alloc(length, 0xfe);
+  const row = Buffer.alloc(CURRENT_BYTES);
+  writer.add(Buffer.from('first'), row, row, 0);
+  const offset = writer.length;
+  writer.add(key, row, row, 0);
+  expect(writer.keyAt(writer.copy(), offset)).toBe(key.toString('latin1'));
+});

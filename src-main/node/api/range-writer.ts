@@ -2,8 +2,13 @@
  * Encodes a range response while its keys are read. This creates no object per key, so the garbage collector handles
  * only the response buffer. A test compares it with the generated codec.
  */
-import { BinaryReader } from '@bufbuild/protobuf/wire';
-import { varint64Bytes, varintBytes, writeVarint, writeVarint64 } from '../../base/varint.ts';
+import {
+  readVarint,
+  varint64Bytes,
+  varintBytes,
+  writeVarint,
+  writeVarint64,
+} from '../../base/varint.ts';
 import type { ResponseHeader } from '../../proto/etcd/rpc.ts';
 import type { Listed, PairEncoder, Walked } from '../mvcc/types.ts';
 import { joined, type ResponseBytes } from '../rpc/response-bytes.ts';
@@ -132,13 +137,11 @@ export class RangeWriter implements PairEncoder {
   }
 
   keyAt(pairs: Buffer, offset: number): string {
-    const reader = new BinaryReader(pairs);
-    // Skips the pair's tag and size, and the key's tag.
-    reader.pos = offset + 1;
-    reader.uint32();
-    reader.pos++;
-    const length = reader.uint32();
-    return pairs.toString('latin1', reader.pos, reader.pos + length);
+    // The pair's tag and size are followed by the key's tag and length.
+    const lengthAt = offset + 2 + varintBytes(readVarint(pairs, offset + 1));
+    const length = readVarint(pairs, lengthAt);
+    const start = lengthAt + varintBytes(length);
+    return pairs.toString('latin1', start, start + length);
   }
 
   /** Encodes a response around pairs that are already encoded, without copying them. */

@@ -5,12 +5,17 @@ import { collectGarbage, collectWhenIdle } from './idle-memory.ts';
 const SECOND_MS = 1_000;
 
 /** Simulates one second per CPU share, and returns the seconds in which memory was released. */
-function tidiedIn(shares: number[]): number[] {
+function tidiedIn(shares: number[], bytesPerCpuMs = 0): number[] {
   const clock = new FakeClock();
   const tidied: number[] = [];
   let cpuMs = 0;
   let second = 0;
-  const stop = collectWhenIdle({ clock, cpuMs: () => cpuMs, collect: () => tidied.push(second) });
+  const stop = collectWhenIdle({
+    clock,
+    cpuMs: () => cpuMs,
+    residentBytes: () => cpuMs * bytesPerCpuMs,
+    collect: () => tidied.push(second),
+  });
   for (const share of shares) {
     cpuMs += share * SECOND_MS;
     clock.advance(SECOND_MS);
@@ -35,6 +40,12 @@ test('it collects again after more work', () => {
   expect(tidiedIn([...day, ...day, ...day])).toHaveLength(3);
 });
 
+test('it collects after light work only if memory has grown, and not during it', () => {
+  const shares = [...times(60, 0.05), ...times(60, 0)];
+  expect(tidiedIn(shares)).toEqual([11]);
+  expect(tidiedIn(shares, 10_000)).toEqual([11, 71]);
+});
+
 test('it collects after startup', () => {
   expect(tidiedIn(times(60, 0.02))).toHaveLength(1);
 });
@@ -50,6 +61,7 @@ test('it clears the caches first, so that the collection frees them', () => {
   collectWhenIdle({
     clock,
     cpuMs: () => 0,
+    residentBytes: () => 0,
     clearCaches: () => calls.push('clear'),
     collect: () => calls.push('collect'),
   });

@@ -5,6 +5,9 @@ import type { Clock } from '../base/clock.ts';
 const POLL_MS = 4_000;
 /** Share of one core below which the node is idle. Heartbeats and a few requests use less. */
 const BUSY_SHARE = 0.1;
+/** Light work never makes the node busy. Its garbage is collected once the node is this quiet and has grown this much. */
+const QUIET_SHARE = 0.01;
+const GROWTH_BYTES = 8 * 1024 ** 2;
 /**
  * Memory is freed after this many idle polls. Work may resume after a short pause, the flush thread must have exited,
  * and V8 shrinks its young generation only after five idle seconds.
@@ -17,6 +20,7 @@ export interface IdleMemoryOptions {
   clock: Clock;
   /** CPU time that this process has used, in milliseconds. */
   cpuMs?: () => number;
+  residentBytes?: () => number;
   /** Called before each collection. */
   clearCaches?: () => void;
   collect?: () => void;
@@ -29,6 +33,7 @@ export interface IdleMemoryOptions {
 export function collectWhenIdle({
   clock,
   cpuMs = ownCpuMs,
+  residentBytes = ownResidentBytes,
   clearCaches,
   collect = collectFromSmallHeap,
 }: IdleMemoryOptions): () => void {
@@ -37,16 +42,24 @@ export function collectWhenIdle({
   // Startup counts as work.
   let hasWorked = true;
   let idlePolls = 0;
+  let quietPolls = 0;
+  /** The minimum since the last collection, because V8 returns its pages in the background. */
+  let leastBytes = Number.POSITIVE_INFINITY;
   const poll = () => {
     const now = { atMs: clock.nowMs(), cpuMs: cpuMs() };
-    const isBusy = now.cpuMs - last.cpuMs > BUSY_SHARE * (now.atMs - last.atMs);
+    const share = (now.cpuMs - last.cpuMs) / (now.atMs - last.atMs);
+    const isBusy = share > BUSY_SHARE;
     last = now;
-    hasWorked ||= isBusy;
+    const bytes = residentBytes();
+    leastBytes = Math.min(leastBytes, bytes);
+    quietPolls = share > QUIET_SHARE ? 0 : quietPolls + 1;
+    hasWorked ||= isBusy || (quietPolls >= IDLE_POLLS && bytes - leastBytes >= GROWTH_BYTES);
     idlePolls = isBusy ? 0 : idlePolls + 1;
     if (hasWorked && idlePolls >= IDLE_POLLS) {
       clearCaches?.();
       collect();
       hasWorked = false;
+      leastBytes = residentBytes();
       // The collection itself does not count as work.
       last = { atMs: clock.nowMs(), cpuMs: cpuMs() };
     }
@@ -59,6 +72,15 @@ export function collectWhenIdle({
 function ownCpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
+}
+
+function ownResidentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    // Linux reads it from /proc, which fails without a free file descriptor.
+    return 0;
+  }
 }
 
 let gc: (() => void) | undefined;

@@ -7,9 +7,10 @@ import { silentLogger } from '../../src-main/base/logger.ts';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
 import { type App, createApp } from '../../src-main/services/app/app.ts';
 import { bytes, TestClient, text } from '../../src-main/services/testing/client.ts';
+import { builtNodes } from '../support/built-nodes.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '../support/postgres.ts';
-import { builtNodes, requireBuild } from './raftdeck.ts';
+import { requireBuild } from './raftdeck.ts';
 
 requireBuild();
 

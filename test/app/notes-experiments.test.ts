@@ -20,9 +20,10 @@ import { MAX_EXPERIMENTS } from '../../src-main/services/notes/experiments/servi
 import { bytes, TestClient } from '../../src-main/services/testing/client.ts';
 import { ChildProcessLauncher, type Launcher } from '../../src-main/supervisor/launcher.ts';
 import { APP_BASE_PORT } from '../../src-main/supervisor/ports.ts';
+import { builtNodes } from '../support/built-nodes.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
-import { builtNodes, requireBuild, tempDir } from './raftdeck.ts';
+import { requireBuild, tempDir } from './raftdeck.ts';
 
 requireBuild();
 

@@ -5,8 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
-import { ChildProcessLauncher, type Launcher } from '../../src-main/supervisor/launcher.ts';
-import { appEnv, NODE_MAIN } from '../support/cluster.ts';
+import { appEnv } from '../support/cluster.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 export const BIN = join(ROOT, 'bin', 'raftdeck');
@@ -101,12 +100,3 @@ export function raftdeck(
       }),
   };
 }
-
-/** Launches the built nodes for an app that runs from source. */
-export const builtNodes: Launcher = {
-  launch: (spec) => {
-    const isOurs = spec.program.kind === 'entry';
-    const program = isOurs ? { kind: 'entry' as const, path: NODE_MAIN } : spec.program;
-    return new ChildProcessLauncher().launch({ ...spec, program });
-  },
-};

@@ -108,12 +108,14 @@ const WITH_KILLS = {
   name: 'stop-is-kill',
   files: [
     'src-main/services/app/app-local.server.test.ts',
-    'src-main/services/clusters/cluster-clone.server.test.ts',
     'src-main/services/clusters/cluster-security.server.test.ts',
     'src-main/services/members/member-admin.server.test.ts',
     'test/app/clusters.test.ts',
   ],
-  env: { NODE_OPTIONS: `--import=${new URL('./stop-is-kill.mjs', import.meta.url)}` },
+  env: {
+    TEST_APP_ENGINE: 'raftdeck',
+    NODE_OPTIONS: `--import=${new URL('./stop-is-kill.mjs', import.meta.url)}`,
+  },
 };
 
 async function vitest(projects, tags, { name, files = filesOf(tags), env } = {}) {

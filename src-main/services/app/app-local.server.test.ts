@@ -38,7 +38,11 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
   });
 
   it('shows every node of the default cluster', async () => {
-    const overview = await client.overviewWhere('dev', hasLeader, 'there is a leader');
+    const overview = await client.overviewWhere(
+      'dev',
+      (o) => hasLeader(o) && o.nodes.every(({ role }) => role !== 'candidate'),
+      'the election is over',
+    );
     expect(overview).toMatchObject({ quorum: 2, noLeaderSinceMs: null });
     expect(overview.nodes.map((node) => node.name)).toEqual(['n1', 'n2', 'n3']);
     expect(overview.nodes.map((node) => node.role).sort()).toEqual([

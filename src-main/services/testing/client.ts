@@ -1,3 +1,4 @@
+import { builtNodes } from '../../../test/support/built-nodes.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { freeBasePort } from '../../base/testing/free-ports.ts';
 import { until } from '../../base/testing/wait.ts';
@@ -9,13 +10,15 @@ import type { ServerFrame } from '../../contract/wire.ts';
 import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
 import { type App, createApp } from '../app/app.ts';
 
-/** Opens an app whose new local clusters run the real etcd, or our node if there is none. */
+/** Opens an app whose new local clusters run the real etcd, or our node if there is none or TEST_APP_ENGINE is `raftdeck`. */
 export function openApp(dataDir: string): Promise<App> {
+  const usesEtcd = hasEtcd && process.env.TEST_APP_ENGINE !== 'raftdeck';
   return createApp({
     dataDir,
     hostKind: 'browser',
     logger: silentLogger,
-    engine: hasEtcd ? { kind: 'binary', path: ETCD } : { kind: 'bundled' },
+    launcher: builtNodes,
+    engine: usesEtcd ? { kind: 'binary', path: ETCD } : { kind: 'bundled' },
   });
 }
 

@@ -35,7 +35,8 @@ test('Changes lists what happened since a revision, and reverts a selection', as
 
   await goTo(page, 'diff');
   await page.getByTestId('diff-since').getByRole('radio', { name: '1 hour' }).click();
-  await expect(page.getByTestId('diff-notice')).toContainText('etcd records no times');
+  // The shared cluster is compacted after every test.
+  await expect(page.getByTestId('diff-notice')).toContainText(/records no times|been compacted/);
   await expect(page.getByTestId('diff-since').getByRole('radio', { checked: true })).toHaveCount(0);
   await screenshots(page, 'diff-just-connected');
   await page.getByTestId('diff-since-revision').fill(String(header?.revision));

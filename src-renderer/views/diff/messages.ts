@@ -38,7 +38,7 @@ const en = {
     other: '{n} keys are gone from {name} since this snapshot',
   },
   timeUnknown:
-    'etcd records no times, and Raftdeck has followed this cluster only since {time}. For earlier changes, choose All history or enter a revision below {revision}.',
+    'etcd records no times, and Raftdeck has followed this cluster only since {time} (revision {revision}). For earlier changes, choose All history or enter a revision.',
   noVisit:
     'This is your first visit to this screen. These are the changes since revision {revision}.',
   compacted:
@@ -210,7 +210,7 @@ export const diffMessages: Messages<typeof en> = {
     sayCompare: '{n} 个键不同，{same} 个相同',
     sayGone: '自此快照以来，{name} 中少了 {n} 个键',
     timeUnknown:
-      'etcd 不记录时间，而 Raftdeck 从 {time} 起才开始跟踪此集群。如需查看更早的更改，请选择“全部历史”或输入小于 {revision} 的修订版本。',
+      'etcd 不记录时间，而 Raftdeck 从 {time}（修订版本 {revision}）起才开始跟踪此集群。如需查看更早的更改，请选择“全部历史”或输入修订版本。',
     noVisit: '这是你第一次查看此页面。以下是修订版本 {revision} 之后的变更。',
     compacted: '更早的历史已被压缩。以下是现存最早的修订版本 {revision} 之后的变更。',
     reachAll: '历史完整，尚未压缩。',

@@ -88,6 +88,10 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'The history could not be searched completely, so deleted objects may not be listed',
     zh: '无法完整搜索历史，可能有已删除的对象未被列出',
   },
+  skippedUnsearched: {
+    en: 'Skipped any deleted objects in the history that was not searched. Choose a revision to export them',
+    zh: '已跳过未搜索的历史中的已删除对象（如有）。请指定修订版本以导出它们',
+  },
   skippedInternal: {
     en: "Skipped the API server's internal records",
     zh: '已跳过 API 服务器的内部记录',

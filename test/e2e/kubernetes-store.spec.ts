@@ -75,6 +75,36 @@ test(
   },
 );
 
+test('an incomplete export or search is marked, and a re-created namespace can be recovered', {
+  tag: [ownApp.tag, inFull.tag],
+}, async ({ page }) => {
+  const id = (testid: string) => page.getByTestId(testid);
+  const namespace = '/registry/namespaces/shop';
+  await fillStore(etcd);
+  for (const key of [namespace, SETTINGS]) await etcd.deleteRange({ key: Buffer.from(key) });
+  await put(namespace, storedValue(namespace));
+  await put(LONG_KEY, Buffer.from('k8s:enc:aescbc:v1:key1:x'));
+  await addRemote(page, member.clientUrl);
+  await goTo(page, 'kubernetes');
+  await page.getByRole('tab', { name: 'Namespaces' }).click();
+  await page.locator('[data-id=shop]').getByTestId('kubernetes-export-row').click();
+  await expect(id('manifests-result')).toContainText('Incomplete');
+  await page.locator('summary', { hasText: 'Skipped deleted objects' }).click();
+  await expect(id('manifests-notes').getByText(SETTINGS)).toBeVisible();
+  await screenshots(page, 'kubernetes-recreated');
+  await id('manifests-earlier').click();
+  await expect(id('manifests-preview')).toContainText(/^ {2}name: settings$/m);
+  await id('manifests-secrets').check();
+  await expect(id('manifests-result')).toHaveText(/as of revision \d+\s*$/);
+  await page.keyboard.press('Escape');
+
+  await goTo(page, 'keys');
+  await id('keys-search').fill('needle');
+  await id('find-in-values').click();
+  await expect(id('find-incomplete')).toContainText('1 encrypted value was not searched');
+  await screenshots(page, 'kubernetes-search');
+});
+
 test('a saved connection is offered read-only once, warns about writes and recovers through manifests', {
   tag: [ownApp.tag, inFull.tag],
 }, async ({ page }) => {

@@ -13,6 +13,7 @@ export type SkipNote =
   | 'skippedRecreated'
   | 'skippedDeleted'
   | 'skippedHistory'
+  | 'skippedUnsearched'
   | 'skippedInternal'
   | 'skippedOwned'
   | 'skippedGenerated'
@@ -77,6 +78,7 @@ export const LOSSES: readonly ManifestNote['id'][] = [
   'skippedForeign',
   'skippedDamaged',
   'skippedRecreated',
+  'skippedUnsearched',
 ];
 
 /** Returns a note as one line of English text, with at most `limit` objects. */

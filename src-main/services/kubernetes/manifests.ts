@@ -81,7 +81,7 @@ export class ManifestExport {
     if (this.#reader.isHistoryPartial) this.#notes.add('skippedHistory');
     if (this.#options.isDamaged) this.#notes.add('skippedDamaged');
     const added = new Set(await this.#dependencies());
-    let head = `# Kubernetes objects as of etcd revision ${revision}, without server-set fields. Any skipped objects are listed at the end.\n`;
+    let head = `# Kubernetes objects as of etcd revision ${revision}, without status and server-set metadata.\n`;
     for (const part of [...added, ...parts].sort((a, b) => rankOf(a) - rankOf(b))) {
       for await (const rows of this.#pages(part, false)) {
         let text = '';

@@ -5,7 +5,7 @@ import { failure } from '../shared/errors.ts';
 import { isFinished } from './clean-object.ts';
 import { type ContainerDeletion, containerDeletion } from './container-deletion.ts';
 import { foreignObjects } from './foreign-objects.ts';
-import { hasKnownController } from './generated.ts';
+import { hasKnownController, isGenerated } from './generated.ts';
 import {
   definitionKey,
   INTERNAL_RESOURCES,
@@ -102,21 +102,26 @@ class ScopeSelector {
       for (const range of this.#rangesOf(folder)) selection.addRange(folder, range);
     }
     const missing = await this.#missingAt(at, past);
-    if (missing.length > 0 && (await this.#isEmpty(selection))) return selectDeleted(missing);
+    if (missing.length > 0 && (await this.#isEmpty(selection))) {
+      const onlyDeleted = new Selection(0);
+      onlyDeleted.isBeforeDeletion = true;
+      return this.#addDeleted(onlyDeleted, missing);
+    }
     for (const one of containers.filter(({ isRecreated }) => isRecreated)) {
       const id = !deleted && (await this.#hasLost(one, missing)) ? 'skippedRecreated' : 'recreated';
       selection.notes.add(id, one.key.toString(), `deleted at revision ${one.end}`);
       selection.earlierRevision ??= one.before ?? undefined;
     }
+    if (deleted) return this.#addDeleted(selection, missing);
     for (const one of missing) {
-      if (deleted) selection.addKey(one, one.key);
-      else
-        selection.notes.add(
-          'skippedDeleted',
-          one.key.toString(),
-          `last at revision ${one.revision}`,
-        );
+      selection.notes.add('skippedDeleted', one.key.toString(), `last at revision ${one.revision}`);
     }
+    return selection;
+  }
+
+  #addDeleted(selection: Selection, versions: readonly Sample[]): Selection {
+    for (const one of versions) selection.addKey(one, one.key);
+    if (this.#reader.isHistoryPartial) selection.notes.add('skippedUnsearched');
     return selection;
   }
 
@@ -223,17 +228,14 @@ class ScopeSelector {
     if (before === null) return true;
     for (const { key, revision } of missing) {
       const object = await this.#reader.intact(key, revision);
-      if (object === null || !(hasKnownController(object) || isFinished(object))) return true;
+      if (
+        object === null ||
+        !(hasKnownController(object) || isGenerated(object) || isFinished(object))
+      )
+        return true;
     }
     return false;
   }
-}
-
-function selectDeleted(versions: readonly Sample[]): Selection {
-  const selection = new Selection(0);
-  selection.isBeforeDeletion = true;
-  for (const one of versions) selection.addKey(one, one.key);
-  return selection;
 }
 
 function onePerResource(samples: readonly Sample[]): Sample[] {

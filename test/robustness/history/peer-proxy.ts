@@ -33,12 +33,15 @@ class Lane {
       this.#underway.push({ chunk, arrivesAtMs });
       if (this.#underway.length === 1) this.#deliver();
     });
+    from.on('close', () => this.#underway.length > 0 || to.destroySoon());
     to.on('drain', () => isHeld() || from.resume());
   }
 
   #deliver(): void {
     for (;;) {
       const [first] = this.#underway;
+      // The close of a connection must not overtake its last bytes.
+      if (first === undefined && this.#from.destroyed) this.#to.destroySoon();
       if (first === undefined || this.#to.destroyed) return;
       const restMs = first.arrivesAtMs - performance.now();
       if (restMs > 0) {
@@ -131,12 +134,8 @@ export class PeerProxy {
     const to = connect({ port: toPort, host: '127.0.0.1', noDelay: true });
     const pair: [Socket, Socket] = [from, to];
     this.#pairs.add(pair);
-    const end = () => {
-      this.#pairs.delete(pair);
-      from.destroy();
-      to.destroy();
-    };
-    for (const socket of pair) socket.on('error', end).on('close', end);
+    const forget = () => from.destroyed && to.destroyed && this.#pairs.delete(pair);
+    for (const socket of pair) socket.on('error', () => {}).on('close', forget);
     const weather = {
       delayMs: () => this.#latencyMs + this.#delayMs(),
       loses: () => this.#loses(),

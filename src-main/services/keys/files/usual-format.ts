@@ -9,6 +9,9 @@ export function usualFormat(file: TextFile, formats: readonly ImportFormat[]): I
   switch (formats.slice(0, 2).join(' or ')) {
     case 'jsonl or consul':
       return 'consul';
+    case 'jsonl or etcdctl':
+      // Only Raftdeck's records have these fields, although the first record may not.
+      return /"(keyBase64|valueBase64|createRevision)"\s*:/.test(file.head) ? 'jsonl' : null;
     case 'etcdctl or jsonl':
       return 'etcdctl';
     case 'jsonl or json':

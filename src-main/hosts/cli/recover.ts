@@ -51,7 +51,9 @@ export async function recoverCluster(
       );
     }
     await client.call('members.forceNewCluster', { clusterId: id, node });
-    return waitForLeader(client, id, wanted);
+    await waitForLeader(client, id, wanted);
+    // The member list is read later than the leader, and still has the removed members until then.
+    return overviewWhere(client, id, SURVIVORS_TIMEOUT_MS, (now) => now.nodes.length === 1);
   });
   printStatus(recovered, options, output);
   return EXIT_OK;

@@ -1,6 +1,6 @@
+import { InternalRequest } from '../../../proto/raftdeck/internal.ts';
 import { EntryType } from '../../../proto/raftdeck/raft.ts';
 import type { RaftRestore } from '../../raft/types.ts';
-import { decodeEntry } from '../group/entry-codec.ts';
 
 /** A change of a member's peer URLs that is in the log at `index`. */
 export interface LoggedUrls {
@@ -17,7 +17,7 @@ export function loggedUrls(entries: RaftRestore['entries'], appliedIndex: number
   const changes: LoggedUrls[] = [];
   for (const { index, type, data } of entries) {
     if (index <= appliedIndex || type !== EntryType.NORMAL || data.length === 0) continue;
-    const { request } = decodeEntry(data);
+    const { request } = InternalRequest.decode(data);
     if (request?.$case === 'memberUpdate') changes.unshift({ index, ...request.value });
   }
   return changes;

@@ -8,6 +8,8 @@ import type { SimMember } from './sim-member.ts';
 import { freeSpace } from './workload.ts';
 
 const MAX_MEMBERS = 7;
+/** The share of changes after which all members are killed. */
+const KILL_CHANCE = 0.15;
 /** How long a change without a response may still take effect. */
 export const UNSURE_MS = 30_000;
 
@@ -64,6 +66,14 @@ export class Administrator {
     if (!this.#changes || this.#cluster.isLosing) return;
     if (this.#chance.happens(0.25)) await this.#changeConcurrently(member);
     else await this.#change(member);
+    if (!this.#stopped && this.#chance.happens(KILL_CHANCE)) this.#killAll();
+  }
+
+  /** Kills all members before they have flushed the change. */
+  #killAll(): void {
+    const members = this.#cluster.running();
+    this.#cluster.recorder.fault('kill after a change', members);
+    for (const member of members) member.crash(false);
   }
 
   /**

@@ -158,6 +158,61 @@ function stallReads(cluster: SimCluster, chance: Chance): (() => void) | undefin
 }
 
 /**
+ * Pauses and partitions the leader together with one follower, until the others have elected a successor and written a
+ * key. The follower then forwards a read to the old leader, and the two must not take themselves for a quorum.
+ */
+function strandPair(cluster: SimCluster, chance: Chance): undefined {
+  const { world, recorder, network, settings } = cluster;
+  const leader = cluster.leader();
+  const [follower, writer, ...rest] = voters(cluster).filter((one) => one !== leader);
+  if (!leader || !follower || !writer || rest.length < 2) return undefined;
+  const pair = [leader, follower];
+  recorder.fault('strand pair', pair);
+  const processes = pair.map(({ process }) => process);
+  const heals = [writer, ...rest].flatMap((other) =>
+    pair.map(({ name }) => network.cut(other.name, name, 'drop')),
+  );
+  const run = async () => {
+    for (const process of processes) process.pause();
+    await world.sleep(3 * settings.electionTimeoutMs);
+    const key = `s${chance.below(KEYS)}`;
+    await oneShotClient(cluster, chance).put(writer, key, `s.${cluster.history.operations.length}`);
+    for (const process of processes) process.resume();
+    void oneShotClient(cluster, chance).get(follower, key, false);
+    await world.sleep(settings.electionTimeoutMs);
+    for (const heal of heals) heal();
+  };
+  void run();
+}
+
+/**
+ * The leader acknowledges a put and crashes before any follower learns of the commit. Reads at the followers then wait for
+ * the successor, whose commit index is too low until it has committed an entry of its own.
+ */
+function hideCommit(cluster: SimCluster, chance: Chance): undefined {
+  const { world, recorder, network } = cluster;
+  const leader = cluster.leader();
+  const followers = voters(cluster).filter((one) => one !== leader);
+  if (leader === undefined || followers.length < 2) return undefined;
+  recorder.fault('hide commit', [leader]);
+  const key = `s${chance.below(KEYS)}`;
+  const run = async () => {
+    const stalls = followers.map(({ name }) => network.cut(name, leader.name, 'stall'));
+    const value = `s.${cluster.history.operations.length}`;
+    const put = oneShotClient(cluster, chance).put(leader, key, value);
+    await world.sleep(POLL_MS);
+    const cuts = followers.map(({ name }) => network.cut(leader.name, name, 'drop'));
+    for (const heal of stalls) heal();
+    await Promise.race([put, world.sleep(5 * POLL_MS)]);
+    leader.crash(false);
+    for (const heal of cuts) heal();
+    await world.sleep(5 * POLL_MS);
+    for (const follower of followers) void oneShotClient(cluster, chance).get(follower, key, false);
+  };
+  void run();
+}
+
+/**
  * Pauses the leader for longer than a lease's TTL, while the client renews the lease at the successor. The old leader
  * must not revoke it when it resumes. The fault ends automatically.
  */
@@ -231,6 +286,8 @@ export const SEQUENCES: Readonly<Record<string, Fault>> = {
   depose,
   stallAnswers,
   stallReads,
+  strandPair,
+  hideCommit,
   usurp,
   tornWrite,
   crashAtImport,

@@ -50,6 +50,43 @@ export const READ_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'read-shortcut-without-quorum',
+    breaks:
+      'A forwarded read skips the heartbeat round although the follower and the leader are no quorum',
+    violates: STALE,
+    edits: [
+      {
+        file: 'src-main/node/raft/thrift.ts',
+        find: 'return isQuorum(core, (id) => id === from);',
+        replace: 'return true;',
+      },
+    ],
+  },
+  {
+    name: 'read-shortcut-before-commit-in-term',
+    breaks: 'A new leader confirms a forwarded read before it has committed an entry of its term',
+    violates: STALE,
+    edits: [
+      {
+        file: 'src-main/node/raft/thrift.ts',
+        find: ' || !core.committedInTerm',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'read-shortcut-at-followers-index',
+    breaks: 'A forwarded read waits only for the entries that its follower has acknowledged',
+    violates: STALE,
+    edits: [
+      {
+        file: 'src-main/node/raft/node.ts',
+        find: 'read.context, core.log.commit);',
+        replace: 'read.context, core.progress.get(read.from)?.match ?? 0);',
+      },
+    ],
+  },
+  {
     name: 'read-before-applied-index',
     breaks: 'A read does not wait until its index is applied',
     violates: STALE,

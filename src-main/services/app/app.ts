@@ -86,7 +86,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     JSON.parse(await readFile(join(root, 'package.json'), 'utf8')),
   );
   const { clock = systemClock } = options;
-  const times = { clock, wallClockMs: Date.now };
+  const times = { clock, wallClockMs: Date.now, isOnDemand: hostKind === 'cli' };
   const registry = await openRegistry(options, clock);
   try {
     const logger = await AppLog.open(dataDir, options.logger);

@@ -37,6 +37,8 @@ import { ValueDecoder } from '../values/value-decoder.ts';
 export interface Times {
   clock: Clock;
   wallClockMs: () => number;
+  /** Reads keys only on request. A damaged page crashes the etcd member that reads it, which a backup must not cause. */
+  isOnDemand?: boolean;
 }
 
 /** The etcd cluster ID of a remote connection: the saved one, and a callback to save a new one. */
@@ -124,7 +126,7 @@ export class Cluster implements Disposable {
         ...times,
       }),
     );
-    this.kubernetes = this.#disposables.add(new StoreFinder(this, times.clock));
+    this.kubernetes = this.#disposables.add(new StoreFinder(this, times.clock, times.isOnDemand));
     this.leases = this.#disposables.add(
       new LeaseInspector(this.etcd, times.clock, () => this.monitor.applied()),
     );

@@ -23,7 +23,7 @@ export class StoreFinder implements Disposable {
   #found: string[] = [];
   readonly #source: StoreSource;
   readonly #clock: Clock;
-  readonly #observer: Disposable;
+  readonly #observer: Disposable | undefined;
   #abort = new AbortController();
   #searching: Promise<KubernetesStore | null> | null = null;
   /** The revision of the last successful search in the background. */
@@ -31,9 +31,10 @@ export class StoreFinder implements Disposable {
   #nextAtMs = Number.NEGATIVE_INFINITY;
   #pauseMs = FIRST_PAUSE_MS;
 
-  constructor(source: StoreSource, clock: Clock) {
+  constructor(source: StoreSource, clock: Clock, isOnDemand = false) {
     this.#source = source;
     this.#clock = clock;
+    if (isOnDemand) return;
     this.#observer = source.monitor.observe((overview) => this.#searchIfDue(overview));
   }
 
@@ -64,7 +65,7 @@ export class StoreFinder implements Disposable {
   }
 
   dispose(): void {
-    this.#observer.dispose();
+    this.#observer?.dispose();
     this.#abort.abort();
   }
 

@@ -144,6 +144,10 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     en: 'Null values need kubectl apply --server-side, or they are dropped',
     zh: 'null 值需要使用 kubectl apply --server-side，否则会被丢弃',
   },
+  defaultAccount: {
+    en: 'The default service account needs kubectl apply --server-side, because the cluster creates it too',
+    zh: '默认服务账号需要使用 kubectl apply --server-side，因为集群也会创建它',
+  },
   recreated: {
     en: 'Deleted and created again, so its objects may differ from the earlier ones',
     zh: '曾被删除后重新创建，其中的对象可能与原有对象不同',

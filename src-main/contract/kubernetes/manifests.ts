@@ -33,6 +33,7 @@ export type ChangeNote =
   | 'keptVolumeName'
   | 'keptAssigned'
   | 'hasNulls'
+  | 'defaultAccount'
   | 'recreated'
   | 'needsNamespace'
   | 'needsDefinition'
@@ -90,6 +91,8 @@ export function describeNote({ id, count, objects }: ManifestNote, limit: number
 
 /** Returns the arguments of the command that applies an export without loss. */
 export function applyCommand(notes: readonly ManifestNote[], file: string): string[] {
-  const isServerSide = notes.some(({ id }) => id === 'needsServerSide' || id === 'hasNulls');
+  const isServerSide = notes.some(({ id }) =>
+    ['needsServerSide', 'hasNulls', 'defaultAccount'].includes(id),
+  );
   return ['kubectl', 'apply', ...(isServerSide ? ['--server-side'] : []), '-f', file];
 }

@@ -4,6 +4,9 @@ import { isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
 
 type Rule = (object: JsonObject, controller: JsonObject) => boolean;
 
+/** The controller manager puts this ConfigMap in every namespace. */
+export const ROOT_CA = 'kube-root-ca.crt';
+
 const always: Rule = () => true;
 const isCurrentRevision: Rule = (revision, controller) =>
   hasTemplateOf(objectAt(revision, 'data'), controller);
@@ -59,12 +62,25 @@ export function isGenerated(object: JsonObject): boolean {
     case 'networking.k8s.io/IPAddress':
       return labelsOf(object)['ipaddress.kubernetes.io/managed-by'] === 'ipallocator.k8s.io';
     case '/ConfigMap':
-      return metadata.name === 'kube-root-ca.crt';
+      return metadata.name === ROOT_CA;
     case '/Pod':
       return 'kubernetes.io/config.mirror' in objectAt(metadata, 'annotations');
     default:
       return false;
   }
+}
+
+/** A controller creates this account in a new namespace, and a client-side apply fails if it loses that race. */
+export function isDefaultAccount(object: JsonObject): boolean {
+  return typeOf(object) === '/ServiceAccount' && objectAt(object, 'metadata').name === 'default';
+}
+
+export function hasOnlyName(object: JsonObject): boolean {
+  const metadata = objectAt(object, 'metadata');
+  return (
+    Object.keys(object).every((name) => ['apiVersion', 'kind', 'metadata'].includes(name)) &&
+    !['labels', 'annotations', 'finalizers', 'ownerReferences'].some((name) => name in metadata)
+  );
 }
 
 /** The user maintains the endpoints of any other Service. */

@@ -314,6 +314,16 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
 
   it('adds no namespace or definition from a snapshot unless requested', inFull, async () => {
     await fillStore(etcd);
+    const name = 'widgets.example.com';
+    const definition = {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name },
+    };
+    await put(
+      `/registry/apiextensions.k8s.io/customresourcedefinitions/${name}`,
+      JSON.stringify(definition),
+    );
     const snapshot = join(dir, 'kinds.db');
     etcdctl([member.clientUrl], 'snapshot', 'save', snapshot);
     const command = ['keys', 'manifests', '--snapshot', snapshot, '--kind', 'deploy,widgets'];

@@ -8,7 +8,7 @@ import { toYaml } from '../kubernetes-codec/yaml.ts';
 import { failure } from '../shared/errors.ts';
 import { cleanObject, isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
 import { hasNulls, isTooLargeToApply } from './client-side-apply.ts';
-import { hasSelector, isGenerated } from './generated.ts';
+import { hasOnlyName, hasSelector, isDefaultAccount, isGenerated, ROOT_CA } from './generated.ts';
 import { type ManifestNotes, withDetail } from './manifest-notes.ts';
 import {
   DEFINITIONS,
@@ -208,6 +208,7 @@ export class ManifestExport {
     if (isAdded)
       changes.set(part.resource === NAMESPACES ? 'addedNamespace' : 'addedDefinition', []);
     if (isTooLargeToApply(object, yaml)) changes.set('needsServerSide', []);
+    if (this.#isBroad && isDefaultAccount(object)) changes.set('defaultAccount', []);
     if (isCustom(part.resource) && hasNulls(object)) changes.set('hasNulls', []);
     let comments =
       part.revision === this.#selection.revision ? '' : `# As of revision ${part.revision}.\n`;
@@ -219,16 +220,18 @@ export class ManifestExport {
     return `---\n${comments}${yaml}`;
   }
 
-  async #isGenerated(object: JsonObject, { store, resource }: Part): Promise<boolean> {
-    if (resource !== 'services/endpoints') return isGenerated(object);
-    const { name, namespace } = objectAt(object, 'metadata');
-    const key = keyOf(store, {
-      resource: SERVICES,
-      namespace: String(namespace),
-      name: String(name),
-    });
-    const revision = this.#selection.revisionOf(key);
-    return revision !== undefined && hasSelector((await this.#reader.intact(key, revision)) ?? {});
+  async #isGenerated(object: JsonObject, part: Part): Promise<boolean> {
+    const metadata = objectAt(object, 'metadata');
+    const selected = async (resource: string, name: string): Promise<JsonObject | null> => {
+      const key = keyOf(part.store, { resource, namespace: String(metadata.namespace), name });
+      const revision = this.#selection.revisionOf(key);
+      return revision === undefined ? null : this.#reader.intact(key, revision);
+    };
+    // The ConfigMap shows that a controller manager is running.
+    if (isDefaultAccount(object))
+      return hasOnlyName(object) && (await selected('configmaps', ROOT_CA)) !== null;
+    if (part.resource !== 'services/endpoints') return isGenerated(object);
+    return hasSelector((await selected(SERVICES, String(metadata.name))) ?? {});
   }
 
   /** The status of a custom resource is ordinary data, unless its definition is known to have the subresource. */

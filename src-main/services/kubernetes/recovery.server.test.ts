@@ -122,6 +122,7 @@ it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-
       const label = `${kind} shop/${metadata.name}`;
       expect(exported.includes(label), label).toBe(!text.includes(`#   ${label}\n`));
     }
+    expect(exported).not.toContain('ServiceAccount shop/default');
     const generated = exported.map(
       (label) => /^(Pod|ReplicaSet|ControllerRevision) shop\/\w+/.exec(label)?.[0],
     );

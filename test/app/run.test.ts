@@ -21,31 +21,37 @@ async function leftIn(dir: string): Promise<unknown[]> {
 }
 
 describe('raftdeck run', () => {
-  it('passes arguments, stdin and the exit code through, prints nothing, and cleans up', async () => {
-    const TMPDIR = await tempDir();
-    const seed = join(await tempDir(), 'seed.json');
-    writeFileSync(seed, '{"greeting": "hello"}');
-    const script = `etcdctl get --prefix '' --print-value-only; cat; printf '[%s]' "$@"
+  it.runIf(has('etcdctl'))(
+    'passes arguments, stdin and the exit code through, prints nothing, and cleans up',
+    async () => {
+      const TMPDIR = await tempDir();
+      const seed = join(await tempDir(), 'seed.json');
+      writeFileSync(seed, '{"greeting": "hello"}');
+      const script = `etcdctl get --prefix '' --print-value-only; cat; printf '[%s]' "$@"
       test "$ETCD_ENDPOINTS" = "$ETCDCTL_ENDPOINTS" && exit 7`;
-    const args = ['$HOME', 'a b', '*', '--', '--help', ''];
-    const command = ['run', '--seed', seed, '--', 'sh', '-c', script, 'sh', ...args];
-    const env = { TMPDIR, ETCD_NAME: 'ignored', ETCD_DATA_DIR: '/dev/null' };
-    expect(await raftdeck(command, env, 'typed\n').exit).toMatchObject({
-      code: 7,
-      stdout: 'hello\ntyped\n[$HOME][a b][*][--][--help][]',
-      stderr: '',
-    });
-    expect(await leftIn(TMPDIR)).toEqual([]);
-  });
+      const args = ['$HOME', 'a b', '*', '--', '--help', ''];
+      const command = ['run', '--seed', seed, '--', 'sh', '-c', script, 'sh', ...args];
+      const env = { TMPDIR, ETCD_NAME: 'ignored', ETCD_DATA_DIR: '/dev/null' };
+      expect(await raftdeck(command, env, 'typed\n').exit).toMatchObject({
+        code: 7,
+        stdout: 'hello\ntyped\n[$HOME][a b][*][--][--help][]',
+        stderr: '',
+      });
+      expect(await leftIn(TMPDIR)).toEqual([]);
+    },
+  );
 
-  it('forwards a signal, and keeps the cluster until the command has exited', async () => {
-    const script = `trap 'etcdctl put last words; trap - TERM; kill -TERM $$' TERM; echo ready
+  it.runIf(has('etcdctl'))(
+    'forwards a signal, and keeps the cluster until the command has exited',
+    async () => {
+      const script = `trap 'etcdctl put last words; trap - TERM; kill -TERM $$' TERM; echo ready
       while :; do sleep 0.05; done`;
-    const run = raftdeck(['run', 'sh', '-c', script]);
-    await run.firstLine();
-    run.process.kill('SIGTERM');
-    expect(await run.exit).toMatchObject({ signal: 'SIGTERM', stdout: 'ready\nOK\n' });
-  });
+      const run = raftdeck(['run', 'sh', '-c', script]);
+      await run.firstLine();
+      run.process.kill('SIGTERM');
+      expect(await run.exit).toMatchObject({ signal: 'SIGTERM', stdout: 'ready\nOK\n' });
+    },
+  );
 
   for (const [victim, nodes, options] of [
     ['raftdeck', 1, {}],
@@ -88,22 +94,26 @@ describe('raftdeck run', () => {
     expect(await leftIn(TMPDIR)).toEqual([]);
   });
 
-  it('runs eight clusters at a time, each with its own data', inFull, async () => {
-    const script = 'etcdctl put "$0" x >/dev/null && etcdctl get --prefix "" --keys-only';
-    const env = { ETCDCTL_COMMAND_TIMEOUT: '60s', ETCDCTL_DIAL_TIMEOUT: '60s' };
-    const names = [...'abcdefgh'];
-    const runs = names.map((name, i) =>
-      raftdeck(['run', `--nodes=${i % 4 === 0 ? 3 : 1}`, 'sh', '-c', script, name], env),
-    );
-    const exits = await Promise.all(runs.map(({ exit }) => exit));
-    expect(exits.map(({ code, stdout }) => [code, stdout.trim()])).toEqual(
-      names.map((name) => [0, name]),
-    );
-  });
+  it.runIf(has('etcdctl'))(
+    'runs eight clusters at a time, each with its own data',
+    inFull,
+    async () => {
+      const script = 'etcdctl put "$0" x >/dev/null && etcdctl get --prefix "" --keys-only';
+      const env = { ETCDCTL_COMMAND_TIMEOUT: '60s', ETCDCTL_DIAL_TIMEOUT: '60s' };
+      const names = [...'abcdefgh'];
+      const runs = names.map((name, i) =>
+        raftdeck(['run', `--nodes=${i % 4 === 0 ? 3 : 1}`, 'sh', '-c', script, name], env),
+      );
+      const exits = await Promise.all(runs.map(({ exit }) => exit));
+      expect(exits.map(({ code, stdout }) => [code, stdout.trim()])).toEqual(
+        names.map((name) => [0, name]),
+      );
+    },
+  );
 });
 
 describe('raftdeck fault', () => {
-  it('acts on the cluster of the enclosing run', async () => {
+  it.runIf(has('etcdctl'))('acts on the cluster of the enclosing run', async () => {
     const script = `"$0" "$1" fault lost-response --json; etcdctl put a b || etcdctl get a
       "$0" "$1" fault watch-compacted`;
     const run = raftdeck(['run', 'sh', '-c', script, process.execPath, BIN]);

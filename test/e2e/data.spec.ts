@@ -114,7 +114,7 @@ test('leases: grant, see it count down with its key, revoke', inFull, async ({ p
     .getByTestId('lease-drawer')
     .getByRole('button', { name: /revoke/i })
     .click();
-  await expect(page.getByTestId('revoke-deletes')).toContainText(hasEtcdctl ? '1' : '0');
+  await expect(page.getByTestId('revoke-deletes')).toContainText('1');
   await expectAccessible(page, 'revoke-dialog');
   await page.getByTestId('revoke-submit').click();
   await expect(page.getByTestId('leases-empty')).toBeVisible();

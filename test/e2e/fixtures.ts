@@ -215,7 +215,6 @@ export function inShell(line: string, cwd: string = ROOT): string {
 
 /** Runs a copied program and returns its output. The file is inside the project so that its imports resolve. */
 export function asProgram(source: string, name: string, cwd: string = ROOT): string {
-  test.skip(line.includes('etcdctl ') && !has('etcdctl'), 'etcdctl was not found');
   const folder = join(ROOT, 'test-output');
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `${name}-${process.pid}.mjs`);

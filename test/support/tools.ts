@@ -5,7 +5,6 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ownPorts } from '../../src-main/base/testing/free-ports.ts';
 import { withTimeToLogIn } from '../../src-main/remote/testing/etcdctl.ts';
-import { onPath as pathOf } from './chromium.mjs';
 import { addProgramsToPath, programPath } from './programs/find.mjs';
 
 /** Outside the ranges of `freeBasePort` and `raftdeck up`, and below the ephemeral ports. */
@@ -81,10 +80,6 @@ export async function up(dataDir: string, args: string[] = []): Promise<Up> {
       return exited;
     },
   };
-}
-
-export function onPath(name: string): boolean {
-  return pathOf(name) !== undefined;
 }
 
 export interface Ran {

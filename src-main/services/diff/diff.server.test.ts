@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { TestClient as EtcdClient } from '../../../test/support/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
+import { has } from '../../../test/support/programs/find.mjs';
 import { until } from '../../base/testing/wait.ts';
 import type { DiffProgress } from '../../contract/diff/diff.ts';
 import { DIFF_KINDS } from '../../contract/diff/kinds.ts';
@@ -164,20 +165,24 @@ describe('a comparison', () => {
     expect(await stored(two, '/moved/')).toEqual({});
   });
 
-  it('deletes nothing because a damaged snapshot lacks it', inFull, async () => {
-    const path = join(dataDir, 'damaged.db');
-    etcdctl(`--endpoints=${members[0]?.address}`, 'snapshot', 'save', path);
-    const content = await readFile(path);
-    await writeFile(path, content.fill(0, content.length - 8));
-    const snapshot = await client.call('snapshots.open', { path, verify: true });
-    await two.put('/kept/key', '1');
-    const { id } = await compare({
-      left: side(snapshot.id, '/kept/'),
-      right: side(ids.two, '/kept/'),
-    });
-    await expect(apply(ids.two, id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
-    expect(await stored(two, '/kept/')).toEqual({ '/kept/key': '1' });
-  });
+  it.runIf(has('etcdctl'))(
+    'deletes nothing because a damaged snapshot lacks it',
+    inFull,
+    async () => {
+      const path = join(dataDir, 'damaged.db');
+      etcdctl(`--endpoints=${members[0]?.address}`, 'snapshot', 'save', path);
+      const content = await readFile(path);
+      await writeFile(path, content.fill(0, content.length - 8));
+      const snapshot = await client.call('snapshots.open', { path, verify: true });
+      await two.put('/kept/key', '1');
+      const { id } = await compare({
+        left: side(snapshot.id, '/kept/'),
+        right: side(ids.two, '/kept/'),
+      });
+      await expect(apply(ids.two, id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
+      expect(await stored(two, '/kept/')).toEqual({ '/kept/key': '1' });
+    },
+  );
 
   it('recognises one cluster behind two connections, and never deletes a nested side', async () => {
     await one.put('/n/x', 'new');

@@ -46,7 +46,7 @@ export class DebianUnpacker {
   async unpack(name) {
     this.#updated ??= this.#update();
     await this.#updated;
-    const { packages, files } = DEBIAN_BUNDLES[name];
+    const { packages, files = [], links = [] } = DEBIAN_BUNDLES[name];
     const archives = join(this.#dir, `${name}-archives`);
     const bundle = join(this.#dir, name);
     const root = join(bundle, 'root');
@@ -59,6 +59,8 @@ export class DebianUnpacker {
     }
     await redirectLinks(root);
     await writeLaunchers(bundle, files);
+    for (const file of links)
+      await symlink(join('../root', file), join(bundle, 'bin', basename(file)));
     // Another checkout may have unpacked the bundle meanwhile, and may be using it.
     if (!existsSync(inCache('debian', name))) await rename(bundle, inCache('debian', name));
   }
@@ -110,9 +112,7 @@ async function writeLaunchers(bundle, files) {
   for (const file of existing(files).filter(isRunnable)) {
     const lines = [
       '#!/bin/sh',
-      // Tests link to launchers, and run them without PATH.
-      'self=$0; [ -L "$self" ] && self=$(/bin/readlink -f "$self")',
-      `root=\${self%/bin/*}/root`,
+      `root=\${0%/bin/*}/root`,
       ...variables,
       `exec "${movable(file)}" "$@"\n`,
     ];

@@ -19,14 +19,15 @@ import { inCache } from './paths.mjs';
 /** An apt pattern for the versioned package behind a metapackage. */
 const current = (name) => `?name(^${name}-[0-9]+$)?reverse-depends(?exact-name(${name}))`;
 
-/** Packages that are unpacked together, and the executables in them that get a launcher. */
+/** Packages that are unpacked together. `files` get a launcher that sets search paths; `links` need none. */
 export const DEBIAN_BUNDLES = {
   chromium: {
     packages: ['chromium-headless-shell', 'chromium-common'],
     files: ['usr/lib/chromium/chromium-headless-shell'],
   },
   curl: { packages: ['curl'], files: ['usr/bin/curl'] },
-  etcd: { packages: ['etcd-server', 'etcd-client'], files: ['usr/bin/etcd*'] },
+  // The supervisor recognizes a process by its command line, which a launcher would change.
+  etcd: { packages: ['etcd-server', 'etcd-client'], links: ['usr/bin/etcd', 'usr/bin/etcdctl'] },
   nghttp: { packages: ['nghttp2-client'], files: ['usr/bin/nghttp', 'usr/bin/h2load'] },
   openssl: { packages: ['openssl'], files: ['usr/bin/openssl'] },
   pgbouncer: { packages: ['pgbouncer'], files: ['usr/sbin/pgbouncer'] },

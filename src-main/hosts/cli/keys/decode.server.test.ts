@@ -8,7 +8,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { removeDir, tempDir } from '../../../../test/support/tools.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
 import { exportKeys } from '../../../services/keys/bulk/key-export.ts';
 import { envelope, field } from '../../../services/kubernetes-codec/testing/protobuf.ts';
 import { storedObject } from '../../../services/kubernetes-codec/testing/stored-objects.ts';
@@ -36,7 +36,7 @@ function encrypt(plain: Buffer): Buffer {
   ]);
 }
 
-describe.runIf(hasEtcd)('raftdeck keys', () => {
+describe('raftdeck keys', () => {
   let dir: string;
   let member: TestMember;
   let etcd: EtcdConnection;
@@ -58,7 +58,7 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
 
   beforeAll(async () => {
     dir = tempDir();
-    member = await startMember('etcd');
+    member = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([member.clientUrl]);
     await put(WEB.key, WEB.value);
     await put(SECRET, secret('first'));

@@ -1,1 +1,0 @@
-export function nodeFolder(major: number): string | undefined;

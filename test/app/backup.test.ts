@@ -5,6 +5,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { seededRandom } from '../../src-main/base/prng.ts';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '../../src-main/proto/etcd/rpc.ts';
+import { EtcdConnection } from '../../src-main/remote/connection.ts';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
 import { checkSnapshotFile } from '../../src-main/services/snapshots/check.ts';
@@ -89,6 +91,20 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
       expect([accepted.code, await names()]).toEqual([0, [basename(accepted.file)]]);
     },
   );
+
+  it('deletes nothing during a CORRUPT alarm', inFull, async () => {
+    const member = await startMember('etcd');
+    const connection = new EtcdConnection([member.address]);
+    onTestFinished(() => member.dispose());
+    onTestFinished(() => connection.dispose());
+    const { run, names } = await folder();
+    const first = await run(member.address);
+    const action = AlarmRequest_AlarmAction.ACTIVATE;
+    await connection.alarm({ action, memberID: 1n, alarm: AlarmType.CORRUPT });
+    const warnings = [expect.stringContaining('CORRUPT')];
+    expect(await run(member.address, '--keep', '1')).toMatchObject({ code: 3, warnings });
+    expect(await names()).toContain(basename(first.file));
+  });
 
   it('deletes nothing if a member is damaged or has no quorum', inFull, async () => {
     const cluster = await TestCluster.start({ engine: 'etcd', count: 2, fastElections: true });

@@ -64,6 +64,7 @@ export default defineConfig({
             'test/fuzz/**/*.test.ts',
             'test/electron/**/*.test.ts',
             'test/releases/promises.test.ts',
+            'test/releases/transcripts/coverage.test.ts',
           ],
           maxWorkers: 3,
         },
@@ -76,6 +77,7 @@ export default defineConfig({
           include: [
             'test/{compat,robustness,app,packages,claims}/**/*.test.ts',
             'test/releases/data.test.ts',
+            'test/releases/transcripts/replay.test.ts',
             SERVER_TESTS,
           ],
         },

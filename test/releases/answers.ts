@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { readLaterData } from './later-data.ts';
 import { type Answer, AppProgram, startUp } from './program.ts';
 import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from './questions.ts';
-import { keyCommandShapes, PASSPHRASE, SECURED, SECURED_QUESTIONS } from './secured.ts';
-import { commandShapes, type Shape, shapeOf } from './shapes.ts';
+import { PASSPHRASE, SECURED, SECURED_QUESTIONS } from './secured.ts';
 
 export interface Answers {
   /** By the questions. */
@@ -13,21 +12,16 @@ export interface Answers {
   clusters: Record<string, Record<string, Answer>>;
   /** The keys of the cluster without the app. */
   up: Answer;
-  /** What the commands print with --json. */
-  commands: Record<string, Shape>;
-  /** The first release had neither secured clusters and a passphrase, nor `raftdeck keys`. */
+  /** The first release had no secured clusters and no passphrase. */
   secured?: Record<string, Answer>;
-  keyCommands?: Record<string, Shape>;
   /** Since the third release. */
   later?: Answer;
 }
 
-const TRIED_PORT = 9_780;
-
 export async function answersOf(checkout: string, home: string): Promise<Answers> {
   const app = await AppProgram.start(checkout, join(home, 'app'));
   await app.call('secrets.unlock', { passphrase: PASSPHRASE });
-  const answers: Answers = { app: {}, clusters: {}, up: null, commands: {} };
+  const answers: Answers = { app: {}, clusters: {}, up: null };
   for (const [name, ask] of Object.entries(APP_QUESTIONS)) answers.app[name] = await ask(app);
   for (const id of ['orders', 'copy', 'journal']) {
     await started(app, id);
@@ -41,13 +35,10 @@ export async function answersOf(checkout: string, home: string): Promise<Answers
   for (const [name, ask] of Object.entries(SECURED_QUESTIONS)) {
     answers.secured[name] = await ask(app);
   }
-  answers.keyCommands = await keyCommandShapes(checkout, home, 'journal');
   const up = await startUp(checkout, ['--data-dir', join(home, 'up')]);
   answers.up = await until(() => keysOfUp(app));
   await up.stop();
-  const shapes = await commandShapes(checkout, home, TRIED_PORT);
   await app.stop();
-  answers.commands = { ...shapes, up: shapeOf(up.said) };
   return answers;
 }
 

@@ -11,7 +11,6 @@ import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
 import { AuthService } from '../../src-main/proto/etcd/auth.ts';
 import { hasOpenssl } from '../../src-main/remote/testing/certificates.ts';
 import { ROOT } from '../support/cluster.ts';
-import { inFull } from '../support/full.ts';
 import { type Answers, keysOfUp } from './answers.ts';
 import { unpack, withPlace } from './data-folder.ts';
 import { backupCommand, backupFolder, readLaterData } from './later-data.ts';
@@ -20,7 +19,6 @@ import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from
 import {
   addressFlags,
   asWrittenByElectron,
-  keyCommandShapes,
   keysBelow,
   MANY,
   numberedKeys,
@@ -30,12 +28,11 @@ import {
   SECURED_QUESTIONS,
   tlsFolder,
 } from './secured.ts';
-import { commandShapes, missing, shapeOf } from './shapes.ts';
+import { RELEASES } from './transcripts/recordings.ts';
 
 const HERE = import.meta.dirname;
-const RELEASES = readdirSync(HERE, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 
-describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (release) => {
+describe.each(RELEASES)('what release %s wrote', (release) => {
   const home = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
   const said = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
   const then = JSON.parse(withPlace(said, home)) as Answers;
@@ -152,17 +149,6 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
     expect(request.headers['proxy-authorization']).toBe(`Basic ${btoa('jo:sesame')}`);
   });
 
-  it.skipIf(isFirst)(
-    'commands for keys print all the fields that they printed',
-    inFull,
-    async () => {
-      const now = await keyCommandShapes(ROOT, home, 'journal');
-      for (const [name, shape] of Object.entries(now)) {
-        expect(missing(then.keyCommands?.[name] ?? {}, shape), name).toEqual([]);
-      }
-    },
-  );
-
   it('its snapshot can be restored', async () => {
     const restoreFrom = join(home, 'files', 'orders.db');
     const basePort = await freeBasePort(2);
@@ -227,14 +213,6 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
     const keys = await until(() => keysOfUp(app));
     await up.stop();
     expect(keys).toMatchObject(then.up);
-    expect(missing(then.commands.up ?? {}, shapeOf(up.said))).toEqual([]);
-  });
-
-  it('commands print all the fields that they printed', async () => {
-    const now = await commandShapes(ROOT, home, await freeBasePort(2));
-    for (const [name, shape] of Object.entries(now)) {
-      expect(missing(then.commands[name] ?? {}, shape), name).toEqual([]);
-    }
   });
 });
 

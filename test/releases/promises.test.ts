@@ -1,11 +1,11 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Accepted, narrowed } from './accepts.ts';
 import { type Promises, readPromises } from './promises.ts';
+import { RELEASES } from './transcripts/recordings.ts';
 
 const HERE = import.meta.dirname;
-const RELEASES = readdirSync(HERE, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 
 let now: Promises;
 beforeAll(async () => {
@@ -21,7 +21,7 @@ function broken(then: Record<string, Accepted>, today: Record<string, Accepted>)
   });
 }
 
-describe.each(RELEASES.map(({ name }) => name))('a program written against release %s', (name) => {
+describe.each(RELEASES)('a program written against release %s', (name) => {
   const then = JSON.parse(readFileSync(join(HERE, name, 'promises.json'), 'utf8')) as Promises;
 
   it.each(Object.keys(then) as (keyof Promises)[])('still finds all %s', (group) => {

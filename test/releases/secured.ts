@@ -1,8 +1,7 @@
 /** The secured local cluster of a recorded release, which also holds the keys of its operations on many keys. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Answer, type AppProgram, command } from './program.ts';
-import { type Shape, shapeOf } from './shapes.ts';
+import type { Answer, AppProgram } from './program.ts';
 
 export const PASSPHRASE = 'Zwölf Monde';
 export const PROXY_PORT = 9_790;
@@ -62,36 +61,4 @@ function asJson(answer: Answer): Answer {
     return this[name] instanceof Uint8Array ? Buffer.from(this[name]).toString('hex') : value;
   });
   return JSON.parse(text);
-}
-
-/** Runs each `raftdeck keys` command once, so that each prints one line. The cluster must have no operations. */
-export async function keyCommandShapes(
-  checkout: string,
-  home: string,
-  clusterId: string,
-): Promise<Record<string, Shape>> {
-  const file = join(home, 'shapes.jsonl');
-  const commands = [
-    ['put', '/shapes/a', 'needle'],
-    ['get', '/shapes/a'],
-    ['list', '/shapes/'],
-    ['search', 'needle', '/shapes/', '--values'],
-    ['history', '/shapes/a'],
-    ['export', '--prefix', '/shapes/', '-o', file],
-    ['delete', '--prefix', '/shapes/', '--yes'],
-    ['operations'],
-    ['undo', 'b1'],
-    ['import --dry-run', file],
-    ['move --dry-run', '--prefix', '/shapes/', '--to', '/moved/'],
-    ['import', file, '--to', '/imported'],
-    ['put-away', 'b3'],
-  ] as const;
-  const where = ['--cluster', clusterId, '--data-dir', join(home, 'app')];
-  const shapes: Record<string, Shape> = {};
-  for (const [name, ...args] of commands) {
-    shapes[name] = shapeOf(
-      await command(checkout, ['keys', ...name.split(' '), ...args, ...where]),
-    );
-  }
-  return shapes;
 }

@@ -19,7 +19,6 @@ const PORTS = {
   archive: 9_750,
   copy: 9_760,
   up: 9_770,
-  tried: 9_780,
 };
 const LONG = 900_000_000;
 

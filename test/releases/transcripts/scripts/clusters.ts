@@ -1,0 +1,157 @@
+/** Local clusters, `up`, and the commands that start the app. */
+import type { Script } from '../script.ts';
+import { DEV, NEWER_ETCD, post } from './common.ts';
+
+const COMMON = '--json --confirm dev --data-dir .data';
+const VERSION = `differs from 1 2 in stdout.0.nodes.0.version: ${NEWER_ETCD}`;
+const LAST_EXIT =
+  'differs from 1 2 in stdout.0.nodes.0.lastExit: 0.3.0 reworded this description from "ended" to "exited"; the field state is unchanged';
+const TLS = '.data/clusters/dev/tls';
+
+export const CLUSTERS: Record<string, Script> = {
+  clusters: {
+    since: 1,
+    isInGate: true,
+    steps: `
+      raftdeck --version
+      differs from 1 2 3 in stdout: the first three releases all printed 0.1.0
+      raftdeck clusters create dev --nodes 1 --base-port $PORT0 ${COMMON}
+      ${VERSION}
+      observe $URL0
+      put /a 1
+      raftdeck clusters status dev ${COMMON}
+      ${VERSION}
+      raftdeck clusters status missing
+      raftdeck clusters snapshot dev dev.db --node n1 ${COMMON}
+      raftdeck clusters snapshot dev dev.db
+      raftdeck clusters create idle --base-port $PORT4 --no-start --json
+      raftdeck clusters create even --nodes 2
+      raftdeck clusters restore dev.db copy --nodes 1 --base-port $PORT2 --no-start ${COMMON}
+      raftdeck clusters start copy ${COMMON}
+      ${VERSION}
+      observe $URL2
+      raftdeck nodes restart dev n1 ${COMMON}
+      ${LAST_EXIT}
+      raftdeck clusters stop dev ${COMMON}
+      ${LAST_EXIT}
+      raftdeck clusters remove dev
+      raftdeck clusters remove dev --yes --keep-data ${COMMON}
+      raftdeck clusters list ${COMMON}`,
+  },
+  nodes: {
+    since: 1,
+    steps: `
+      raftdeck clusters create dev --nodes 1 --base-port $PORT0
+      raftdeck nodes pause dev n1 ${COMMON}
+      raftdeck nodes resume dev n1 ${COMMON}
+      raftdeck nodes kill dev n1 ${COMMON}
+      ${LAST_EXIT}
+      raftdeck nodes start dev n1 ${COMMON}
+      raftdeck nodes stop dev n1 ${COMMON}
+      ${LAST_EXIT}
+      raftdeck nodes stop dev n9`,
+  },
+  'no-quorum': {
+    since: 2,
+    steps: `
+      raftdeck clusters create dev --base-port $PORT0
+      ${post('kv/range', { key: btoa('a') })}
+      raftdeck nodes kill dev n2
+      raftdeck nodes kill dev n3
+      ${post('kv/range', { key: btoa('a'), serializable: true })}
+      ${post('maintenance/defragment')}
+      differs from 3 in code stdout: 0.3.0 needed a quorum to defragment, unlike etcd`,
+  },
+  secured: {
+    since: 2,
+    steps: `${DEV}
+      put /a 1
+      observe
+      raftdeck clusters snapshot dev dev.db
+      raftdeck clusters secure dev
+      raftdeck clusters secure dev --yes ${COMMON}
+      ${VERSION}
+      raftdeck keys get /a
+      raftdeck clusters unsecure dev --yes ${COMMON}
+      ${VERSION}
+      raftdeck clusters start dev --other-ports --json
+      ${VERSION}
+      raftdeck clusters create new --tls --nodes 1 --base-port $PORT2 --json
+      ${VERSION}
+      raftdeck clusters restore dev.db copy --tls --nodes 1 --base-port $PORT4 --json
+      ${VERSION}
+      raftdeck keys get /a --cluster copy
+      ${post('auth/user/changepw', { name: 'root', password: 'secret' })}
+      ETCDCTL_USER=root:secret raftdeck clusters secure dev --yes
+      differs from 3 in code: 0.3.0 rejected any login in the environment`,
+  },
+  'clusters-3': {
+    since: 3,
+    steps: `
+      raftdeck clusters create dev --base-port $PORT0
+      observe $URL0
+      put /a 1
+      observe
+      raftdeck nodes kill dev n2
+      raftdeck nodes kill dev n3
+      raftdeck clusters recover dev --node n1 --yes ${COMMON}
+      differs from 3 in stdout.0.nodeCount stdout.0.nodes: 0.3.0 still listed the members that it had removed
+      raftdeck keys get /a
+      ${post('auth/user/add', { name: 'ann', password: 'secret' })}
+      ${post('auth/user/grant', { user: 'ann', role: 'root' })}
+      raftdeck clusters secure dev --yes
+      raftdeck clusters list --all --json
+      raftdeck clusters snapshot dev dev.db --user ann --password secret --cacert ${TLS}/ca.pem --cert ${TLS}/program.pem --key ${TLS}/program.pem --insecure-skip-tls-verify --json`,
+  },
+  up: {
+    since: 1,
+    isInGate: true,
+    steps: `
+      raftdeck up --nodes 1 --base-port $PORT0 --data-dir .up --json --timing paper --quota-backend-bytes 67108864 --auto-compaction-mode revision --auto-compaction-retention 100 --strict-capability &
+      observe $URL0
+      put /a 1
+      stop
+      raftdeck up --data-dir .up --json &
+      observe $URL0
+      stop
+      raftdeck up --nodes 1 --base-port $PORT2 --throw-away &
+      stop`,
+  },
+  'up-etcd': {
+    since: 1,
+    needs: 'etcd',
+    steps: `
+      raftdeck up --engine '$ETCD' --nodes 1 --base-port $PORT0 --json &
+      observe $URL0
+      put /a 1
+      stop`,
+  },
+  'up-2': {
+    since: 2,
+    steps: `
+      raftdeck up --nodes 1 --base-port $PORT0 --data-dir .up --tls --json &
+      stop
+      raftdeck up --nodes 1 --base-port $PORT2 --enable-v2 --json &
+      http PUT $URL2/v2/keys/a value=1
+      stop`,
+  },
+  app: {
+    since: 1,
+    needs: 'headless',
+    steps: `
+      raftdeck serve --port $PORT0 --no-open --data-dir .data &
+      raftdeck clusters create idle --base-port $PORT4 --no-start --json
+      stop
+      raftdeck app --data-dir .other &
+      stop`,
+  },
+  open: {
+    since: 3,
+    needs: 'headless',
+    steps: `${DEV}
+      raftdeck clusters snapshot dev dev.db
+      raftdeck serve --port $PORT2 --no-open --data-dir .other &
+      raftdeck open dev.db --data-dir .other
+      raftdeck open missing.db --data-dir .other`,
+  },
+};

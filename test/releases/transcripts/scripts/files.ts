@@ -1,0 +1,103 @@
+/** Import, export and empty input. */
+import { each, type Script } from '../script.ts';
+import { DEV } from './common.ts';
+
+const json = JSON.stringify;
+const dump = (value?: string): string =>
+  json({
+    header: { revision: 2 },
+    kvs: [{ key: btoa('/a'), create_revision: 2, mod_revision: 2, version: 1, value }],
+    count: 1,
+  });
+
+/** One file of each format, named after it. */
+const FORMATS = {
+  jsonl: '{"key":"/b","valueBase64":"AP8="}\n{"key":"/a","value":"1"}\n',
+  etcdctl: dump(btoa('1')),
+  lines: '/a\n1\n/b\ntwo words\n',
+  consul: json([{ key: 'a', flags: 0, value: btoa('1') }]),
+  json: '{"db":{"port":5432,"hosts":["a","b"]}}',
+  yaml: 'db:\n  tls: on\n  mode: 010\n',
+  kubernetes: 'apiVersion: v1\nkind: Secret\nmetadata:\n  name: s\ndata:\n  a: MQ==\n',
+  csv: 'key;value;note\n/a;"1;2";x\n',
+  rows: '/a\t1\n/b\t2\n',
+  env: 'export A="x y"\nB=2 # two\n',
+  properties: '! shop\napp.list = a,\\\n  b\n',
+};
+
+/** Files that 0.2.0 read correctly and 0.3.0 rejected. */
+const RESTORED = {
+  'text-and-binary': '{"key":"/a","value":"1"}\n{"key":"/b","valueBase64":"AP8="}\n',
+  'empty-values': dump(),
+  'empty-lines': '/a\n\n/b\n\n',
+  'path-value': '/app/current\n/app/v2\n',
+  'colon-keys': 'user:1\nfirst user\n',
+  'consul-flags': json([{ key: 'a', flags: 42, value: btoa('text') }]),
+  'name-data': 'name,data\nhost,db1\n',
+  'path-content': 'path,content\n/a,1\n',
+  'no-header': 'item,apple\nprice,3\n',
+  'dotted-yaml': 'db.name: "shop"\n',
+  tags: json({ name: 'x', tags: [{ key: 'env', value: 'prod' }] }),
+  welcome: json({ code: 200, message: 'Welcome' }),
+};
+const REJECTED = '0.3.0 rejected this input, which 0.2.0 accepted';
+
+export const FILES: Record<string, Script> = {
+  formats: {
+    since: 2,
+    files: { ...FORMATS, changed: '/a,x\n/b,y\n', broken: 'A=1\nexport B\n', unclear: 'a="b c"\n' },
+    steps: `${DEV}
+      ${each(Object.keys(FORMATS), (name) => `raftdeck keys import ${name} --to /${name}: --json`)}
+      raftdeck keys import --cluster dev --json < jsonl
+      ${each(['jsonl', 'yaml', 'csv'], (format) => `raftdeck keys export /a /b --output out.${format} --json`)}
+      raftdeck keys export --prefix /env: --format env --cluster dev
+      raftdeck keys export --start /a --end /b --format yaml
+      raftdeck keys export --all --rev 3
+      raftdeck keys export -o out.csv
+      raftdeck keys export /a /b -o out.json
+      differs from 2 in files: a .json file is one array since 0.3.0; --format jsonl gives the old result
+      raftdeck keys export /a /b -o lines.json --format jsonl
+      raftdeck keys export /a /b -o out.gz
+      differs from 2 in files: 0.2.0 wrote uncompressed text to a .gz file; a redirection still does
+      raftdeck keys import changed --dry-run --json
+      raftdeck keys import changed --json
+      raftdeck keys import changed --overwrite --except /a --json
+      raftdeck keys import out.csv --overwrite --json
+      raftdeck keys import broken
+      raftdeck keys import broken --skip-faults --json
+      raftdeck keys import unclear
+      raftdeck keys import unclear --format properties --json
+      raftdeck keys import missing`,
+  },
+  'doubtful-input': {
+    since: 2,
+    files: { ...RESTORED, empty: '', binary: json([{ key: 'bin', flags: 1, value: 'AP8=' }]) },
+    steps: `${DEV}
+      ${each(
+        Object.keys(RESTORED),
+        (name) => `raftdeck keys import ${name} --to /${name}:
+          differs from 3 in code keys: ${REJECTED}`,
+      )}
+      raftdeck keys import binary
+      differs from 3 in keys: 0.3.0 stored the base64 text of a binary Consul value with flags
+      ${each(
+        ['jsonl', 'yaml', 'csv', 'env'],
+        (format) => `raftdeck keys export --prefix /none/ -o none.${format}
+          raftdeck keys import none.${format}
+          differs from 3 in code: ${REJECTED}`,
+      )}
+      raftdeck keys put /new < empty
+      differs from 3 in code keys: ${REJECTED}
+      raftdeck keys put /new < empty
+      differs from 3 in code: ${REJECTED}
+      put /full value
+      raftdeck keys put /full < empty
+      differs from 2 in code keys: a failed pipe must not erase a value; an empty argument does
+      put /a value
+      raftdeck keys import empty-values --overwrite
+      differs from 2 in code keys: a --keys-only dump must not erase values; JSON Lines with empty values do
+      put code 1
+      raftdeck keys import welcome --overwrite
+      differs from 2 in code keys: a possible error response must not overwrite values; --format json does`,
+  },
+};

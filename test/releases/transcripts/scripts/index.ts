@@ -1,0 +1,20 @@
+import type { Script } from '../script.ts';
+import { ACCESS } from './access.ts';
+import { CLUSTERS } from './clusters.ts';
+import { FILES } from './files.ts';
+import { KEYS } from './keys.ts';
+import { KUBERNETES } from './kubernetes.ts';
+import { NODE_FLAGS } from './node-flags.ts';
+import { TESTING } from './testing.ts';
+import { URLS } from './urls.ts';
+
+export const SCRIPTS: Record<string, Script> = {
+  ...KEYS,
+  ...FILES,
+  ...ACCESS,
+  ...KUBERNETES,
+  ...CLUSTERS,
+  ...TESTING,
+  ...NODE_FLAGS,
+  ...URLS,
+};

@@ -1,0 +1,41 @@
+/** Masks the parts of an outcome that differ between two runs of the same build, or are meant for people. */
+import type { Outcome } from './outcome.ts';
+
+/** Fields that depend on the time, the ports or the machine. Only their type is recorded. */
+const TYPE_ONLY = [
+  /Ms$|^(pid|token|expiration|startTime|uptime|ttl|TTL|\w+RequestCnt)$/,
+  /^(cluster_id|member_id|ID|memberId|clusterIdHex|etcdClusterId)$/,
+  /^(raft_term|raftTerm|term|(raft|raftApplied|commit|applied|last)Index)$/,
+  /^(bytes|(max|total|free|overhead)Bytes|dbSize\w*|blob|remaining_bytes|hash|sha256)$/,
+  /^(commit|applied|progress|memstats|file_descriptor_limit)$/,
+];
+/** `raftdeck nodes` prints the status immediately, so these fields may not have settled yet. */
+const WHILE_STARTING = /^(health|leader|upCount|term|revision|role|version|error)$/;
+/** Rates are null until the cluster has been observed for some time. */
+const RATE = /^(observedMs|writesPerMinute)$/;
+/** Member, cluster and lease IDs, in decimal or hexadecimal. */
+const ID = /^[0-9a-f]{11,20}$/;
+
+export function withoutVolatile<T extends Outcome>(line: string, outcome: T): T {
+  const mayBeStarting = line.startsWith('raftdeck nodes ');
+  const text = JSON.stringify(outcome, (name, value) => {
+    if (RATE.test(name) || (mayBeStarting && WHILE_STARTING.test(name))) return '<any>';
+    if (value === null || (typeof value === 'string' && /^<\w+>$/.test(value))) return value;
+    if (TYPE_ONLY.some((names) => names.test(name))) return `<${typeof value}>`;
+    if (typeof value === 'string' && value.startsWith('# Kubernetes objects')) {
+      return value.replace(/^(#.*)?\n/gm, '');
+    }
+    // Members are listed by their random IDs.
+    if (name === 'members' && Array.isArray(value)) {
+      return value.toSorted((a, b) => String(a.peerURLs).localeCompare(String(b.peerURLs)));
+    }
+    return typeof value === 'string' && ID.test(value) ? '<id>' : value;
+  });
+  return JSON.parse(
+    text
+      .replace(/[0-9a-f]{8}-\d{8}T[\d.]+Z/g, '<id>-<time>')
+      .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '<time>')
+      .replace(/<masked \w+>/g, '<masked>')
+      .replace(/token=[\w-]+/g, 'token=<token>'),
+  );
+}

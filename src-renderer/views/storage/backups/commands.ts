@@ -58,6 +58,7 @@ export function restoreCommands(
   const started = backup.members.filter(({ name, isLearner }) => name !== '' && !isLearner);
   // A cluster that etcd 3.4 restored also stores its former members, often with the same names and URLs.
   const voters = [...new Map(started.map((one) => [`${one.name} ${one.peerUrls}`, one])).values()];
+  voters.sort((a, b) => a.name.localeCompare(b.name));
   const peers = voters.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`));
   const isOld = needsEtcdctl(backup);
   const bump =

@@ -81,6 +81,8 @@ export default defineConfig(({ mode }): UserConfig => {
       sourcemap: true,
       rolldownOptions: {
         input: program.input,
+        // Omits the comment with each module's path, which the source maps have too.
+        experimental: { attachDebugInfo: 'none' },
         checks: { pluginTimings: false },
         output: {
           entryFileNames: '[name].js',

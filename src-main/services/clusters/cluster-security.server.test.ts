@@ -84,6 +84,10 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     await client.call('users.add', { ...mia, roles: [] });
     await client.call('users.logIn', mia);
     expect(await client.call('users.table', { clusterId })).toMatchObject({ me: 'mia' });
+    // A rejected change keeps the file with the generated password.
+    const change = client.call('users.setPassword', { clusterId, name: 'root', password: 'no' });
+    await expect(change).rejects.toMatchObject({ code: 'PermissionDenied' });
+    expect(`root:${(await readFile(password, 'utf8')).trim()}`).toBe(root);
     await client.call('users.goOnAsRoot', { clusterId });
     expect(await client.call('users.table', { clusterId })).toMatchObject({ me: 'root' });
 

@@ -71,6 +71,9 @@ export class ClustersService {
     const service = new ClustersService(options, ssh, profiles, clusterIds, runState);
     await service.local.load();
     service.remote.load();
+    const ids = service.list().map(({ id }) => id);
+    await options.marks.readOnly.repair(ids);
+    await options.marks.guarded.repair(ids);
     return service;
   }
 

@@ -185,10 +185,17 @@ describe('the marks', () => {
     expect(marks.has('a')).toBe(true);
   });
 
-  it('that cannot be read are moved aside', async () => {
+  it('protect every existing cluster if their file is damaged', async () => {
     await writeFile(join(dir, 'read-only.json'), '{"schemaVersion":1');
-    const marks = await ClusterMarks.open(dir, 'read-only', silentLogger);
-    expect(marks.has('a')).toBe(false);
+    const open = () => ClusterMarks.open(dir, 'read-only', silentLogger);
+    // The first process exits before it repairs the file.
+    await open();
+    const marks = await open();
+    expect(marks.has('a')).toBe(true);
+    await marks.repair(['a', 'b']);
+    await marks.set('b', false);
+    for (const one of [marks, await open()])
+      expect(['a', 'b', 'new'].filter((id) => one.has(id))).toEqual(['a']);
     expect(await readFile(join(dir, 'read-only.json.broken'), 'utf8')).toContain('schemaVersion');
   });
 });

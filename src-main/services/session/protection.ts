@@ -29,10 +29,17 @@ const schema = z.object({ schemaVersion: z.literal(1), clusterIds: z.array(z.str
 export class ClusterMarks {
   readonly #file: JsonFile<z.infer<typeof schema>>;
   readonly #ids: Set<string>;
+  /** The file of a protection was damaged, so any cluster may have had the flag. */
+  #isUnknown: boolean;
 
-  private constructor(file: JsonFile<z.infer<typeof schema>>, ids: readonly string[]) {
+  private constructor(
+    file: JsonFile<z.infer<typeof schema>>,
+    ids: readonly string[],
+    isUnknown: boolean,
+  ) {
     this.#file = file;
     this.#ids = new Set(ids);
+    this.#isUnknown = isUnknown;
   }
 
   static async open(
@@ -41,11 +48,24 @@ export class ClusterMarks {
     logger: Logger,
   ): Promise<ClusterMarks> {
     const file = new JsonFile(join(dataDir, `${kind}.json`), schema, logger);
-    return new ClusterMarks(file, (await file.read())?.clusterIds ?? []);
+    let isUnknown = false;
+    const onInvalid = () => {
+      isUnknown = true;
+    };
+    const stored = await file.read(kind === 'distinct' ? undefined : onInvalid);
+    return new ClusterMarks(file, stored?.clusterIds ?? [], isUnknown);
+  }
+
+  /** Replaces a damaged file with one that protects all these clusters. Call it before `set`. */
+  async repair(clusterIds: string[]): Promise<void> {
+    if (!this.#isUnknown) return;
+    await this.#file.write({ schemaVersion: 1, clusterIds });
+    for (const id of clusterIds) this.#ids.add(id);
+    this.#isUnknown = false;
   }
 
   has(clusterId: string): boolean {
-    return this.#ids.has(clusterId);
+    return this.#isUnknown || this.#ids.has(clusterId);
   }
 
   /** Setting the flag takes effect immediately. Clearing it takes effect only once it is on disk. */

@@ -1,4 +1,4 @@
-import { readFile, rename } from 'node:fs/promises';
+import { copyFile, readFile, rename } from 'node:fs/promises';
 import type { z } from 'zod';
 import { errorMessage, systemErrorCode } from '../../base/errors.ts';
 import { rotateLog } from '../../base/fs/log-rotation.ts';
@@ -26,8 +26,11 @@ export class JsonFile<T> {
     this.#logger = logger;
   }
 
-  /** Returns null if the file is missing or invalid. Throws DataDir if it cannot be read. */
-  async read(): Promise<T | null> {
+  /**
+   * Returns null if the file is missing or invalid. With `onInvalid`, an invalid file is copied instead of renamed, so
+   * it cannot be mistaken for a missing one until the caller replaces it. Throws DataDir if it cannot be read.
+   */
+  async read(onInvalid?: () => void): Promise<T | null> {
     let text: string;
     try {
       text = await readFile(this.path, 'utf8');
@@ -43,10 +46,12 @@ export class JsonFile<T> {
     } catch (error) {
       const aside = `${this.path}.broken`;
       const fields = { file: this.path, aside, error: errorMessage(error) };
-      this.#logger.warn('renamed an invalid file', fields);
+      this.#logger.warn(onInvalid ? 'copied an invalid file' : 'renamed an invalid file', fields);
       // An earlier invalid file may be the only copy of the user's settings.
       rotateLog(aside, Number.POSITIVE_INFINITY);
-      await retryWhileHeld(() => rename(this.path, aside));
+      const preserve = onInvalid ? copyFile : rename;
+      await retryWhileHeld(() => preserve(this.path, aside));
+      onInvalid?.();
       return null;
     }
   }

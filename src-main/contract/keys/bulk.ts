@@ -134,6 +134,8 @@ export interface BulkCheck {
   permanent?: number;
   /** Overwritten keys that a copy detaches from their leases. Absent if there are none. */
   detached?: number | undefined;
+  /** Individually named keys that do not exist. Absent if there are none, and until the check is done. */
+  missing?: number | undefined;
   sample: BulkSample[];
   isDone: boolean;
 }

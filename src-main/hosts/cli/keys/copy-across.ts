@@ -4,12 +4,14 @@
  */
 
 import { compareBytes, equalBytes } from '../../../base/bytes.ts';
-import { CodedError } from '../../../base/errors.ts';
+import { CodedError, errorMessage } from '../../../base/errors.ts';
 import { PRODUCT_NAMES } from '../../../contract/clusters/store-address.ts';
 import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '../../../contract/keys/bulk.ts';
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '../../../contract/keys/transfer.ts';
+import { namedKeys } from '../../../services/keys/bulk/bulk-plan.ts';
 import { type CopyRules, destinationOf } from '../../../services/keys/bulk/copy-plan.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
+import { nameOf } from '../../../services/keys/key-lookup.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import type { Target } from './cluster.ts';
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
@@ -35,6 +37,7 @@ interface Copy {
 interface Staged {
   looked: number;
   onLease: number;
+  missing: number;
 }
 
 type StagedFile = Staged & { id: string; name: string; details?: object };
@@ -103,15 +106,17 @@ async function stage(
   output: Output,
 ): Promise<Staged> {
   const staged = { looked: 0, onLease: 0 };
+  const unseen = namedKeys(copy.scope);
   const status = new StatusLine(output);
   for await (const { rows, remaining } of readRows(source, copy.scope, flags.rev ?? 0)) {
     status.show('Reading', staged.looked, staged.looked + remaining);
     staged.looked += rows.length;
+    for (const { key } of rows) unseen.delete(nameOf(key));
     staged.onLease += rows.filter((row) => row.isLeased).length;
     const lines = rows
       .filter((row) => !(row.isLeased && flags.skipLeased))
       .map(({ key, value }) =>
-        jsonLine({ ...asText('key', destinationOf(key, copy)), ...asText('value', value) }),
+        jsonLine({ ...asText('key', renamed(key, copy)), ...asText('value', value) }),
       );
     const bytes = Buffer.from(lines.join(''));
     for (let at = 0; at < bytes.length; at += MAX_IMPORT_CHUNK_BYTES) {
@@ -119,7 +124,16 @@ async function stage(
     }
   }
   status.clear();
-  return staged;
+  return { ...staged, missing: unseen.size };
+}
+
+/** Throws UsageError, because scripts rely on exit code 2 for a key that has no destination. */
+function renamed(key: Uint8Array, copy: Copy): Buffer {
+  try {
+    return destinationOf(key, copy);
+  } catch (error) {
+    throw new UsageError(errorMessage(error), 'nothing was written; check --from and --to');
+  }
 }
 
 async function compare(
@@ -169,7 +183,7 @@ async function write(
 
 function asBulkCheck(
   check: ImportCheck,
-  { looked, onLease }: Staged,
+  { looked, onLease, missing }: Staged,
   { from, to }: Copy,
 ): BulkCheck {
   const { adds, changes: replaces, kept: occupied, same, revision } = check;
@@ -187,6 +201,7 @@ function asBulkCheck(
     total: looked,
     revision,
     detached: check.detached || undefined,
+    missing: missing || undefined,
     sample,
     isDone: true,
   };

@@ -137,9 +137,13 @@ describe.runIf(hasEtcd)('a copy', () => {
 
   it.for(['', '--to-cluster two'])('reports a wrong selection %s', inFull, async (route) => {
     await set('/a/x', 'new');
-    expect((await copy(`/a/x --from /b/ --to /c/ ${route}`)).code).toBe(1);
+    expect((await copy(`/a/x --from /b/ --to /c/ ${route}`)).code).toBe(route ? 2 : 1);
     expect((await copy(`/none --to /c/ ${route}`)).stderr).toContain('there is no key /none');
     expect((await copy(`/a/x /a/none --from /a/ --to /d/ ${route}`)).code).toBe(1);
+    expect(await copy(`/none /a/x /a/none --prefix /a/ --from / --to /e/ ${route}`)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('Not found: 2 keys.'),
+    });
   });
 
   it('with an empty --from creates keys, but overwrites none', inFull, async () => {

@@ -46,7 +46,9 @@ export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): Operat
     return null;
   }
   const places = kind === 'move' ? 2 : 1;
-  const kept = check.occupied + missingOf(plan);
+  // Scripts delete a folder together with its optional parent key, as in `/app --prefix /app/`.
+  const mayBeMissing = kind === 'delete' && scope.kind === 'several';
+  const kept = check.occupied + (mayBeMissing ? 0 : (check.missing ?? 0));
   return { total: check.changes * places, places, done: DONE[kind], kept, details };
 }
 
@@ -71,13 +73,13 @@ function planJson({ check: { sample, isDone, ...counts }, details }: Plan): stri
 
 /** Describes the keys that the operation overwrites or skips. */
 export function notesOf(plan: Plan): string {
-  const { replaces, detached, occupied, same } = plan.check;
+  const { replaces, detached, occupied, same, missing } = plan.check;
   const notes: [count: number | undefined, text: string][] = [
     [replaces, 'This overwrites % at the destination.'],
     [detached, 'This removes the lease from % at the destination, unless you add --keep-leases.'],
     [occupied, 'Skipped % whose destination exists. Add --overwrite to replace existing keys.'],
     [same, 'Already up to date: %.'],
-    [missingOf(plan), 'Not found: %.'],
+    [missing, 'Not found: %.'],
     [
       plan.leased?.keys,
       plan.leased?.areSkipped
@@ -88,10 +90,4 @@ export function notesOf(plan: Plan): string {
   return notes
     .map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : ''))
     .join('');
-}
-
-/** Counts the individually named keys that do not exist. */
-function missingOf({ scope, check }: Plan): number {
-  if (scope.kind !== 'keys') return 0;
-  return new Set(scope.keys.map((key) => Buffer.from(key).toString('latin1'))).size - check.looked;
 }

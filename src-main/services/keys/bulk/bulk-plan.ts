@@ -115,12 +115,14 @@ export async function* checkBulk(
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
   let permanent = 0;
   let detached = 0;
+  const unseen = namedKeys(scope);
   // Only a copy compares values.
   const options = { revision: 0, keysOnly: action.kind !== 'copy' };
   for await (const page of planKeys(etcd, scope, action, options, signal)) {
     const total = check.looked + page.remaining;
     for (const { row, target, present, verdict } of page.keys) {
       check.looked += 1;
+      unseen.delete(nameOf(row.key));
       if (verdict === 'change') check.changes += 1;
       if (verdict === 'change' && present !== null) check.replaces += 1;
       if (verdict === 'occupied') check.occupied += 1;
@@ -139,6 +141,7 @@ export async function* checkBulk(
     const totals: BulkCheck = { ...check, total, revision, sample: [...sample], isDone: isLast };
     if (permanent > 0) totals.permanent = permanent;
     if (detached > 0) totals.detached = detached;
+    if (isLast && unseen.size > 0) totals.missing = unseen.size;
     yield totals;
   }
 }
@@ -259,9 +262,14 @@ export function rangesOf(scope: BulkScope): BulkRange[] {
   return scope.kind === 'keys' ? keys : [...scope.ranges, ...keys];
 }
 
+/** Returns the `nameOf` each key that a scope lists individually. */
+export function namedKeys(scope: BulkScope): Set<string> {
+  return new Set(scope.kind === 'prefix' ? [] : scope.keys.map(nameOf));
+}
+
 /** Returns a test for whether a key is in the scope. */
 export function scopeTest(scope: BulkScope): (key: Buffer) => boolean {
-  const named = new Set(scope.kind === 'prefix' ? [] : scope.keys.map(nameOf));
+  const named = namedKeys(scope);
   const pieces = piecesOf(scope);
   return (key) => named.has(nameOf(key)) || pieces.some((piece) => isIn(key, piece));
 }

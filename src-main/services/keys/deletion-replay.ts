@@ -16,13 +16,14 @@ const SEARCH_TIMEOUT_MS = 15_000;
  * follows.
  */
 const SEARCHED_REVISIONS = [50_000, 2_000];
+/** A search that must be complete has this much time, and more for each revision. */
+const FULL_SEARCH_TIMEOUT_MS = 60_000;
+const MAX_MS_PER_REVISION = 1;
 
 export interface ReplayRange {
   key: Buffer;
   /** Absent for a single key. One zero byte means the end of the key space. */
   rangeEnd?: Buffer;
-  /** Deletions up to this revision are already known and are not searched. */
-  after?: number;
 }
 
 export interface Replayed {
@@ -46,7 +47,7 @@ export async function replayDeletions(
   clock: Clock = systemClock,
 ): Promise<Replayed> {
   const newest = await revisionNow(etcd, range.key, options);
-  const firsts = SEARCHED_REVISIONS.map((n) => Math.max(1, newest - n, (range.after ?? 0) + 1));
+  const firsts = SEARCHED_REVISIONS.map((n) => Math.max(1, newest - n));
   let compactedAt = 0;
   for (const first of new Set(firsts)) {
     const deadline = clock.nowMs() + SEARCH_TIMEOUT_MS;
@@ -59,6 +60,18 @@ export async function replayDeletions(
     return { compactedAt, since: first, isComplete: end.kind === 'done' && isAll };
   }
   return { compactedAt, since: newest + 1, isComplete: false };
+}
+
+/** Reports every retained deletion from a revision on, however long the history is. Throws Timeout. */
+export async function replayAllDeletions(
+  etcd: Pick<EtcdConnection, 'candidates' | 'report'>,
+  plan: Omit<Plan, 'deadline'>,
+): Promise<void> {
+  const { clock, from, newest } = plan;
+  const deadline = clock.nowMs() + FULL_SEARCH_TIMEOUT_MS + (newest - from) * MAX_MS_PER_REVISION;
+  const end = await replayAnywhere(etcd, { ...plan, deadline });
+  if (end.kind === 'late') throw failure('Timeout', keysMessage('deletionSearchTimeout'));
+  if (end.kind === 'compacted') await replayAllDeletions(etcd, { ...plan, from: end.revision });
 }
 
 /** Runs a replay on the first member that serves it. */

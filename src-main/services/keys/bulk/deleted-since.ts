@@ -2,7 +2,7 @@ import { compareBytes, successor } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
-import { replayDeletions } from '../deletion-replay.ts';
+import { replayAllDeletions } from '../deletion-replay.ts';
 import { nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
 import type { OperationFile } from './operation-file.ts';
@@ -32,11 +32,12 @@ export async function deletedSince(
   const newest = await revisionNow(etcd, own.first, { signal });
   // No other client has written since the operation started.
   if (newest - own.before === own.revisions.size) return since;
-  const range = { key: own.first, rangeEnd: successor(own.last), after: own.before };
+  const range = { key: own.first, rangeEnd: successor(own.last) };
   const onDeletion = ({ key, modRevision }: { key: Buffer; modRevision: number }) => {
     if (!own.revisions.has(modRevision)) since.set(nameOf(key), modRevision);
   };
-  await replayDeletions(etcd, range, onDeletion, { signal }, clock).catch((error: unknown) => {
+  const plan = { range, from: own.before + 1, newest, onDeletion, signal, clock };
+  await replayAllDeletions(etcd, plan).catch((error: unknown) => {
     // A user who cannot read the whole range between the keys undoes without this check.
     if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
   });

@@ -188,6 +188,10 @@ export const featuresMessage = defineMessages('features', {
   },
   scenarioLocalOnly: { en: 'scenarios run only on local clusters', zh: '场景只能在本地集群上运行' },
   createLocalCluster: { en: 'Create a local cluster to try it.', zh: '请创建一个本地集群来尝试。' },
+  scenarioPrefixInUse: {
+    en: 'the scenario would delete {key}; move your keys out of {prefix} first',
+    zh: '该场景会删除 {key}；请先将你的键移出 {prefix}',
+  },
   quotaNotReached: { en: 'the writes did not reach the quota', zh: '写入未达到配额' },
   membersNotResponded: { en: 'the members have not responded yet', zh: '成员尚未响应' },
 

@@ -70,6 +70,8 @@ onMount(() => {
   </div>
   {#if model.writeError !== null}
     <Notice tone="danger">{w('writeFailed', { error: errorText(model.writeError) })}</Notice>
+  {:else if model.isNotNumber}
+    <Notice tone="danger">{w('notNumber')}</Notice>
   {/if}
   <p class="sm" role="status" data-testid="reads-verdict">
     {#if verdict !== null && verdict.stale.length > 0}

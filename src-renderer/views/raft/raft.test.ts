@@ -5,9 +5,11 @@ import type {
   RaftMemberView,
   RaftView,
 } from '../../../src-main/contract/raft/raft.ts';
+import { utf8Encode } from '../../lib/bytes.ts';
 import { fill } from '../../lib/i18n/catalogue.ts';
 import { activeFaults, type FaultRequest, planOf, planWithout } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
+import { ReadsModel } from './reads-model.svelte.ts';
 import { consequences, eventText, type RaftTranslate, sentenceOf, stateOf } from './status-text.ts';
 import { lanesOf, spanOf } from './timeline.ts';
 
@@ -323,4 +325,17 @@ test('a leader follows nobody, and loses nobody but its own lead', () => {
   expect(eventText({ ...event, kind: 'role', member: null, noLeaderMs: 56 }, w, 'en')).toBe(
     'won the election of term 4, after 56 ms without a leader',
   );
+});
+
+test.each([
+  [null, [{ value: utf8Encode('1'), expectModRevision: 0 }]],
+  ['41', [{ value: utf8Encode('42'), expectModRevision: 7 }]],
+  ['{"port":80}', []],
+])('the reads demo overwrites only the number that it read: %s', async (text, expected) => {
+  const puts: unknown[] = [];
+  const current = text === null ? null : { value: utf8Encode(text), modRevision: 7 };
+  const call = async (name: string, input: unknown) =>
+    name === 'keys.get' ? current : puts.push(input);
+  await new ReadsModel({ call } as never, 'dev').writeNext();
+  expect(puts).toMatchObject(expected);
 });

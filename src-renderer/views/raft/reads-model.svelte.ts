@@ -17,6 +17,7 @@ export class ReadsModel {
   view = $state.raw<ConsistencyView | null>(null);
   key = $state(READS_KEY);
   isWriting = $state(false);
+  isNotNumber = $state(false);
   writeError = $state.raw<unknown>(null);
 
   readonly #client: ContractClient;
@@ -42,19 +43,25 @@ export class ReadsModel {
   choose(key: string): void {
     this.key = key;
     this.view = null;
+    this.isNotNumber = false;
     this.follow();
   }
 
-  /** Writes the highest number that any node has returned, plus one. */
+  /** Increments the key. The user can choose any key, so other values are never overwritten. */
   async writeNext(): Promise<void> {
     if (this.isWriting || this.key === '') return;
     this.isWriting = true;
     this.writeError = null;
-    const next = 1 + Math.max(0, ...numbersIn(this.view));
-    const value = utf8Encode(String(next));
+    this.isNotNumber = false;
     try {
-      const key = utf8Encode(this.key);
-      await this.#client.call('keys.put', { clusterId: this.#clusterId, key, value });
+      const target = { clusterId: this.#clusterId, key: utf8Encode(this.key) };
+      const current = await this.#client.call('keys.get', target);
+      const text = current === null ? '0' : (utf8Decode(current.value) ?? '');
+      this.isNotNumber = !/^-?\d+$/.test(text);
+      if (this.isNotNumber) return;
+      const value = utf8Encode(String(BigInt(text) + 1n));
+      const expectModRevision = current?.modRevision ?? 0;
+      await this.#client.call('keys.put', { ...target, value, expectModRevision });
     } catch (error) {
       this.writeError = error;
     } finally {
@@ -66,14 +73,6 @@ export class ReadsModel {
     this.#stream?.close();
     this.#stream = null;
   }
-}
-
-function numbersIn(view: ConsistencyView | null): number[] {
-  const reads = view?.members.flatMap((one) => [one.serializable, one.linearizable]) ?? [];
-  return reads
-    .map((read) => (isResponse(read) && read.value !== null ? utf8Decode(read.value) : null))
-    .map(Number)
-    .filter(Number.isSafeInteger);
 }
 
 /** Returns the highest mod revision that any node has returned. */

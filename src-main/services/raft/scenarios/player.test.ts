@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { RaftView } from '../../../contract/raft/raft.ts';
 import type { ScenarioProgress } from '../../../contract/raft/scenarios.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
@@ -15,10 +15,17 @@ const seen = (source: 'status' | 'inspect') =>
     faultLab: source === 'inspect',
   }) as RaftView;
 
-it('waits until a busy cluster has reported whether it supports faults', async () => {
+/** Plays a scenario without steps. `names` are the keys under its prefix, or null if they cannot be read. */
+async function play(names: string[] | null) {
+  const deleteRange = vi.fn();
+  const range = async () => {
+    if (names === null) throw new Error('no leader');
+    return { kvs: names.map((name) => ({ key: Buffer.from(`raftdeck-scenario/${name}`) })) };
+  };
   let view: StreamSink<RaftView> | undefined;
   const cluster = {
-    supervisor: { snapshot: () => ({ nodes: [] }) },
+    supervisor: { snapshot: () => ({ nodes: [{ pid: 1 }] }) },
+    etcd: { range, deleteRange },
     monitor: { summary: () => ({ kind: 'local', engine: 'bundled' }) },
     raft: {
       heal: async () => {},
@@ -47,5 +54,17 @@ it('waits until a busy cluster has reported whether it supports faults', async (
       sink: { push: (progress) => reports.push(progress), end },
     });
   });
-  expect(reports.at(-1)).toMatchObject({ state: 'done', error: null, words: { oldTerm: '2' } });
+  return { ...reports.at(-1), deletions: deleteRange.mock.calls.length };
+}
+
+it.each([
+  [['value', '12', 'probe', 'fill'], 'done', 1],
+  [['value', 'notes'], 'failed', 0],
+  [null, 'failed', 0],
+])('deletes its prefix only if all keys are its own: %j', async (names, state, deletions) => {
+  expect(await play(names)).toMatchObject({ state, deletions });
+});
+
+it('waits until a busy cluster has reported whether it supports faults', async () => {
+  expect(await play([])).toMatchObject({ state: 'done', error: null, words: { oldTerm: '2' } });
 });

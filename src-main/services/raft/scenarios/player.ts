@@ -140,6 +140,7 @@ export class ScenarioPlayer implements StreamSource {
       throw failure('FailedPrecondition', featuresMessage('scenarioNeedsNodes', { n: members }));
     }
     if (!view.faultLab) throw unfit();
+    await this.#stage.claimPrefix();
     const leader = leaderIn(view);
     const others = view.members.map(({ name }) => name).filter((name) => name !== leader?.name);
     this.#setPart('leader', leader?.name ?? '');

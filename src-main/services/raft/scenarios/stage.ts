@@ -18,6 +18,8 @@ import type { Action } from './schema.ts';
 export const SCENARIO_PREFIX = 'raftdeck-scenario/';
 /** The key that read probes use. */
 export const PROBE_KEY = `${SCENARIO_PREFIX}value`;
+/** The keys that scenarios write. An interrupted scenario leaves them behind. */
+const OWN_KEY = new RegExp(`^${SCENARIO_PREFIX}(value|probe|fill|\\d+)$`);
 const PUTS_AT_A_TIME = 256;
 const PUT_ATTEMPTS = 10;
 const PUT_PAUSE_MS = 500;
@@ -45,6 +47,7 @@ export class Stage {
   /** Aborted when the cluster is shutting down, after which no process is started. */
   readonly #ending: AbortSignal;
   #view: RaftView | null = null;
+  #ownsPrefix = false;
 
   private constructor(cluster: ScenarioCluster, clock: Clock, ending: AbortSignal) {
     this.#cluster = cluster;
@@ -131,7 +134,24 @@ export class Stage {
     await this.removeKeys();
   }
 
+  /** Throws FailedPrecondition if the prefix has a key that no scenario writes. */
+  async claimPrefix(): Promise<void> {
+    const key = Buffer.from(SCENARIO_PREFIX);
+    const { kvs } = await this.#cluster.etcd.range({
+      key,
+      rangeEnd: prefixEnd(key),
+      keysOnly: true,
+    });
+    const foreign = kvs.map((row) => row.key.toString()).find((name) => !OWN_KEY.test(name));
+    if (foreign !== undefined) {
+      const names = { key: foreign, prefix: SCENARIO_PREFIX };
+      throw failure('FailedPrecondition', featuresMessage('scenarioPrefixInUse', names));
+    }
+    this.#ownsPrefix = true;
+  }
+
   async removeKeys(): Promise<void> {
+    if (!this.#ownsPrefix) return;
     const key = Buffer.from(SCENARIO_PREFIX);
     await this.#cluster.etcd.deleteRange({ key, rangeEnd: prefixEnd(key) });
   }

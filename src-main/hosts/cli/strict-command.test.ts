@@ -88,11 +88,13 @@ it.each([
   'keys delete /a --prefix -w json',
   'keys delete /a --prefix -wjson',
   'keys delete /a --confirm -dry-run',
+  'keys delete /a --prefix —dry-run',
+  'keys delete /a –dry-run',
   'keys lease 1f --prefix',
   'keys list --prefix --json',
   'fault lease-expires dev --prefix --json',
   'run --seed -- make test',
   '--data-dir --json',
 ])('rejects %s', (line) => {
-  expect(() => parse(line)).toThrow(/--prefix|needs a value|unknown option/);
+  expect(() => parse(line)).toThrow(/--prefix|needs a value|unknown option|typographic/);
 });

@@ -21,6 +21,7 @@ export class StrictCommand extends Command {
   /** Throws UsageError. */
   override parseOptions(args: string[]): ParseOptionsResult {
     if (this.commands.length > 0) return super.parseOptions(args);
+    if (this.#takesKeys) this.#rejectTypographicDashes(args);
     const switches = this.#checkValues(args);
     const parsed = super.parseOptions(args.filter((_, i) => !switches.includes(i)));
     if (!this.#takesKeys || parsed.unknown.length > 0) return parsed;
@@ -43,6 +44,16 @@ export class StrictCommand extends Command {
 
   get #takesKeys(): boolean {
     return this.registeredArguments.at(-1)?.name() === 'keys';
+  }
+
+  /** Editors and chat apps replace `--` with a long dash, which would turn a pasted --dry-run into a key. */
+  #rejectTypographicDashes(args: readonly string[]): void {
+    for (const arg of args) {
+      if (arg === '--') return;
+      const [typed, name] = /^[\u2010-\u2015\u2212]+-?([a-z-]+)(?==|$)/.exec(arg) ?? [];
+      if (name === undefined || !this.#find(`--${name}`)) continue;
+      throw new UsageError(`${typed} starts with a typographic dash`, `write --${name}`);
+    }
   }
 
   /** Throws if an option is in place of a value. Returns the positions where --prefix is a switch, as in etcdctl. */

@@ -77,6 +77,8 @@ test('a URL keeps its mode when the app stores its password separately', () => {
 test.each([
   [`${BASE}sslnegotiation=direct`, 'verify-full'],
   [`${BASE}sslnegotiation=direct&sslmode=prefer`, 'require'],
+  [`${BASE}ssl=true&sslmode=prefer`, 'require'],
+  [`${BASE}requiressl=1&sslmode=prefer`, 'require'],
   [`${BASE}sslrootcert=`, 'prefer'],
 ])('%s means sslmode=%s', (url, mode) => {
   expect(resolveSettings(url, '', {}).sslmode).toBe(mode);

@@ -23,7 +23,7 @@ export function sslModeOf({ query, given, all, env }: Sources): string {
   const candidates = [
     libpqMode,
     query && driverMode(query, env),
-    impliesTls(given, query?.sslmode ?? given.sslmode) ? 'require' : undefined,
+    impliesTls(given, query) ? 'require' : undefined,
   ];
   const mode = SSL_MODES.findLast((one) => candidates.includes(one)) ?? libpqMode;
   const tooWeakFor = (name: string) =>
@@ -38,8 +38,11 @@ export function sslModeOf({ query, given, all, env }: Sources): string {
   return mode;
 }
 
-function impliesTls(given: ConnectionParameters, mode: string | undefined): boolean {
+function impliesTls(given: ConnectionParameters, query: Sources['query']): boolean {
+  const mode = query?.sslmode ?? given.sslmode;
   if (mode === 'disable' || mode === 'allow') return false;
+  // In `given`, a later `sslmode=prefer` has replaced these aliases.
+  if ((query?.ssl && query.ssl !== '0') || query?.requiressl === '1') return true;
   return Object.entries(given).some(([name, value]) => /^ssl(?!mode)/.test(name) && value !== '');
 }
 

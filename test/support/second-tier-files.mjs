@@ -47,7 +47,7 @@ export function secondTierFiles() {
       readdirSync(join(root, dir), { recursive: true }).map((name) => join(dir, name)),
     )
     .filter(
-      (file) => file.endsWith('.test.ts') && /\b(?:inFull|onDatabase|matrixOf)\b/.test(read(file)),
+      (file) => file.endsWith('.test.ts') && /\b(?:inFull|compatSuite|matrixOf)\b/.test(read(file)),
     );
   return { some, only: some.filter((file) => isSecondTierOnly(read(file))) };
 }

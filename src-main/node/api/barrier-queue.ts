@@ -3,25 +3,40 @@ import { isFullBatch } from '../rpc/iterate.ts';
 import type { Backend } from './backend.ts';
 
 const RETRY_MS = 100;
+/** Half of the default election timeout, so the members that confirmed a barrier have not elected another leader yet. */
+export const RECENT_BARRIER_MS = 500;
 
 /**
  * Runs a stream's tasks in order, each after a read barrier that began after it was added. The waiting tasks share one
  * barrier, which is retried until it succeeds.
  */
 export class BarrierQueue {
-  /** True if the latest barrier succeeded. */
-  hasQuorum = false;
-  readonly #backend: Pick<Backend, 'linearizableRead'>;
+  readonly #backend: Pick<Backend, 'linearizableRead' | 'header'>;
   readonly #clock: Clock;
   readonly #onBatchDone: () => void;
   #tasks: { run(): void; bytes: number }[] = [];
   #bytes = 0;
   #isRunning = false;
+  /** When the latest barrier began, if it succeeded. */
+  #passed: { term: number; atMs: number } | undefined;
 
-  constructor(backend: Pick<Backend, 'linearizableRead'>, clock: Clock, onBatchDone: () => void) {
+  constructor(
+    backend: Pick<Backend, 'linearizableRead' | 'header'>,
+    clock: Clock,
+    onBatchDone: () => void,
+  ) {
     this.#backend = backend;
     this.#clock = clock;
     this.#onBatchDone = onBatchDone;
+  }
+
+  /** True if the latest barrier succeeded, and began recently and in the current term. */
+  get hasQuorum(): boolean {
+    if (this.#passed === undefined) return false;
+    const { term, atMs } = this.#passed;
+    return (
+      term === this.#backend.header().raftTerm && this.#clock.nowMs() - atMs < RECENT_BARRIER_MS
+    );
   }
 
   get isFull(): boolean {
@@ -46,11 +61,12 @@ export class BarrierQueue {
   async #run(): Promise<void> {
     while (this.#tasks.length > 0) {
       const count = this.#tasks.length;
-      this.hasQuorum = await this.#backend.linearizableRead().then(
-        () => true,
-        () => false,
+      const began = { term: this.#backend.header().raftTerm, atMs: this.#clock.nowMs() };
+      this.#passed = await this.#backend.linearizableRead().then(
+        () => began,
+        () => undefined,
       );
-      if (this.hasQuorum) this.#runTasks(count);
+      if (this.#passed !== undefined) this.#runTasks(count);
       else await new Promise<void>((resolve) => this.#clock.setTimer(RETRY_MS, resolve));
     }
     this.#isRunning = false;

@@ -6,6 +6,7 @@ import { LeaseService, WatchRequest, WatchService } from '../../proto/etcd/rpc.t
 import { ElectionService } from '../../proto/etcd/v3election.ts';
 import { bytes } from '../apply/testing/machine.ts';
 import type { SignedTokens } from '../auth/types.ts';
+import { RECENT_BARRIER_MS } from './barrier-queue.ts';
 import { TestCaller } from './testing/call.ts';
 import { LiveBackend } from './testing/live-backend.ts';
 import { TEST_SECRETS } from './testing/secrets.ts';
@@ -37,8 +38,8 @@ const takeAway = () => backend.machine.do('roleRevokePermission', editor);
 /** Waits until all pending requests have completed. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-function create(key: string, rangeEnd = ''): WatchRequest {
-  const value = { key: bytes(key), rangeEnd: bytes(rangeEnd) };
+function create(key: string, rangeEnd = '', startRevision = 0): WatchRequest {
+  const value = { key: bytes(key), rangeEnd: bytes(rangeEnd), startRevision };
   return WatchRequest.fromPartial({ requestUnion: { $case: 'createRequest', value } });
 }
 
@@ -168,6 +169,56 @@ it.each([
     stream.cancel();
   },
 );
+
+function becomeFollower(): void {
+  const status = backend.status();
+  status.leader++;
+  backend.status = () => status;
+}
+
+function commitWithoutApplying(): void {
+  const status = backend.status();
+  status.commitIndex++;
+  backend.status = () => status;
+}
+
+function startNewTerm(): void {
+  const header = backend.header();
+  header.raftTerm++;
+  backend.header = () => header;
+}
+
+it.each([
+  ['a follower', becomeFollower],
+  ['a leader with unapplied entries', commitWithoutApplying],
+  ['a new leader', startNewTerm],
+  ['a leader that may be deposed', () => caller.clock.advance(RECENT_BARRIER_MS)],
+])('a later watch skips a put that another member has acknowledged, on %s', async (_, lag) => {
+  const passBarriers = holdBarriers();
+  const stream = caller.bidi(WatchService.watch, { token });
+  stream.send(create('a/1'));
+  await passBarriers();
+  lag();
+  stream.send(create('a/2'));
+  backend.machine.put('a/2', 'before');
+  await passBarriers();
+  backend.machine.put('a/2', 'after');
+  backend.machine.tasks.drain();
+  const events = stream.received.flatMap((response) => response.events);
+  expect(events.map(({ kv }) => String(kv?.value))).toEqual(['after']);
+  stream.cancel();
+});
+
+it('a follower acknowledges a later watch with a start revision before the barrier', async () => {
+  becomeFollower();
+  const passBarriers = holdBarriers();
+  const stream = caller.bidi(WatchService.watch, { token });
+  stream.send(create('a/1'));
+  await passBarriers();
+  stream.send(create('a/2', '', 1));
+  expect(stream.received.map(({ created }) => created)).toEqual([true, true]);
+  stream.cancel();
+});
 
 it('a lease is no longer renewed', async () => {
   backend.machine.grant(5n);

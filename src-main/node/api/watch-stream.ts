@@ -149,6 +149,11 @@ export class WatchStream implements EntryOwner {
     return this.#backend.isStateless === true || this.#users.isUsed;
   }
 
+  get #isCaughtUpLeader(): boolean {
+    const { leader, appliedIndex, commitIndex } = this.#backend.status();
+    return leader === this.#backend.memberId && appliedIndex >= commitIndex;
+  }
+
   /**
    * Acknowledges a watcher that this member's own copy permits, but delivers nothing until a barrier has confirmed the
    * permission. etcd's Go client creates one watcher at a time, so each would otherwise cost a quorum round trip. Returns
@@ -156,6 +161,8 @@ export class WatchStream implements EntryOwner {
    */
   #createBeforeBarrier(request: WatchCreateRequest, bytes: number): boolean {
     if (this.#backend.isStateless === true || !this.#barriers.hasQuorum) return false;
+    // On a lagging member, the current revision would precede writes that are already acknowledged.
+    if (request.startRevision === 0 && !this.#isCaughtUpLeader) return false;
     const { state } = this.#backend;
     const spec = watchSpec({
       ...request,

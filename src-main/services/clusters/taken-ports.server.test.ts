@@ -65,8 +65,11 @@ it.each([
 });
 
 it('tells why a cluster did not start with the app, until it is started', async () => {
-  await client.call('clusters.createLocal', { name: clusterId, nodes: 1 });
-  // An etcd that is stopped before its first election never elects itself afterwards.
+  await client.call('clusters.createLocal', {
+    name: clusterId,
+    nodes: 1,
+    engine: { kind: 'bundled' },
+  });
   await healthy();
   const port = nodes()[0]?.clientPort ?? 0;
   await app.close();

@@ -1,5 +1,6 @@
 import { idToHex } from '../../../base/bytes.ts';
 import type { Member } from '../../../proto/etcd/rpc.ts';
+import { FLAGS } from '../../config/flags.ts';
 import type { NodeConfig } from '../../config.ts';
 import { memberId } from '../../membership/identity.ts';
 import type { NodeMarker } from './data-dir.ts';
@@ -37,6 +38,10 @@ export function whyForeign(
   const peers = addressesOf(known.filter((member) => member.memberId !== id));
   const named = addressesOf(config.initialCluster.filter(({ name }) => name !== config.name));
   if (marker?.name === config.name && named.some((one) => peers.includes(one))) return undefined;
+  // The only member has no peer that identifies its cluster, but a token other than the default does.
+  const isAlone = members.length === 1 && config.initialCluster.length === 1;
+  const hasOwnToken = marker?.token === token && token !== FLAGS['initial-cluster-token'].fallback;
+  if (isAlone && hasOwnToken && marker.name === config.name) return undefined;
   return `, but the flags specify ${idToHex(wanted)}`;
 }
 

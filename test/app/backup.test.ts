@@ -81,6 +81,10 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
       const first = await backUp();
       await write('/a', 2, 5);
       expect(await backUp()).toMatchObject({ code: 0, deleted: [first.file] });
+      // No key survives, so only the member's process links this backup to the previous one.
+      etcdctl('--endpoints', member.clientUrl, 'del', '/a');
+      await write('/c', 1, 7);
+      expect(await backUp()).toMatchObject({ code: 0, warnings: [] });
       await member.kill();
       await rm(member.dataDir, { recursive: true });
       await member.start();

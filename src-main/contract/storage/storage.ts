@@ -187,6 +187,16 @@ export interface SpaceReport {
   isDone: boolean;
 }
 
+/** The state of a cluster just before a member sent a snapshot. IDs are in hex. */
+export interface SnapshotOrigin {
+  atS: number;
+  memberId: string;
+  leaderId: string;
+  term: number;
+  /** The start time of each member's process, by ID, if its metrics are available. */
+  startedAtS: Record<string, number>;
+}
+
 export type SnapshotItem =
   | { kind: 'opened'; node: string; totalBytes: number; version: string | null }
   | { kind: 'chunk'; bytes: Uint8Array }
@@ -199,6 +209,8 @@ export type SnapshotItem =
       isVerified: boolean;
       /** The revision of a linearizable read on the member before the snapshot; null if it served none. */
       readRevision?: number | null;
+      /** Set if a Raft member served that read. */
+      origin?: SnapshotOrigin | undefined;
       /** Set with `readPages`. The member's own database has unreadable pages, so the snapshot cannot be restored. */
       isDamaged?: boolean;
     };

@@ -24,7 +24,7 @@ export async function downloadBackup(
   members: readonly string[],
   folder: BackupFolder,
   signal: AbortSignal,
-): Promise<NewBackup> {
+): Promise<NewBackup & Pick<Download, 'origin'>> {
   const tried: (Download & { path: string })[] = [];
   const errors: unknown[] = [];
   const download = async (from: { clusterId: string; node?: string }): Promise<void> => {
@@ -55,7 +55,7 @@ export async function downloadBackup(
     const { revision, keys } = best.contents;
     const atMs = Date.now();
     const file = await folder.publish(best.path, atMs);
-    return { ...best.saved, file, atMs, revision, keys, warnings };
+    return { ...best.saved, file, atMs, revision, keys, warnings, origin: best.origin };
   } finally {
     for (const { path } of tried) await cleanUp(path);
   }

@@ -1,9 +1,11 @@
+import { basename } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
 import type { BackupRecord } from '../../contract/backups/backups.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import { BackupFolder } from '../../services/backups/backup-folder.ts';
 import { backupRecordFile, updateBackupRecord } from '../../services/backups/backup-record.ts';
+import { recordOrigin, refineLineage } from '../../services/backups/origins.ts';
 import { prune } from '../../services/backups/prune.ts';
 import { compareSnapshots } from '../../services/snapshots/check.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
@@ -89,17 +91,23 @@ async function backUp(
   const label = savedId === undefined ? (addresses().sort()[0] as string) : cluster.name;
   const folder = new BackupFolder(to, label, `${savedId ?? ''} ${clusterIdHex ?? ''}`);
   const members = overview.nodes.map(({ name }) => name);
-  const backup = await downloadBackup(target, members, folder, signal).catch((error: unknown) => {
-    throw asFolderError(error, to);
-  });
+  const { origin, ...backup } = await downloadBackup(target, members, folder, signal).catch(
+    (error: unknown) => {
+      throw asFolderError(error, to);
+    },
+  );
   const result = { ...backup, deleted: [], isGood: backup.warnings.length === 0 };
+  const dataDir = flags.dataDir ?? defaultDataDir();
+  const origins = await recordOrigin(dataDir, folder.series, { file: backup.file, origin });
+  const compare = async (older: string, newer: string) => {
+    const lineage = await compareSnapshots(older, newer, signal);
+    return refineLineage(lineage, origins.get(basename(older)), origins.get(basename(newer)));
+  };
   if (!result.isGood) return result;
   try {
     if (flags.acceptNewHistory) await folder.accept(backup.file);
     if (keep === undefined) return result;
-    const { needsAcceptance, ...pruned } = await prune(folder, backup.file, keep, (older, newer) =>
-      compareSnapshots(older, newer, signal),
-    );
+    const { needsAcceptance, ...pruned } = await prune(folder, backup.file, keep, compare);
     if (!needsAcceptance) return { ...result, ...pruned };
     const acceptCommand = `raftdeck backup${again} --to ${shellQuote(to)} --keep ${keep} --accept-new-history`;
     return { ...result, ...pruned, acceptCommand, isGood: false };

@@ -1,7 +1,7 @@
 import { CodedError } from '../../base/errors.ts';
 import type { CheckedSnapshot } from '../../base/snapshot-reports.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
-import type { SnapshotItem } from '../../contract/storage/storage.ts';
+import type { SnapshotItem, SnapshotOrigin } from '../../contract/storage/storage.ts';
 import { checkSnapshotFile, nullIfDamaged } from '../../services/snapshots/check.ts';
 import type { ContractClient } from '../control/client.ts';
 import { withNewFile } from './new-file.ts';
@@ -18,6 +18,7 @@ export interface Download {
   contents: CheckedSnapshot | null;
   /** The file includes a revision that the member returned for a linearizable read. */
   isCurrent: boolean;
+  origin: SnapshotOrigin | undefined;
 }
 
 /** Downloads a snapshot to a new file and reads all its pages. The file is removed if the transfer is corrupt. */
@@ -37,11 +38,11 @@ export function writeSnapshot(
       return false;
     });
     if (done?.isVerified) {
-      const { totalBytes: bytes, sha256, readRevision = null } = done;
+      const { totalBytes: bytes, sha256, origin, readRevision = null } = done;
       const contents = await checkSnapshotFile(path, signal).catch(nullIfDamaged);
       const isCurrent =
         contents !== null && readRevision !== null && contents.revision >= readRevision;
-      return { saved: { node, bytes, sha256 }, contents, isCurrent };
+      return { saved: { node, bytes, sha256 }, contents, isCurrent, origin };
     }
     const message = 'the snapshot is corrupt: its checksum does not match';
     throw new CodedError<ContractErrorCode>('Unavailable', message, { hint: 'try again' });

@@ -38,6 +38,11 @@ export class BackupFolder {
     this.#stem = `raftdeck-${readable}-${shortHash(`${label}\n${identity}`)}`;
   }
 
+  /** The start of the path of every backup in this series. */
+  get series(): string {
+    return join(this.#dir, this.#stem);
+  }
+
   /** Creates the folder, deletes the downloads of killed runs, and returns the path for a new download. */
   async prepare(nowMs: number): Promise<string> {
     await mkdir(this.#dir, { recursive: true, mode: 0o700 });

@@ -1,7 +1,7 @@
 import { idToHex } from '../../base/bytes.ts';
 import { DisposableStore } from '../../base/disposable.ts';
 import type { NodeRole, NodeView } from '../../contract/overview/overview.ts';
-import type { SnapshotItem } from '../../contract/storage/storage.ts';
+import type { SnapshotItem, SnapshotOrigin } from '../../contract/storage/storage.ts';
 import { featuresMessage } from '../../messages/features.ts';
 import {
   KVService,
@@ -21,6 +21,7 @@ import { failure } from '../shared/errors.ts';
 import { Spool } from '../shared/spool.ts';
 import { checkPages, nullIfDamaged } from '../snapshots/check.ts';
 import { TrailingDigest } from '../snapshots/checksum.ts';
+import { readOrigin } from './snapshot-origin.ts';
 import type { StorageInspector } from './storage.ts';
 
 /** Longer than an election with etcd's default timing. */
@@ -79,13 +80,14 @@ async function* download(
       yield { kind: 'chunk', bytes };
     }
     const { sha256, isVerified } = receiver.sum.finish();
-    const { sum, readRevision } = receiver;
+    const { sum, readRevision, origin } = receiver;
     const done = {
       kind: 'done',
       totalBytes: sum.totalBytes,
       sha256,
       isVerified,
       readRevision,
+      origin,
     } as const;
     if (readsPages && isVerified) {
       const checked = await checkPages(spool.file, from.name, signal).catch(nullIfDamaged);
@@ -103,6 +105,7 @@ class SnapshotReceiver {
   /** Set when the first chunk arrives. */
   opened: SnapshotItem | null = null;
   readRevision: number | null = null;
+  origin: SnapshotOrigin | undefined;
   readonly #spool: Spool;
 
   constructor(spool: Spool) {
@@ -124,6 +127,7 @@ class SnapshotReceiver {
       const name = nodes.find((one) => one.memberId === memberId)?.name ?? from.name;
       parts.add(storage.work.begin('snapshot', { memberId, name }));
       this.readRevision = await confirmedRevision(channel, signal);
+      if (this.readRevision !== null) this.origin = await readOrigin(line, nodes, storage);
       signal.throwIfAborted();
       const call = channel.serverStream(MaintenanceService.snapshot, SnapshotRequest.create());
       // Cancelling the call emits an error after the reader has stopped.

@@ -20,7 +20,7 @@ import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToId } from '../shared/ids.ts';
 import { Poller } from '../shared/poller.ts';
-import { readMetrics } from '../shared/prometheus-text.ts';
+import { type Metrics, readMetrics } from '../shared/prometheus-text.ts';
 import { alarmsIn } from './alarms.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { defragment } from './defragment.ts';
@@ -322,12 +322,16 @@ export class StorageInspector implements Disposable {
     this.#nextCountAtMs = startedAtMs + tookMs / COUNT_SHARE;
   }
 
+  metricsOf({ clientUrl }: NodeView): Promise<Metrics | null> {
+    return readMetrics(clientUrl, this.#access);
+  }
+
   async #readMetrics(nodes: readonly NodeView[]): Promise<void> {
     const now = this.#clock.nowMs();
     if (now - this.#metricsAtMs < METRICS_EVERY_MS) return;
     this.#metricsAtMs = now;
     const node = nodes.find((n) => n.dbSizeBytes !== null);
-    const metrics = node === undefined ? null : await readMetrics(node.clientUrl, this.#access);
+    const metrics = node === undefined ? null : await this.metricsOf(node);
     this.#metrics = metrics && {
       quotaBytes: metrics.value('etcd_server_quota_backend_bytes') || null,
       compactRevision: metrics.value('etcd_debugging_mvcc_compact_revision'),

@@ -1,3 +1,4 @@
+import { deflateSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { plainPreview } from '../../contract/values/preview.ts';
 import { isSensitive, mayBeKubernetes } from '../../contract/values/sensitive.ts';
@@ -150,4 +151,25 @@ it('previews text on one line, without splitting a character', () => {
   expect(textOf('{\r\n  "a": 1,\n\n  "b": 2\n}')).toBe('{ "a": 1, "b": 2 }');
   expect(textOf('键'.repeat(100))).toBe('键'.repeat(53));
   expect(plainPreview(Buffer.from('k'), Uint8Array.of(1, 2)).kind).toBe('binary');
+});
+
+it.each<[string, Buffer, boolean, string | null]>([
+  ['gzip', gzipSync(PASSWORD), true, null],
+  ['zlib', deflateSync(PASSWORD), true, null],
+  ['text that starts like zlib', Buffer.from(`x^2 ${PASSWORD}`), true, null],
+  ['truncated gzip', gzipSync(PASSWORD).subarray(0, -6), false, 'undecoded'],
+  [
+    'a gzip bomb',
+    Buffer.concat(Array(17).fill(gzipSync(Buffer.alloc(2 ** 20)))),
+    false,
+    'undecoded',
+  ],
+  ['zstd', Buffer.from('28b52ffd0000', 'hex'), false, 'undecoded'],
+  ['a Secret in gzip', gzipSync(SECRETS.protobuf.value), false, 'masked'],
+])('searches the content of %s, or reports the gap', async (_, value, isFound, gap) => {
+  const decoder = new ValueDecoder(null);
+  const items = [item('/a', value)];
+  const [searched] = await decoder.searchable(items);
+  expect(Buffer.from(searched?.bytes ?? []).includes(PASSWORD)).toBe(isFound);
+  expect([searched?.gap, await decoder.decodesAny(items)]).toEqual([gap, true]);
 });

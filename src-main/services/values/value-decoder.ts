@@ -12,7 +12,6 @@ import {
   type SchemaFile,
   type StoredValue,
   searchGapOf,
-  type UnsearchedValues,
 } from '../../contract/values/decoded.ts';
 import { plainPreview, type ValuePreview } from '../../contract/values/preview.ts';
 import { isSensitive } from '../../contract/values/sensitive.ts';
@@ -21,6 +20,7 @@ import { loadCodec } from '../kubernetes-codec/codec.ts';
 import { DecryptionKeys, describeEncryption } from '../kubernetes-codec/encryption.ts';
 import { recognize } from '../kubernetes-codec/recognize.ts';
 import { failure } from '../shared/errors.ts';
+import { isCompressed, pageDecompressor, type Searchable } from './compressed.ts';
 import { encrypted, presentObject, print, type Unprinted, unreadable } from './kubernetes-value.ts';
 import { previewOf } from './previews.ts';
 import type { Schemas } from './protobuf/schemas.ts';
@@ -30,12 +30,6 @@ import { type SavedSchemas, SchemaStore } from './schema-store.ts';
 const VALUES_PER_TICK = 32;
 /** The number of unknown fields that a note lists. */
 const MAX_LISTED_FIELDS = 8;
-
-export interface Searchable {
-  bytes: Uint8Array;
-  /** Why `bytes` lacks some of the value's content. */
-  gap: keyof UnsearchedValues | null;
-}
 
 /** Loads the protobuf libraries on first use, because most clusters have no schemas. */
 async function compile(files: readonly SchemaFile[]): Promise<Schemas> {
@@ -80,13 +74,14 @@ export class ValueDecoder {
     );
   }
 
-  /** Returns the bytes that a search may match and quote: decoded and masked text, or the value itself. */
+  /** Returns the bytes that a search may match and quote: decoded and masked text, or the decompressed value. */
   searchable(items: readonly StoredValue[]): Promise<Searchable[]> {
-    return this.#map(items, {}, (decoded, { value }): Searchable => {
-      if (decoded === null) return { bytes: value, gap: null };
+    const decompress = pageDecompressor();
+    return this.#map(items, {}, (decoded, item): Searchable => {
+      if (decoded === null) return decompress(item);
       const printed = print(decoded, false);
       const { text, isMasked, format, title } = printed;
-      if (text === null && !isMasked && format !== 'encrypted') return { bytes: value, gap: null };
+      if (text === null && !isMasked && format !== 'encrypted') return decompress(item);
       return { bytes: Buffer.from(text ?? title), gap: searchGapOf(printed) };
     });
   }
@@ -95,7 +90,10 @@ export class ValueDecoder {
   async decodesAny(items: readonly StoredValue[]): Promise<boolean> {
     const { assignments } = await this.#load();
     return items.some(
-      (item) => isKubernetes(item) || assignmentOf(assignments, item.key) !== undefined,
+      (item) =>
+        isKubernetes(item) ||
+        isCompressed(item.value) ||
+        assignmentOf(assignments, item.key) !== undefined,
     );
   }
 

@@ -3,6 +3,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { SearchHit } from '../../../contract/keys/search.ts';
 import { isUnreliable } from '../../../contract/snapshots/info.ts';
 import { searchGapOf, type UnsearchedValues } from '../../../contract/values/decoded.ts';
+import { pageDecompressor } from '../../../services/values/compressed.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type Target, withCluster } from './cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
@@ -81,12 +82,14 @@ function searchDecoded(
     const outcome: Outcome = { ...NOTHING_FOUND };
     const { isPartial } = await readPages(target, input, async (rows) => {
       const values = await decode(rows);
+      const decompress = pageDecompressor(flags.reveal === true);
       const lines = rows.flatMap((row, i) => {
         const decoded = values[i] ?? null;
-        const content = decoded === null ? Buffer.from(row.value).toString() : decoded.text;
+        const plain = decoded === null ? decompress(row) : null;
+        const content = plain ? Buffer.from(plain.bytes).toString() : (decoded?.text ?? null);
         const match = content === null ? null : pattern.exec(content);
         if (match === null && !pattern.test(Buffer.from(row.key).toString())) {
-          const gap = searchGapOf(decoded);
+          const gap = plain?.gap ?? searchGapOf(decoded);
           if (gap !== null) outcome[gap] += 1;
           return [];
         }

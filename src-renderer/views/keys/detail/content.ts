@@ -1,8 +1,8 @@
+import { type Packing, packingOf } from '../../../../src-main/contract/values/packing.ts';
 import { fromBase64, isPlainText, utf8Decode } from '../../../lib/bytes.ts';
 import { checkJson } from '../../../lib/json-text.ts';
 import { type LegacyEncoding, legacyEncodingOf } from './legacy-text.ts';
 import { messagePackText } from './message-pack.ts';
-import { type Packing, packingOf } from './unpack.ts';
 import { looksLikeMessage } from './wire.ts';
 
 /** The formats that the main process decodes: a Kubernetes object, or a protobuf message with a schema. */

@@ -1,4 +1,6 @@
 /** Renders a value for a viewer as text, as bytes, or as the reason that the viewer cannot show it. */
+
+import { MAX_UNPACKED_BYTES } from '../../../../src-main/contract/values/packing.ts';
 import { fromBase64, toBase64, utf8Decode } from '../../../lib/bytes.ts';
 import { toHexText } from '../../../lib/hex.ts';
 import { checkJson, formatJson } from '../../../lib/json-text.ts';
@@ -6,7 +8,7 @@ import { inspectContent, type ViewKind } from './content.ts';
 import { format, type Language } from './languages.ts';
 import { decodeLegacy } from './legacy-text.ts';
 import { messagePackText } from './message-pack.ts';
-import { MAX_UNPACKED_BYTES, unpack } from './unpack.ts';
+import { unpack } from './unpack.ts';
 import { decodeWire, printWire } from './wire.ts';
 
 export type Shown =

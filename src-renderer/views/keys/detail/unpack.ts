@@ -1,21 +1,11 @@
 /** Decompresses values up to a size limit, because a few bytes can expand to gigabytes. */
 
-export const MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
-
-export type Packing = 'gzip' | 'zlib';
+import { MAX_UNPACKED_BYTES, type Packing } from '../../../../src-main/contract/values/packing.ts';
 
 export type Unpacked =
   | { ok: true; bytes: Uint8Array }
   | { ok: false; reason: 'tooLarge' }
   | { ok: false; reason: 'broken' };
-
-/** Detects gzip by its magic bytes (RFC 1952), and zlib by a header with the usual 32 KiB window (RFC 1950). */
-export function packingOf(value: Uint8Array): Packing | null {
-  const [first = 0, second = 0, third = 0] = value;
-  if (value.length >= 18 && first === 0x1f && second === 0x8b && third === 8) return 'gzip';
-  const isZlib = first === 0x78 && (first * 256 + second) % 31 === 0 && (second & 0x20) === 0;
-  return value.length >= 8 && isZlib ? 'zlib' : null;
-}
 
 /** Decompresses a value. It stops at `maxBytes`, which bounds the cost of a decompression bomb. */
 export async function unpack(

@@ -1,9 +1,10 @@
 import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
+import { packingOf } from '../../../../src-main/contract/values/packing.ts';
 import { fromHex, utf8Encode } from '../../../lib/bytes.ts';
 import { inspectContent, looksLikeYaml } from './content.ts';
 import { renderNow } from './render.ts';
-import { packingOf, unpack } from './unpack.ts';
+import { unpack } from './unpack.ts';
 import { folderOf, MAX_REMEMBERED, type TextStore, ViewerMemory } from './viewer-memory.ts';
 import { decodeWire, guessOf, printWire } from './wire.ts';
 

@@ -2,7 +2,7 @@
 import { createCipheriv } from 'node:crypto';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import {
   etcdctl,
@@ -20,6 +20,7 @@ import { EtcdConnection } from '../../remote/connection.ts';
 import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { enableAuth } from '../../remote/testing/etcdctl.ts';
 import type { App } from '../app/app.ts';
+import * as replay from '../keys/deletion-replay.ts';
 import { envelope, field } from '../kubernetes-codec/testing/protobuf.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
@@ -334,6 +335,40 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       expect.arrayContaining(['Namespace shop', 'CustomResourceDefinition widgets.example.com']),
     );
   });
+
+  it('notes a damaged snapshot in the file and the report', inFull, async () => {
+    await put(SETTINGS, storedValue(SETTINGS));
+    const [snapshot, file] = [join(dir, 'damaged.db'), join(dir, 'damaged.yaml')];
+    etcdctl([member.clientUrl], 'snapshot', 'save', snapshot);
+    const bytes = readFileSync(snapshot);
+    writeFileSync(snapshot, bytes.fill(1, bytes.length - 32));
+    const flags = ['--snapshot', snapshot, '-n', 'shop', '-o', file, '--json'];
+    const { code, stdout } = await said(['keys', 'manifests', ...flags]);
+    const { isComplete, notes } = JSON.parse(stdout);
+    expect([code, isComplete, notes[0].id]).toEqual([3, false, 'skippedDamaged']);
+    expect(readFileSync(file, 'utf8')).toContain('# The snapshot is damaged');
+  });
+
+  it(
+    'notes a partly searched history, and fails if deleted objects are wanted',
+    inFull,
+    async () => {
+      await put(SETTINGS, storedValue(SETTINGS));
+      // Reaching the real limit takes 50,000 writes.
+      const search = vi
+        .spyOn(replay, 'replayDeletions')
+        .mockResolvedValue({ compactedAt: 0, since: 2, isComplete: false });
+      onTestFinished(() => search.mockRestore());
+      expect(await keys('manifests', '-n', 'shop')).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining('# The history could not be searched completely'),
+      });
+      expect(await keys('manifests', '-n', 'shop', '--deleted')).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining('# Skipped any deleted objects'),
+      });
+    },
+  );
 
   it('names the objects of other API servers, and fails', inFull, async () => {
     await put('/kubernetes.io/configmaps/shop/settings', storedValue(SETTINGS));

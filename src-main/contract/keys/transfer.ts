@@ -102,7 +102,13 @@ export type ExportItem =
   | { kind: 'opened'; total: number; revision: number }
   | { kind: 'chunk'; text: string; keys: number }
   /** `isPartial` is set if ZooKeeper or Consul denied access to some keys of the scope. */
-  | { kind: 'done'; keys: number; isPartial?: true };
+  | {
+      kind: 'done';
+      keys: number;
+      /** Individually named keys that do not exist. Absent if there are none. */
+      missing?: number;
+      isPartial?: true;
+    };
 
 export interface ImportFault {
   /** Counted from 1. */

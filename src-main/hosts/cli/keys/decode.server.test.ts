@@ -172,6 +172,10 @@ describe('raftdeck keys', () => {
   });
 
   it('writes what the name of the output file promises', async () => {
+    for (const format of ['jsonl', 'decoded']) {
+      const { stderr } = await keys('export', WEB.key, '/registry/', '--format', format);
+      expect(stderr).toContain('Not found: 1 key.');
+    }
     const lines = await stdout('export', '-o', '-');
     const path = join(dir, 'all.json.gz');
     await keys('export', '-o', path);

@@ -5,6 +5,8 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { BulkScope } from '../../../contract/keys/bulk.ts';
 import { type ExportFormat, exportFormatOf } from '../../../contract/keys/file-formats.ts';
+import { namedKeys } from '../../../services/keys/bulk/bulk-plan.ts';
+import { nameOf } from '../../../services/keys/key-lookup.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
@@ -52,12 +54,14 @@ export function exportKeys(
         if (name !== '-') status.show(`${countKeys(keys)} written`, keys, total);
         return write(text);
       };
-      const { isPartial } =
+      const { isPartial, missing } =
         decode !== undefined || format === 'decoded'
           ? await readDecoded(target, input, flags, take)
           : await readStored(target, { ...input, format }, take);
       if (isPartial) code = EXIT_FAILURE;
       status.clear();
+      if (missing > 0)
+        output.err(`Not found: ${countKeys(missing)}. To export a folder, use --prefix.\n`);
       return count;
     };
     if (name === '-') {
@@ -90,15 +94,19 @@ async function readStored(
   { client, clusterId }: Target,
   input: { scope: BulkScope; revision?: number; format: ExportFormat },
   take: Take,
-): Promise<{ isPartial: boolean }> {
+): Promise<{ isPartial: boolean; missing: number }> {
   let total = 0;
+  let missing = 0;
   let isPartial = false;
   await client.follow('keys.export', { clusterId, ...input }, async (item) => {
     if (item.kind === 'opened') total = item.total;
-    if (item.kind === 'done') isPartial = item.isPartial === true;
+    if (item.kind === 'done') {
+      isPartial = item.isPartial === true;
+      missing = item.missing ?? 0;
+    }
     return item.kind === 'chunk' && !(await take(item.text, item.keys, total));
   });
-  return { isPartial };
+  return { isPartial, missing };
 }
 
 async function readDecoded(
@@ -106,7 +114,7 @@ async function readDecoded(
   input: { scope: BulkScope; revision?: number },
   { decode: language = 'yaml', ...flags }: DecodeFlags,
   take: Take,
-): Promise<{ isPartial: boolean }> {
+): Promise<{ isPartial: boolean; missing: number }> {
   const { decoderFor, readPages } = await import('./decode.ts');
   const { DECODED_HEAD, decodedEntry } = await import(
     '../../../services/keys/files/write-decoded.ts'
@@ -114,10 +122,16 @@ async function readDecoded(
   const decode = await decoderFor(target, { ...flags, decode: language });
   if (language === 'yaml') await take(DECODED_HEAD, 0, 0);
   let keys = 0;
-  return readPages(target, input, async (rows, total) => {
+  const unseen = namedKeys(input.scope);
+  const { isPartial } = await readPages(target, input, async (rows, total) => {
     const values = await decode(rows);
     const entries = rows.map((row, i) => decodedEntry(row, values[i] ?? null, language));
     keys += rows.length;
-    return take(entries.join(''), keys, total);
+    for (const { key } of rows) unseen.delete(nameOf(key));
+    const wantsMore = await take(entries.join(''), keys, total);
+    // The remaining keys may exist.
+    if (!wantsMore) unseen.clear();
+    return wantsMore;
   });
+  return { isPartial, missing: unseen.size };
 }

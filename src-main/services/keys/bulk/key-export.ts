@@ -10,9 +10,10 @@ import { failure } from '../../shared/errors.ts';
 import { ValueDecoder } from '../../values/value-decoder.ts';
 import { DECODED_HEAD, decodedEntry } from '../files/write-decoded.ts';
 import { keyWriter } from '../files/write-keys.ts';
+import { nameOf } from '../key-lookup.ts';
 import { type KeySource, readerOf } from '../stale-reads.ts';
 import { markPartial } from '../unreadable-keys.ts';
-import { type PlanEtcd, rangesOf, scopeRows } from './bulk-plan.ts';
+import { namedKeys, type PlanEtcd, rangesOf, scopeRows } from './bulk-plan.ts';
 
 export type KeyExport = Omit<StreamParsed<'keys.export'>, 'clusterId'>;
 
@@ -33,6 +34,7 @@ export async function* exportKeys(
 ): AsyncGenerator<ExportItem, undefined> {
   let keys = 0;
   let isFirst = true;
+  const unseen = namedKeys(input.scope);
   const writer = pageWriter(input, values);
   const options = { keysOnly: false, revision: input.revision ?? 0 };
   try {
@@ -41,6 +43,7 @@ export async function* exportKeys(
       const text = (isFirst ? writer.head : '') + (await writer.write(page.rows));
       isFirst = false;
       keys += page.rows.length;
+      for (const { key } of page.rows) unseen.delete(nameOf(key));
       if (text !== '') yield { kind: 'chunk', text, keys };
     }
   } catch (error) {
@@ -52,7 +55,7 @@ export async function* exportKeys(
   }
   const rest = (isFirst ? writer.head : '') + (writer.tail ?? '');
   if (rest !== '') yield { kind: 'chunk', text: rest, keys };
-  yield { kind: 'done', keys };
+  yield unseen.size === 0 ? { kind: 'done', keys } : { kind: 'done', keys, missing: unseen.size };
 }
 
 function pageWriter({ format, scope }: KeyExport, values: Decoder): PageWriter {

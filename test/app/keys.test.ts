@@ -36,7 +36,8 @@ it('knows a cluster by its id, its address or as the only one, and keeps to its 
   expect(await run(['keys', 'put', '/a'], Buffer.of(1, 255))).toMatchObject({ code: 0 });
   // A failed command in a pipe leaves standard input empty.
   expect(await run(['keys', 'put', '/a'], '')).toMatchObject({ code: 2, stdout: '' });
-  expect(await run(['keys', 'import'], '')).toMatchObject({ code: 1, stdout: '' });
+  const warning = expect.stringContaining('contains no keys');
+  expect(await run(['keys', 'import'], '')).toMatchObject({ code: 0, stderr: warning });
   expect(await run(['keys', 'put', '/empty', ''])).toMatchObject({ code: 0 });
   const read = await run(['keys', 'get', '/a', '--cluster', 'dev', '--json']);
   expect(JSON.parse(read.stdout)).toMatchObject({ key: '/a', valueBase64: 'Af8=' });

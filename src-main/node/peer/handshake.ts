@@ -35,6 +35,7 @@ export function hello(
     port: self.port,
     secure: self.secure ?? false,
     startMs: self.startMs,
+    acceptsProgress: true,
   };
   return frame(PeerHello.encode(message).finish());
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { crc32 } from 'node:zlib';
+import type { Clock } from '../../base/clock.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import {
   type PeerHello,
@@ -17,10 +18,22 @@ import {
   SNAPSHOT_IDLE_TIMEOUT_MS,
 } from './types.ts';
 
+export const PROGRESS_INTERVAL_MS = 5_000;
+
 /** Yields the frames of a socket with backpressure, until the socket closes. */
 async function* frames(socket: Socket): AsyncGenerator<Buffer> {
   const reader = new FrameReader(FRAME_SLACK_BYTES);
   for await (const chunk of socket) yield* reader.push(chunk as Buffer);
+}
+
+async function drainedOrClosed(socket: Socket): Promise<void> {
+  const listeners = new AbortController();
+  const { signal } = listeners;
+  try {
+    await Promise.race([once(socket, 'drain', { signal }), once(socket, 'close', { signal })]);
+  } finally {
+    listeners.abort();
+  }
 }
 
 function giveUpWhenIdle(socket: Socket): void {
@@ -29,9 +42,24 @@ function giveUpWhenIdle(socket: Socket): void {
   );
 }
 
+/**
+ * Sends empty frames while the snapshot arrives or is installed, which reset the idle timeout on both sides. The sender
+ * sees no other activity while a slow link drains its buffers. Returns a function that stops the reports.
+ */
+function reportProgress(socket: Socket, clock: Clock, isInstalling: () => boolean): () => void {
+  let reportedBytes = 0;
+  const report = (): void => {
+    if (socket.bytesRead > reportedBytes || isInstalling()) socket.write(frame(Buffer.alloc(0)));
+    reportedBytes = socket.bytesRead;
+    cancel = clock.setTimer(PROGRESS_INTERVAL_MS, report);
+  };
+  let cancel = clock.setTimer(PROGRESS_INTERVAL_MS, report);
+  return () => cancel();
+}
+
 /** Streams a snapshot to a member and waits for its receipt. Rejects on any failure. */
 export async function sendSnapshot(
-  dialer: PeerDialer,
+  dialer: Pick<PeerDialer, 'dial'>,
   address: PeerAddress,
   header: SnapshotHeader,
   chunks: AsyncIterable<Buffer>,
@@ -42,9 +70,7 @@ export async function sendSnapshot(
   try {
     giveUpWhenIdle(socket);
     const write = async (payload: Uint8Array) => {
-      if (!socket.write(frame(payload))) {
-        await Promise.race([once(socket, 'drain'), once(socket, 'close')]);
-      }
+      if (!socket.write(frame(payload)) && !socket.destroyed) await drainedOrClosed(socket);
       if (socket.destroyed) throw new CodedError('PeerProtocol', 'snapshot receiver disconnected');
     };
     await write(SnapshotHeader.encode(header).finish());
@@ -55,6 +81,7 @@ export async function sendSnapshot(
     }
     await write(SnapshotChunk.encode({ data: Buffer.alloc(0), last: true, crc }).finish());
     for await (const payload of frames(socket)) {
+      if (payload.length === 0) continue;
       const receipt = SnapshotReceipt.decode(payload);
       if (!receipt.ok) throw new CodedError('PeerRefused', receipt.error);
       return;
@@ -68,19 +95,29 @@ export async function sendSnapshot(
 /** The receiving side of `sendSnapshot`, after the handshake. Resolves with the receipt that it sent. */
 export async function receiveSnapshot(
   socket: Socket,
-  from: bigint,
-  handler: PeerHandler,
+  { from, acceptsProgress }: PeerHello,
+  handler: Pick<PeerHandler, 'snapshot'>,
+  clock: Clock,
 ): Promise<SnapshotReceipt> {
   giveUpWhenIdle(socket);
   const input = frames(socket);
+  let isInstalling = false;
+  async function* chunks(): AsyncGenerator<Buffer> {
+    yield* checkedChunks(input);
+    isInstalling = true;
+  }
+  const stopReports = acceptsProgress
+    ? reportProgress(socket, clock, () => isInstalling)
+    : undefined;
   let receipt: SnapshotReceipt = { ok: true, error: '' };
   try {
     const first = await input.next();
     if (first.done) throw new CodedError('PeerProtocol', 'snapshot stream without header');
-    await handler.snapshot(from, SnapshotHeader.decode(first.value), checkedChunks(input));
+    await handler.snapshot(from, SnapshotHeader.decode(first.value), chunks());
   } catch (error) {
     receipt = { ok: false, error: errorMessage(error) };
   }
+  stopReports?.();
   socket.write(frame(SnapshotReceipt.encode(receipt).finish()));
   // After a failure in mid-stream the sender is still writing, and closing the socket stops it immediately.
   socket.destroySoon();

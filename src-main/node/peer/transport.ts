@@ -222,7 +222,7 @@ export class PeerTransport implements PeerNetwork {
       this.#connectBack(other);
       this.#senders.get(other.from)?.reconnectNow();
       this.#connected(socket, other);
-      if (other.kind === 'snapshot') await this.#readSnapshot(socket, other.from);
+      if (other.kind === 'snapshot') await this.#readSnapshot(socket, other);
       else this.#readFrames(socket, other.from);
     } catch (error) {
       logger.warn('peer connection dropped', {
@@ -239,10 +239,10 @@ export class PeerTransport implements PeerNetwork {
     this.#handler.connected(other.from);
   }
 
-  async #readSnapshot(socket: Socket, from: bigint): Promise<void> {
-    const { ok, error: reason } = await receiveSnapshot(socket, from, this.#handler);
+  async #readSnapshot(socket: Socket, other: PeerHello): Promise<void> {
+    const { ok, error: reason } = await receiveSnapshot(socket, other, this.#handler, systemClock);
     if (!ok)
-      this.#options.logger.warn('snapshot not received', { peer: from.toString(16), reason });
+      this.#options.logger.warn('snapshot not received', { peer: other.from.toString(16), reason });
   }
 
   #readFrames(socket: Socket, from: bigint): void {

@@ -233,6 +233,8 @@ export interface PeerHello {
   startMs: number;
   /** True if host and port use TLS. */
   secure: boolean;
+  /** True if the sender accepts empty frames before a SnapshotReceipt. Releases up to 0.3.0 do not. */
+  acceptsProgress: boolean;
 }
 
 /** A snapshot connection: one header, chunks, one trailer with the CRC-32C over all chunk bytes. */
@@ -1553,6 +1555,7 @@ function createBasePeerHello(): PeerHello {
     port: 0,
     startMs: 0,
     secure: false,
+    acceptsProgress: false,
   };
 }
 
@@ -1608,6 +1611,9 @@ export const PeerHello: MessageFns<PeerHello> = {
     }
     if (message.secure !== false) {
       writer.uint32(104).bool(message.secure);
+    }
+    if (message.acceptsProgress !== false) {
+      writer.uint32(112).bool(message.acceptsProgress);
     }
     return writer;
   },
@@ -1729,6 +1735,14 @@ export const PeerHello: MessageFns<PeerHello> = {
             message.secure = reader.bool();
             continue;
           }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.acceptsProgress = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1759,6 +1773,7 @@ export const PeerHello: MessageFns<PeerHello> = {
     message.port = object.port ?? 0;
     message.startMs = object.startMs ?? 0;
     message.secure = object.secure ?? false;
+    message.acceptsProgress = object.acceptsProgress ?? false;
     return message;
   },
 };

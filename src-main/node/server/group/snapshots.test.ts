@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { systemClock } from '../../../base/clock.ts';
+import { type Clock, systemClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { Message, MessageType } from '../../../proto/raftdeck/raft.ts';
 import { Cluster } from '../../raft/testing/cluster.ts';
 import { LmdbStateStore, MAX_VIEWS } from '../../storage/lmdb-store.ts';
@@ -31,14 +32,18 @@ interface Setup {
 }
 
 /** `pendingSnapshot` is the index of the snapshot that Raft reports as accepted. */
-function setup(pendingSnapshot?: number): Setup {
+function setup(pendingSnapshot?: number, clock: Clock = systemClock): Setup {
   const cluster = new Cluster({ voters: 1 });
   cluster.elect(1);
   const raft = cluster.raft(1);
   const told: Message[] = [];
   const events = new RaftEvents(() => 0);
   const snapshots = new Snapshots({
-    ...{ dir, disk: systemDisk, clock: systemClock, store, state: raft },
+    dir,
+    disk: systemDisk,
+    clock,
+    store,
+    state: raft,
     raft: { pendingSnapshot, snapshotMeta: (index) => raft.snapshotMeta(index) },
     step: (messages) => told.push(...messages),
     logger: silentLogger,
@@ -94,7 +99,8 @@ test('while clients hold every view a member that lags waits, and nothing fails'
 });
 
 test('nobody reads the new state before all know that it is replaced', async () => {
-  const { snapshots, told } = setup(9);
+  const clock = new FakeClock();
+  const { snapshots, told } = setup(9, clock);
   const source = await LmdbStateStore.open(join(dir, 'source'));
   const key = Buffer.from('k');
   source.put('meta', key, Buffer.from('new'));
@@ -116,6 +122,8 @@ test('nobody reads the new state before all know that it is replaced', async () 
   look();
   await snapshots.install(meta, () => {
     isReplaced = true;
+    // A long installation must not fail the transfer.
+    clock.advance(600_000);
   });
   isOver = true;
   await received;

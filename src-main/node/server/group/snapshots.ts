@@ -29,6 +29,8 @@ export type SnapshotSender = (
 interface Spooled {
   path: string;
   index: number;
+  /** Cancels the timeout for Raft's decision, because a large installation can take longer. */
+  cancelTimer(): void;
   settle(error?: Error): void;
 }
 
@@ -138,7 +140,7 @@ export class Snapshots {
           if (error === undefined) resolve();
           else reject(error);
         };
-        this.#spooled = { path, index: meta.index, settle };
+        this.#spooled = { path, index: meta.index, cancelTimer, settle };
         // If the local state is newer, Raft rejects the message and responds to the leader itself.
         if (meta.index <= this.#state.appliedIndex) settle();
         this.#step([message]);
@@ -176,6 +178,7 @@ export class Snapshots {
     if (spooled === undefined || spooled.index !== meta.index) {
       throw new CodedError('SnapshotLost', `no data for the snapshot at ${meta.index}`);
     }
+    spooled.cancelTimer();
     try {
       await this.#store.importSnapshot(this.#disk.readInPieces(spooled.path), replaced);
       spooled.settle();

@@ -64,7 +64,7 @@ export const snapshotsMessage = defineMessages('snapshots', {
     en: '{path} is not a zip or tar file, so it has no entry to choose',
     zh: '{path} 不是 zip 或 tar 文件，没有可选择的条目',
   },
-  inArchive: { en: '{entry} in {path}', zh: '{path} 中的 {entry}' },
+  inArchive: { en: '{entry} in the archive {path}', zh: '{path} 中的 {entry}' },
   packed: {
     en: '{path} is packed in the {format} format, which Raftdeck cannot unpack here',
     zh: '{path} 使用 {format} 格式打包，Raftdeck 无法在此解压',

@@ -123,7 +123,9 @@ test.describe('keys in files', () => {
         await runCode(page, 'import-undo-code', 'raftdeck', dirname(path));
       } else {
         await page.getByTestId('import-undo').click();
-        await expect(page.getByTestId('bulk-outcome')).toContainText('Undone: 2 keys');
+        await expect(page.getByTestId('bulk-outcome')).toContainText(
+          'Undone: 1 key deleted, 1 restored',
+        );
       }
       await page.getByTestId('import-close').click();
       expect(values()).toEqual(before);

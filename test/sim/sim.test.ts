@@ -64,7 +64,7 @@ describe('the simulator', () => {
   test(
     'leaves out what it is told to leave out',
     async () => {
-      const common = ['--seed', '2', '--steps', '4000'];
+      const common = ['--seed', '3', '--steps', '4000'];
       const none = await sim(...common, '--only', 'none');
       expect(none.output).toMatch(/ 0 faults/);
       const two = await sim(...common, '--faults', '2');

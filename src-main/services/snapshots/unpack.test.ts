@@ -109,5 +109,7 @@ test.each([
 test('names a format that it cannot read, also inside an archive', async () => {
   await expect(unpacked(deflateSync(SMALL))).rejects.toThrow('zlib format');
   const sqlite = await tar({ 'state.db': Buffer.from('SQLite format 3\0') });
-  await expect(unpacked(sqlite)).rejects.toThrow('state.db in /x is an SQLite database');
+  await expect(unpacked(sqlite)).rejects.toThrow(
+    'state.db in the archive /x is an SQLite database',
+  );
 });

@@ -21,8 +21,8 @@ const MIB = 1024 * 1024;
 const ALL = new Uint8Array();
 const LATEST = builtEtcd('3.7.4');
 
-async function start({ engine, ...options }: ClusterOptions, flags: string[] = []) {
-  const member = await startMember(engine, flags, options);
+async function start({ engine, ...options }: ClusterOptions) {
+  const member = await startMember(engine, [], options);
   const etcd = new EtcdConnection([member.clientUrl]);
   onTestFinished(async () => {
     etcd.dispose();
@@ -62,8 +62,7 @@ async function connect(address: string) {
 
 async function explainsKnownWorkload(options: ClusterOptions): Promise<void> {
   const hasQuota = options.engine !== 'database';
-  const flags = hasQuota ? ['--quota-backend-bytes', String(72 * MIB)] : [];
-  const { member, etcd, put } = await start(options, flags);
+  const { member, etcd, put } = await start(options);
   await put('/registry/compacted', 5_000);
   await etcd.deleteRange({ key: Buffer.from('/registry/compacted') });
   let revision = 0;
@@ -72,6 +71,17 @@ async function explainsKnownWorkload(options: ClusterOptions): Promise<void> {
   for (let i = 0; i < 60; i++) await put('/registry/configmaps/shop/state', 700_000);
   await put('/registry/events/gone', MIB);
   await etcd.deleteRange({ key: Buffer.from('/registry/events/gone') });
+  // The file's size depends on how the server batched the writes, so the quota is set afterwards.
+  let quotaBytes = 0;
+  if (hasQuota) {
+    const fileBytes = async () => (await etcd.status(member.clientUrl)).dbSize;
+    await until('the writes are in the file', async () => (await fileBytes()) > 58 * MIB);
+    quotaBytes = Math.round(1.2 * (await fileBytes()));
+    await member.kill('SIGTERM');
+    member.setFlag('quota-backend-bytes', String(quotaBytes));
+    await member.start();
+    await until('the client has reconnected', () => fileBytes().catch(() => undefined));
+  }
 
   const { client, clusterId } = await connect(member.address);
   const plan = await client.call('storage.usagePlan', { clusterId, prefix: ALL });
@@ -112,7 +122,7 @@ async function explainsKnownWorkload(options: ClusterOptions): Promise<void> {
     (overview) => overview.cluster.quotaWarning !== undefined,
     'the quota warning',
   );
-  const quotaWarning = { quotaBytes: 72 * MIB, percent: Math.floor((100 * dbSize) / (72 * MIB)) };
+  const quotaWarning = { quotaBytes, percent: Math.floor((100 * dbSize) / quotaBytes) };
   expect(cluster).toMatchObject({ health: 'healthy', quotaWarning });
 }
 

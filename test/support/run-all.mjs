@@ -14,6 +14,7 @@ import { parseArgs } from 'node:util';
 import { root, spawnFile, spawnScript, spawnTool } from './commands.mjs';
 import { BUILT_VERSIONS, etcdVersions } from './etcd-versions.mjs';
 import { ALL_PROGRAMS, GATE_PROGRAMS, PREPARE_OPTIONS, prepare } from './prepare.mjs';
+import { inCache } from './programs/paths.mjs';
 import { countsOfPlaywright, countsOfVitest, shortened } from './reports.mjs';
 import { secondTierFiles } from './second-tier-files.mjs';
 import { surroundings } from './surroundings.mjs';
@@ -50,6 +51,10 @@ async function run(title, start) {
 }
 
 const script = (name) => (options) => spawnScript(name, options);
+
+/** Biome creates a folder in the user's cache. */
+const lint = (options) =>
+  spawnScript('lint', { ...options, env: { ...process.env, XDG_CACHE_HOME: inCache() } });
 
 /** Runs a step at low CPU priority. */
 const inSpareTime = (start) => (options) => {
@@ -156,7 +161,7 @@ async function provide(names) {
 
 async function test() {
   const build = check('build', script('build'));
-  const lintAndTypes = check('lint', inSpareTime(script('lint'))).then(() =>
+  const lintAndTypes = check('lint', inSpareTime(lint)).then(() =>
     check('types', inSpareTime(script('typecheck'))),
   );
   const isReady = await provide(GATE_PROGRAMS);

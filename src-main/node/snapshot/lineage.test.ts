@@ -63,7 +63,7 @@ test.each<[string, Lineage, string, string]>([
   ['no change', 'contains', OLD, OLD],
   ['deleting every key', 'contains', OLD, `${OLD} a b c`],
   ['a compaction at the old revision', 'contains', `${OLD} c`, `${OLD} c compact a=2`],
-  ['a later compaction', 'continues', OLD, `${OLD} c d=1 compact`],
+  ['a later compaction', 'continues', OLD, `${OLD} b d=1 compact`],
   ['rewriting every key and compacting', 'continues', OLD, `${OLD} a=2 b=2 c=2 compact`],
   [
     'expired leases and a compaction',
@@ -81,6 +81,7 @@ test.each<[string, Lineage, string, string]>([
   ['a wipe and too many versions', 'diverged', 'a=1 b=1', 'a=1 a=2 a=3 compact'],
   ['a restore that has overtaken it', 'diverged', OLD, 'a=1 b=1 restore x=1 x y=1 compact'],
   ['a wipe that left no trace', 'unknown', OLD, 'x=1 x=2 x y=1 compact'],
+  ['a wipe and a script that writes most keys', 'unknown', OLD, 'a=1 b=1 x=1 x y=1 compact'],
   ['a wipe and the same setup script', 'unknown', OLD, 'a=1 x=1 x y=1 compact'],
 ])('the lineage after %s is "%s"', async (_, expected, older, newer) => {
   expect(await lineageOf((await database(older)).fd, (await database(newer)).fd)).toBe(expected);

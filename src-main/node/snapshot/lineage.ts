@@ -26,7 +26,7 @@ export async function lineageOf(olderFd: number, newerFd: number): Promise<Linea
   // Each revision takes a Raft entry, and a restore resets the index. A cluster on a database has no members or entries.
   const entries = after.appliedIndex - before.appliedIndex;
   if (after.members.size > 0 && entries < newer.revision - revision) return 'diverged';
-  return coversMostKeys(older, sharedRevision) ? 'continues' : 'unknown';
+  return coversAllKeys(older, sharedRevision) ? 'continues' : 'unknown';
 }
 
 /**
@@ -72,21 +72,18 @@ function haveSameHistory(older: SnapshotStore, newer: SnapshotStore): boolean {
 }
 
 /**
- * Returns whether at least half of the keys were created in the shared history. A few early keys prove little, because a
- * setup script writes them identically after a wipe. Keys with a lease are expected to disappear, and do not count.
+ * Returns whether every key was created in the shared history. Early keys alone prove nothing, because a setup script
+ * writes them identically after a wipe. Keys with a lease are expected to disappear, and do not count.
  */
-function coversMostKeys(older: SnapshotStore, sharedRevision: number): boolean {
+function coversAllKeys(older: SnapshotStore, sharedRevision: number): boolean {
   const { versions, revision, all } = older;
   if (sharedRevision === 0) return older.count(all, revision) === 0;
-  let covered = 0;
-  let total = 0;
   for (let rank = 0; rank < all.high; rank++) {
     const row = older.rowAt(rank, revision);
     if (row === NO_ROW || versions.lease(row) !== 0n) continue;
-    total++;
-    if (versions.create.get(row) <= sharedRevision) covered++;
+    if (versions.create.get(row) > sharedRevision) return false;
   }
-  return 2 * covered >= total;
+  return true;
 }
 
 function bytesOf(store: SnapshotStore, row: number): Buffer {

@@ -65,7 +65,7 @@ async function findBreak(
       return `this backup does not continue the history of ${basename(older)}: the cluster was wiped or restored, or its data is corrupt`;
     }
     if (lineage === 'unknown') {
-      return `cannot verify that this backup continues the history of ${basename(older)}: most of its keys are gone, and their deletion is not in the retained history`;
+      return `cannot verify that this backup continues the history of ${basename(older)}: its newest keys are gone, and their deletion is not in the retained history`;
     }
   }
   return null;

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import type { Logger } from '../../base/logger.ts';
+import { type Logger, silentLogger } from '../../base/logger.ts';
 import { secretFile, viaKubernetes } from '../../contract/clusters/kubernetes.ts';
 import type { AccessInput, ProfileInput, ProfileView } from '../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
@@ -71,9 +71,10 @@ export interface ProfilesOptions extends SecretsOptions {
   ssh?: Ssh;
 }
 
-/** Reads the etcd profiles without opening their secrets. */
-export async function readProfiles(dataDir: string, logger: Logger): Promise<RemoteProfile[]> {
-  return (await fileOf(dataDir, logger).read())?.clusters ?? [];
+/** Reads the etcd profiles without opening their secrets. Returns null if the file is invalid. */
+export async function readProfiles(dataDir: string): Promise<RemoteProfile[] | null> {
+  const saved = await fileOf(dataDir, silentLogger).peek();
+  return saved === 'invalid' ? null : (saved?.clusters ?? []);
 }
 
 function fileOf(dataDir: string, logger: Logger, name = REMOTES_FILE): JsonFile<Remotes> {

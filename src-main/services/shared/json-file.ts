@@ -31,16 +31,8 @@ export class JsonFile<T> {
    * it cannot be mistaken for a missing one until the caller replaces it. Throws DataDir if it cannot be read.
    */
   async read(onInvalid?: () => void): Promise<T | null> {
-    let text: string;
-    try {
-      text = await readFile(this.path, 'utf8');
-    } catch (error) {
-      if (systemErrorCode(error) === 'ENOENT') return null;
-      throw failure(
-        'DataDir',
-        clustersMessage('cannotRead', { path: this.path, cause: errorMessage(error) }),
-      );
-    }
+    const text = await this.#readText();
+    if (text === null) return null;
     try {
       return this.#schema.parse(JSON.parse(text));
     } catch (error) {
@@ -53,6 +45,28 @@ export class JsonFile<T> {
       await retryWhileHeld(() => preserve(this.path, aside));
       onInvalid?.();
       return null;
+    }
+  }
+
+  /** Like `read`, but leaves an invalid file in place, for a caller that does not hold the data folder. */
+  async peek(): Promise<T | null | 'invalid'> {
+    const text = await this.#readText();
+    try {
+      return text === null ? null : this.#schema.parse(JSON.parse(text));
+    } catch {
+      return 'invalid';
+    }
+  }
+
+  async #readText(): Promise<string | null> {
+    try {
+      return await readFile(this.path, 'utf8');
+    } catch (error) {
+      if (systemErrorCode(error) === 'ENOENT') return null;
+      throw failure(
+        'DataDir',
+        clustersMessage('cannotRead', { path: this.path, cause: errorMessage(error) }),
+      );
     }
   }
 

@@ -12,6 +12,7 @@ import type { AccessInput } from '../../../contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { parseEndpoint } from '../../../remote/endpoint.ts';
+import { readProfiles } from '../../../services/clusters/profiles.ts';
 import { OperationFolder } from '../../../services/keys/bulk/operation-folder.ts';
 import { mayHaveProtections } from '../../../services/session/protection.ts';
 import { makeScratchFolder } from '../../../services/shared/scratch-folder.ts';
@@ -90,6 +91,12 @@ async function savedProtections(
   { dataDir = defaultDataDir() }: DataFolderOptions,
 ): Promise<ProtectedCluster[]> {
   if (protectedAs?.isDistinct || !(await mayHaveProtections(dataDir))) return [];
+  if ((await readProfiles(dataDir)) === null) {
+    const message = `cannot check the protections, because the saved connections in ${dataDir} are damaged`;
+    throw new CodedError('DataDir', message, {
+      hint: 'repair or delete remotes.json in that folder',
+    });
+  }
   return withDataFolder({ dataDir }, (client) => client.call('clusters.protected', {}));
 }
 

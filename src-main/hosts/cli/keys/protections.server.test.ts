@@ -57,6 +57,16 @@ describe.runIf(hasEtcd)('a cluster with two addresses', () => {
     return add('prod', saved);
   }
 
+  it('rejects writes but allows reads while the saved connections are damaged', async () => {
+    await call('clusters.setReadOnly', { clusterId: await setUp('closed'), readOnly: true });
+    await writeFile(join(dataDir, 'remotes.json'), '{');
+    ctl('put', '/damaged', '1');
+    const refused = { code: 1, stderr: expect.stringContaining('cannot check the protections') };
+    expect(await keys(`get /damaged --endpoints ${saved}`)).toMatchObject({ code: 0 });
+    expect(await keys(`delete /damaged --endpoints ${saved}`)).toMatchObject(refused);
+    expect(ctl('get', '/damaged')).toBe('/damaged\n1\n');
+  });
+
   describe.each(['open', 'closed'])('while the app is %s', (app) => {
     const tier = app === 'open' ? inFull : {};
 

@@ -1,6 +1,5 @@
 /** Decides which saved cluster a command refers to if it has no --cluster. */
 
-import { silentLogger } from '../../../base/logger.ts';
 import { can } from '../../../contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import { hostAndPort, parseEndpoint } from '../../../remote/endpoint.ts';
@@ -38,7 +37,7 @@ export function onlyCluster(
 /** Checks the files of the data folder only, so that commands on other clusters do not have to lock it. */
 export async function isAnySaved({ endpoints }: Addresses, dataDir: string): Promise<boolean> {
   const { clusters } = await readClusters(dataDir);
-  const profiles = await readProfiles(dataDir, silentLogger);
+  const profiles = (await readProfiles(dataDir)) ?? [];
   const saved = [
     ...clusters.flatMap(({ nodes }) => nodes.map(clientUrl)),
     ...profiles.flatMap((profile) => (profile.via === undefined ? profile.endpoints : [])),

@@ -60,11 +60,11 @@ describe.runIf(hasEtcd)('a cluster with two addresses', () => {
   it('rejects writes but allows reads while the saved connections are damaged', async () => {
     await call('clusters.setReadOnly', { clusterId: await setUp('closed'), readOnly: true });
     await writeFile(join(dataDir, 'remotes.json'), '{');
-    ctl('put', '/damaged', '1');
+    ctl('put', '/kept', '1');
     const refused = { code: 1, stderr: expect.stringContaining('cannot check the protections') };
-    expect(await keys(`get /damaged --endpoints ${saved}`)).toMatchObject({ code: 0 });
-    expect(await keys(`delete /damaged --endpoints ${saved}`)).toMatchObject(refused);
-    expect(ctl('get', '/damaged')).toBe('/damaged\n1\n');
+    expect(await keys(`get /kept --endpoints ${saved}`)).toMatchObject({ code: 0 });
+    expect(await keys(`delete /kept --endpoints ${saved}`)).toMatchObject(refused);
+    expect(ctl('get', '/kept')).toBe('/kept\n1\n');
   });
 
   describe.each(['open', 'closed'])('while the app is %s', (app) => {

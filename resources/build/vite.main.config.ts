@@ -67,6 +67,13 @@ const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string
   },
 };
 
+/** Shortens the syntax, but keeps names and line breaks, so that stack traces are readable without source maps. */
+const READABLE_MINIFY = {
+  compress: { target: 'node20', keepNames: { function: true, class: true } },
+  mangle: false,
+  codegen: { removeWhitespace: false },
+};
+
 export default defineConfig(({ mode }): UserConfig => {
   const program = PROGRAMS[mode];
   if (program === undefined) throw new Error(`--mode is one of ${Object.keys(PROGRAMS)}`);
@@ -88,6 +95,8 @@ export default defineConfig(({ mode }): UserConfig => {
           entryFileNames: '[name].js',
           chunkFileNames: '[name]-[hash].js',
           comments: false,
+          // The node stays as it was written and profiled.
+          ...(mode !== 'node' && { minify: READABLE_MINIFY }),
         },
       },
       license: { fileName: '.vite/licenses.json' },

@@ -1,5 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
+import { reveal } from '../lib/reveal.ts';
 import Icon from './Icon.svelte';
 
 interface Props {
@@ -15,9 +16,14 @@ interface Props {
 const { tone = 'plain', isSpoken = true, testid, children, action }: Props = $props();
 const spokenRole = $derived(tone === 'danger' ? 'alert' : 'status');
 const role = $derived(isSpoken ? spokenRole : undefined);
+
+/** Scrolls to an error in a long dialog. It waits a frame, because the dialog may first move the focus and scroll to it. */
+function revealError(notice: HTMLElement): void {
+  if (role === 'alert' && notice.closest('dialog')) requestAnimationFrame(() => reveal(notice));
+}
 </script>
 
-<div class={['notice', tone]} {role} data-testid={testid}>
+<div class={['notice', tone]} {role} data-testid={testid} {@attach revealError}>
   {#if tone !== 'plain'}<Icon name="alert" size={14} />{/if}
   <div class="text">{@render children()}</div>
   {#if action}<div class="action">{@render action()}</div>{/if}
@@ -34,6 +40,7 @@ const role = $derived(isSpoken ? spokenRole : undefined);
     border-bottom: 1px solid var(--line-1);
     font-size: var(--text-sm);
     line-height: 18px;
+    scroll-margin-block: var(--s-4);
   }
   .plain {
     background: var(--bg-2);

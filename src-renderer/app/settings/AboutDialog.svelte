@@ -7,6 +7,7 @@ import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useMessages, useT } from '../../lib/context.ts';
+import { reveal } from '../../lib/reveal.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from './messages.ts';
 
@@ -83,7 +84,7 @@ function close(): void {
     <summary>{w('notices')}</summary>
     {#if showsNotices}
       {#await app.client.call('app.notices', {}) then { text }}
-        <textarea class="mono" readonly lang="en" aria-label={w('notices')} value={text}></textarea>
+        <textarea class="mono" readonly lang="en" aria-label={w('notices')} value={text} {@attach reveal}></textarea>
       {:catch error}
         <Notice tone="danger">{errorText(error)}</Notice>
       {/await}
@@ -123,7 +124,8 @@ function close(): void {
   }
   textarea {
     width: 100%;
-    height: 30vh;
+    height: 45vh;
+    scroll-margin-bottom: var(--s-4);
     padding: var(--s-3);
     border: 1px solid var(--line-1);
     background: none;

@@ -42,13 +42,13 @@ function onkeydown(event: KeyboardEvent): void {
   const step = steps[event.key];
   if (step === undefined) return;
   event.preventDefault();
-  // Steps from the focusable option, because there may be no selection.
-  const at = options.findIndex((option) => option.value === focusable);
+  // Steps from the focused option, because there may be no selection.
+  const buttons = [...(group?.querySelectorAll('button') ?? [])];
+  const at = buttons.indexOf(event.target as HTMLButtonElement);
   const next = options[(at + step + options.length) % options.length];
   if (next === undefined) return;
   choose(next.value);
-  const index = options.indexOf(next);
-  group?.querySelectorAll<HTMLButtonElement>('button')[index]?.focus();
+  buttons[options.indexOf(next)]?.focus();
 }
 </script>
 

@@ -39,6 +39,8 @@ test('Changes lists what happened since a revision, and reverts a selection', as
   await expect(page.getByTestId('diff-notice')).toContainText(/records no times|been compacted/);
   await expect(page.getByTestId('diff-since').getByRole('radio', { checked: true })).toHaveCount(0);
   await screenshots(page, 'diff-just-connected');
+  await page.keyboard.press('ArrowRight');
+  await expect(page.getByRole('radio', { name: 'Last visit' })).toBeFocused();
   await page.getByTestId('diff-since-revision').fill(String(header?.revision));
   await page.keyboard.press('Enter');
   const rows = page.getByTestId('diff-row');

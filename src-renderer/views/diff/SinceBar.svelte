@@ -42,11 +42,10 @@ function onkeydown(event: KeyboardEvent): void {
 <div class="bar">
   <span class="dim sm">{w('since')}</span>
   <Segments
-    value={isOtherPeriod ? '' : request.since}
+    bind:value={() => (isOtherPeriod ? '' : request.since), (since) => onchoose(since, prefix)}
     label={w('since')}
     {options}
     testid="diff-since"
-    onchange={(since) => onchoose(since, prefix)}
   />
   <TextField
     bind:value={revision}

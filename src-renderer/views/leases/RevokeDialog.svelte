@@ -57,6 +57,7 @@ async function run(): Promise<void> {
   testid="revoke-dialog"
   {onclose}
 >
+  {#if plan.hasNewKeys}<Notice tone="warn">{w('revokeNewKeys')}</Notice>{/if}
   {#if plan.phase === 'checking'}
     <Skeleton rows={4} columns={['60%', '20%']} label={w('revokeChecking')} />
   {:else if isChecked}
@@ -98,7 +99,6 @@ async function run(): Promise<void> {
     {/if}
     {#if n > 0}<CommandLine command={commands} />{/if}
   {/if}
-  {#if plan.hasNewKeys}<Notice tone="warn">{w('revokeNewKeys')}</Notice>{/if}
   {#if plan.phase === 'failed'}
     <Notice tone="danger" testid="revoke-error">
       {plan.ranOnce

@@ -53,9 +53,13 @@ export class RevokePlan {
       this.goneCount += this.ids.length - living.length;
       this.ids = living;
       const keys = living.flatMap((id) => (found.get(id) ?? []).map((key) => ({ key, lease: id })));
+      const isKnown = ({ key }: { key: Uint8Array }): boolean =>
+        this.#previewed.has(displayBytes(key));
+      // New keys come first, so that the sample shows what the user has not confirmed yet.
+      const ordered = [...keys.filter((one) => !isKnown(one)), ...keys.filter(isKnown)];
       this.#previewed = new Set(keys.map(({ key }) => displayBytes(key)));
       this.keyCount = keys.length;
-      this.sample = keys.slice(0, SAMPLE_KEYS);
+      this.sample = ordered.slice(0, SAMPLE_KEYS);
       this.phase = 'ready';
     } catch (error) {
       this.error = error;

@@ -81,3 +81,15 @@ test('revokes nothing if a key was attached after the preview, or the keys canno
   expect(await plan.run()).toBe(false);
   expect(leases.revoked).toEqual([]);
 });
+
+test('lists a key that was attached after the preview first', async () => {
+  const leases = new Leases();
+  leases.living.set('a', SAMPLE_KEYS);
+  const plan = new RevokePlan(['a'], leases);
+  await plan.check();
+  const previewed = plan.sample;
+  leases.living.set('a', SAMPLE_KEYS + 1);
+  await plan.run();
+  expect(plan.sample).toHaveLength(SAMPLE_KEYS);
+  expect(previewed).not.toContainEqual(plan.sample[0]);
+});

@@ -69,9 +69,10 @@ $effect(() => {
 {:else if scan.state === 'waiting' || scan.state === 'cancelled'}
   <EmptyState title={searchMessages('waitingTitle')} text={searchMessages('waitingText')} testid="find-waiting" />
 {:else if scan.state === 'done'}
+  {@const inValues = scan.progress?.unsearched ? 'noneInSomeValues' : 'noneInValues'}
   <EmptyState
     title={searchMessages(scan.progress?.unsearched || scan.progress?.isPartial ? 'noneInPart' : 'none')}
-    text={searchMessages(results.query.inValues ? 'noneInValues' : 'noneText', { n: scan.progress?.looked ?? 0 })}
+    text={searchMessages(results.query.inValues ? inValues : 'noneText', { n: scan.progress?.looked ?? 0 })}
     testid="keys-none"
   >
     <div class="acts">

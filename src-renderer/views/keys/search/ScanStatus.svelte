@@ -40,7 +40,7 @@ const startLabel = $derived(
 
 {#if progress?.isMixed}<Notice tone="warn">{w('mixed')}</Notice>{/if}
 {#if gaps.length > 0}
-  <Notice tone="warn" testid="find-incomplete">{gaps.join(' ')}</Notice>
+  <Notice tone="warn" testid="find-incomplete">{#each gaps as gap}<p>{gap}</p>{/each}</Notice>
 {/if}
 <!-- Without rows, the empty state explains a failure. -->
 {#if stage !== 'failed' || results.count > 0}

@@ -46,6 +46,10 @@ const en = {
   },
   unreadable: 'Keys that you have no permission to read were not searched.',
   noneInPart: 'No matches in the data that could be searched',
+  noneInSomeValues: {
+    one: 'Searched the name of 1 key, but not its complete value.',
+    other: 'Searched the names of {n} keys, but not all of their values.',
+  },
   none: 'No matches',
   noneText: { one: 'Searched the name of 1 key.', other: 'Searched the names of {n} keys.' },
   noneInValues: {
@@ -91,6 +95,7 @@ const zh: Translation<typeof en> = {
   masked: '未搜索 {n} 个 Secret 中已遮盖的数据。',
   unreadable: '未搜索你无权读取的键。',
   noneInPart: '可搜索的数据中没有匹配',
+  noneInSomeValues: '已搜索 {n} 个键的名称，但未能搜索全部的值。',
   none: '没有匹配',
   noneText: '已搜索 {n} 个键的名称。',
   noneInValues: '已搜索 {n} 个键的名称和值。已遮盖的机密不在搜索范围内。',

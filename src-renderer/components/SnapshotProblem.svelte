@@ -38,8 +38,6 @@ const entries = $derived.by(() => {
 
 <style>
   ul {
-    display: grid;
-    gap: var(--s-2);
     margin: 0;
     padding: 0;
   }
@@ -48,6 +46,8 @@ const entries = $derived.by(() => {
     grid-template-columns: minmax(0, 1fr) auto;
     align-items: center;
     gap: var(--s-3);
+    padding-block: var(--s-2);
+    border-bottom: 1px solid var(--line-1);
     overflow-wrap: anywhere;
   }
 </style>

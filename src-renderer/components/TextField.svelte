@@ -149,6 +149,7 @@ const described = $derived(error ? `${id}-error` : hint ? `${id}-hint` : undefin
     appearance: textfield;
   }
   .under {
+    overflow-wrap: anywhere;
     margin-top: 2px;
   }
 </style>

@@ -210,7 +210,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
 <style>
   .pair {
     display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(min(100%, 300px), 1fr));
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 400px), 1fr));
     gap: var(--s-6) var(--s-8);
   }
   .section-head {

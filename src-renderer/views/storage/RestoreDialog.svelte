@@ -11,6 +11,7 @@ import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
 import SnapshotProblem from '../../components/SnapshotProblem.svelte';
 import TextField from '../../components/TextField.svelte';
+import { displayText } from '../../lib/bytes.ts';
 import { inShell } from '../../lib/code/command.ts';
 import { operands } from '../../lib/code/etcdctl.ts';
 import { useMessages } from '../../lib/context.ts';
@@ -29,7 +30,7 @@ const { client, clusterName, ondone, onclose }: Props = $props();
 const w = useMessages(storageToolMessages);
 const common = useMessages(storageMessages);
 const form = untrack(() => new RestoreForm(client, clusterName));
-const file = $derived(form.file.trim() === '' ? 'snapshot.db' : form.file.trim());
+const file = $derived(form.entry ?? (form.file.trim() || 'snapshot.db'));
 const node = $derived(
   inShell({ words: ['raftdeck', 'node', '--name=n1', `--experimental-restore-from=${file}`] }),
 );
@@ -56,7 +57,7 @@ async function submit(): Promise<void> {
   <TextField
     bind:value={form.file}
     label={w('restoreFile')}
-    hint={form.entry ?? w('restoreFileHint')}
+    hint={form.entry === null ? w('restoreFileHint') : w('restoreEntry', { entry: displayText(form.entry) })}
     mono
     testid="restore-file"
   />
@@ -77,13 +78,19 @@ async function submit(): Promise<void> {
       ]}
     />
   </div>
+  {#if form.error !== null}
+    <SnapshotProblem error={form.error} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
+  {/if}
   <dl class="kv">
     <dt>{w('restoreComes')}</dt>
     <dd>{w('restoreComesText')}</dd>
     <dt>{w('restoreStays')}</dt>
     <dd>{w('restoreStaysText')}</dd>
   </dl>
-  <CommandLine command={node} />
+  <div>
+    {#if form.entry !== null}<p class="sm dim">{w('restoreUnpack')}</p>{/if}
+    <CommandLine command={node} />
+  </div>
   <div>
     <p class="sm dim">{w('restoreEtcd')}</p>
     <CommandLine command={etcd} />
@@ -91,9 +98,6 @@ async function submit(): Promise<void> {
   {#if form.isUnchecked}
     <Notice tone="warn" testid="restore-unchecked">{w('restoreUnchecked')}</Notice>
     <Checkbox bind:checked={form.consent} testid="restore-consent">{w('restoreConsent')}</Checkbox>
-  {/if}
-  {#if form.error !== null}
-    <SnapshotProblem error={form.error} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
   {/if}
   {#snippet footer()}
     <CancelButton running={form.running} {onclose} />

@@ -101,6 +101,9 @@ onMount(() => {
     align-items: center;
     margin-bottom: 0;
   }
+  .mono + p {
+    margin-top: var(--s-2);
+  }
   p {
     overflow-wrap: anywhere;
   }

@@ -5,9 +5,9 @@ import { sectionsOf, viewOf } from './sections.ts';
 const members = summary();
 const onDatabase = summary({ kind: 'remote', store: 'database' });
 
-test('nodes on a database have a view of it, and none of Raft and members', () => {
+test('nodes on a database have a view of it, and none of Raft', () => {
   expect(sectionsOf(members)).toEqual([
-    ...['overview', 'keys', 'diff', 'watch', 'leases', 'storage', 'raft', 'members', 'users'],
+    ...['overview', 'keys', 'diff', 'watch', 'leases', 'storage', 'raft', 'users'],
     ...['logs', 'notes'],
   ]);
   expect(sectionsOf(onDatabase)).toEqual([
@@ -16,10 +16,8 @@ test('nodes on a database have a view of it, and none of Raft and members', () =
 });
 
 test('a view that a cluster lacks leads to what it has in its place', () => {
-  const shown = (['raft', 'members', 'logs', 'keys'] as const).map((view) =>
-    viewOf(onDatabase, view),
-  );
-  expect(shown).toEqual(['database', 'database', 'overview', 'keys']);
+  const shown = (['raft', 'logs', 'keys'] as const).map((view) => viewOf(onDatabase, view));
+  expect(shown).toEqual(['database', 'overview', 'keys']);
   expect(viewOf(members, 'database')).toBe('raft');
   // The cluster may be database-backed, because its member list is not known yet.
   expect(viewOf(summary({ isMemberListKnown: false }), 'database')).toBe('database');

@@ -12,7 +12,6 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   leases: 'clock',
   storage: 'database',
   raft: 'server',
-  members: 'users',
   database: 'server',
   users: 'user',
   logs: 'log',
@@ -26,7 +25,6 @@ const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
   leases: 'leases',
   storage: 'usage',
   raft: 'raft',
-  members: 'members',
   database: 'database',
   users: 'users',
   logs: 'processes',
@@ -48,8 +46,7 @@ export function numberedSections(cluster: ClusterSummary | null): ViewName[] {
 export function viewOf(cluster: ClusterSummary | null, wanted: ViewName): ViewName {
   if (cluster === null || sectionsOf(cluster).includes(wanted)) return wanted;
   if (!can(cluster, 'etcd')) return 'keys';
-  if (wanted === 'raft' || wanted === 'members')
-    return can(cluster, 'database') ? 'database' : 'overview';
+  if (wanted === 'raft') return can(cluster, 'database') ? 'database' : 'overview';
   if (wanted !== 'database') return 'overview';
   // Until its nodes have responded, the cluster may still turn out to use a database.
   return cluster.isMemberListKnown ? 'raft' : wanted;

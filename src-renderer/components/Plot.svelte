@@ -4,7 +4,8 @@ import { linePath, lonePoints, type PlotPoint, ticks } from './plot.ts';
 interface Props {
   /** The text alternative: one sentence with the subject and the latest values. */
   label: string;
-  series: readonly { name: string; points: readonly PlotPoint[] }[];
+  /** The first line is drawn on top. A muted line is thinner, so that many of them can serve as a background. */
+  series: readonly { name: string; points: readonly PlotPoint[]; isMuted?: boolean }[];
   /** Drawn as a dashed red line. */
   limit?: { value: number; label: string } | null | undefined;
   /** The range of the x axis. Defaults to the range of the points. */
@@ -76,8 +77,8 @@ const limitTop = $derived(limit === null ? 0 : height - (limit.value / maxY) * h
       {#if limit}
         <line class="limit" x1="0" x2={width} y1={limitTop} y2={limitTop} />
       {/if}
-      {#each series as line, index (line.name)}
-        {@const color = index === 0 ? 'first' : 'second'}
+      {#each series.toReversed() as line (line.name)}
+        {@const color = line.isMuted ? 'muted' : line === series[0] ? 'first' : 'second'}
         <path class={color} d={linePath(line.points, domain, width, height)} />
         <path class="{color} dot" d={linePath(lonePoints(line.points), domain, width, height)} />
       {/each}
@@ -139,6 +140,13 @@ const limitTop = $derived(limit === null ? 0 : height - (limit.value / maxY) * h
   }
   .second {
     stroke: var(--plot-2);
+  }
+  .muted {
+    stroke: var(--plot-2);
+    stroke-width: 0.75;
+  }
+  .muted.dot {
+    stroke-width: 2.5;
   }
   .unseen {
     position: absolute;

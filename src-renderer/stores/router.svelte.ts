@@ -9,7 +9,6 @@ export const VIEWS = [
   'leases',
   'storage',
   'raft',
-  'members',
   'database',
   'users',
   'logs',
@@ -43,6 +42,7 @@ export function parseRoute(hash: string): Route {
   const [, clusterId, view, query] = match ?? [];
   if (clusterId === undefined) return { kind: 'home' };
   const params = Object.fromEntries(new URLSearchParams(query ?? ''));
+  // Other names lead to the overview. That includes `members`, which saved links may still use.
   return { kind: 'cluster', clusterId, view: isViewName(view) ? view : 'overview', params };
 }
 

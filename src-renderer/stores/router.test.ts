@@ -41,6 +41,7 @@ describe('routes', () => {
 
   it('an unknown view is the overview, anything else is home', () => {
     expect(parseRoute('#/c/dev/nope')).toMatchObject({ view: 'overview' });
+    expect(parseRoute('#/c/dev/members')).toMatchObject({ clusterId: 'dev', view: 'overview' });
     expect(parseRoute('#/c/dev')).toMatchObject({ view: 'overview' });
     expect(parseRoute('#/c/<script>/keys')).toEqual({ kind: 'home' });
     expect(parseRoute('')).toEqual({ kind: 'home' });

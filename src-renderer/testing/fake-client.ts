@@ -115,12 +115,17 @@ export function summary(change: Partial<ClusterSummary> = {}): ClusterSummary {
   };
 }
 
+/** Returns a node. Unless `change` says otherwise, its role decides whether it makes progress. */
 export function node(name: string, change: Partial<NodeView> = {}): NodeView {
+  const { role = 'follower' } = change;
   return {
     name,
     memberId: null,
-    role: 'follower',
+    role,
     reach: 'answers',
+    isLearner: role === 'learner',
+    isWorking: role === 'unknown' ? null : !['candidate', 'waiting', 'down'].includes(role),
+    cutFrom: [],
     clientUrl: 'http://127.0.0.1:2379',
     peerUrl: null,
     term: 7,
@@ -128,6 +133,7 @@ export function node(name: string, change: Partial<NodeView> = {}): NodeView {
     appliedIndex: 100,
     dbSizeBytes: 4_096,
     dbSizeInUseBytes: 4_096,
+    quotaBytes: null,
     version: '3.5.0',
     latencyMs: 1,
     error: null,
@@ -165,13 +171,7 @@ export function overview(
   nodes: readonly NodeView[],
   change: Partial<ClusterOverview> = {},
 ): ClusterOverview {
-  const voting = quorumOf(
-    nodes.map(({ role, reach }) => ({
-      isLearner: role === 'learner',
-      isUp: role === 'leader' || role === 'follower',
-      isUnseen: reach === 'unseen' || reach === 'refuses',
-    })),
-  );
+  const voting = quorumOf(nodes);
   return {
     cluster: summary(),
     clusterIdHex: 'abc',
@@ -184,6 +184,7 @@ export function overview(
     quorum: voting.quorum,
     voting,
     nodes: [...nodes],
+    diagnosis: { findings: [], checks: [], isSampling: false },
     events: [],
     atMs: 0,
     ...change,

@@ -12,8 +12,8 @@ test('the first run brings up three nodes and shows them', ownApp, async ({ page
   await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
   await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(2);
   // The charts include data collected before the view was opened.
-  await expect(page.getByTestId('activity').getByRole('img').first()).toBeVisible();
-  await expect(page.getByTestId('activity')).toContainText('Measured since');
+  await expect(page.getByTestId('plots').getByRole('img').first()).toBeVisible();
+  await expect(page.getByTestId('plots')).toContainText('Measured since');
   await screenshots(page, 'overview');
 
   // The getting-started suggestions are shown until they are dismissed.

@@ -20,12 +20,11 @@ test.describe('nodes on a database', () => {
   test('are shown with their database, and without Raft', async ({ page }) => {
     await addRemote(page, nodes.endpoints.join(','), 'shared');
     await expect(page.getByTestId('overview-sentence')).toHaveText(
-      /^Healthy\.\s+The database is online/,
+      /^Healthy\.\s+\d+ of \d+ checks ran\. The database is online/,
     );
     await expect(page.getByTestId('ring-database')).toBeVisible();
-    for (const view of ['raft', 'members']) {
-      await expect(page.getByTestId(`nav-${view}`)).toHaveCount(0);
-    }
+    await expect(page.getByTestId('nav-raft')).toHaveCount(0);
+    await expect(page.getByTestId('member-add')).toHaveCount(0);
 
     // Database is the sixth view, where other clusters have Raft.
     await page.keyboard.press('Control+6');
@@ -48,7 +47,7 @@ test.describe('nodes on a database', () => {
     await written;
 
     // Simulate an old URL, or one from another cluster.
-    await page.evaluate("location.hash = location.hash.replace('/database', '/members')");
+    await page.evaluate("location.hash = location.hash.replace('/database', '/raft')");
     await expect(page.getByTestId('view-database')).toBeVisible();
     await goTo(page, 'storage');
     await expect(page.getByTestId('storage-database')).toBeVisible();
@@ -84,9 +83,7 @@ test.describe('nodes on a database', () => {
     await postgres.kill();
     const health = page.getByTestId('cluster-health');
     await expect(health).toHaveAttribute('data-health', 'noDatabase', { timeout: 60_000 });
-    await expect(page.getByTestId('overview-sentence')).toContainText(
-      'The database is not responding.',
-    );
+    await expect(page.getByTestId('overview-sentence')).toContainText('Database unreachable.');
     await expect(page.getByTestId('view-overview')).not.toContainText(/leader|quorum/i);
     await screenshots(page, 'database-away');
     await postgres.start();

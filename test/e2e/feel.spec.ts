@@ -164,7 +164,7 @@ test(
   'Tab reaches everything and shows where it is; F6 goes from part to part',
   inFull,
   async ({ page }) => {
-    for (const view of [...VIEWS, 'raft', 'members', 'users']) {
+    for (const view of [...VIEWS, 'raft', 'users']) {
       await goTo(page, view);
       await expect(page.locator('.view h1')).toBeVisible();
       expect(await stumbles(page), view).toEqual([]);
@@ -249,7 +249,7 @@ test(
         expect(await cutOff(page), `${where}, ${width} pixels wide`).toEqual([]);
       }
     };
-    for (const view of [...VIEWS, 'raft', 'members', 'users']) {
+    for (const view of [...VIEWS, 'raft', 'users']) {
       await goTo(page, view);
       await expect(page.locator('.view h1')).toBeVisible();
       await check(view);

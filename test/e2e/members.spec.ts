@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
@@ -8,12 +8,11 @@ import { has } from '../support/programs/find.mjs';
 import { expectAccessible } from './a11y.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
-const row = (page: Page, name: string) =>
-  page.locator(`[data-testid="member-row"][data-name="${name}"]`);
+const row = (page: Page, name: string): Locator => page.getByTestId(`node-${name}`);
 
 async function act(page: Page, name: string, item: RegExp): Promise<void> {
-  await row(page, name).getByTestId('member-menu').click();
-  await page.getByTestId('member-menu-items').getByRole('menuitem', { name: item }).click();
+  await page.getByTestId(`node-menu-${name}`).click();
+  await page.getByTestId('node-menu').getByRole('menuitem', { name: item }).click();
 }
 
 /** Submits the dialog, which waits until the cluster is ready. An error in the dialog fails the test. */
@@ -54,10 +53,11 @@ test(
     },
   }) => {
     test.skip(!has('etcdctl'), 'etcdctl was not found');
-    await goTo(page, 'members');
+    await goTo(page, 'overview');
     await expect(page.getByTestId('members-sentence')).toContainText('3 voters, quorum is 2');
     await page.getByTestId('member-add').click();
     await expectAccessible(page, 'member-dialog');
+    await expect(page.getByTestId('member-submit')).toBeEnabled();
     // The user need not wait. Click both buttons in one task, or the operation might finish in between.
     await page.getByTestId('member-dialog').evaluate((dialog) => {
       for (const id of ['member-submit', 'member-cancel']) {
@@ -105,10 +105,11 @@ test(
 test('a change that would lose quorum needs explicit confirmation', inFull, async ({ page }) => {
   await goTo(page, 'overview');
   await withNode(page, 'n3', 'kill');
-  await goTo(page, 'members');
   await expect(row(page, 'n3')).toHaveAttribute('data-role', 'down');
   await act(page, 'n2', /Remove/);
-  await expect(page.getByTestId('member-refusal')).toContainText('1 of 2 voters would be online');
+  await expect(page.getByTestId('member-refusal')).toContainText(
+    /1 of 2 voters would work.*n3 makes no progress/,
+  );
   await expect(page.getByTestId('member-submit')).toBeDisabled();
   await page.getByTestId('member-insist').click();
   await expect(page.getByTestId('member-submit')).toBeEnabled();
@@ -126,14 +127,14 @@ test.describe('a remote etcd of three members', inFull, () => {
 
   test('adds, promotes, moves the leader and removes', async ({ page }) => {
     await addRemote(page, etcd.endpoints.join(','));
-    await goTo(page, 'members');
+    await goTo(page, 'overview');
     await page.getByTestId('member-add').click();
     await page.getByTestId('member-name').fill('m3');
     await page.getByTestId('member-urls').fill(added.peerUrl);
     await expect(page.getByTestId('member-start-command')).toContainText(`m3=${added.peerUrl}`);
     await screenshots(page, 'members-add-remote');
     await submit(page);
-    await expect(page.getByTestId('member-row')).toHaveCount(4);
+    await expect(page.getByTestId('member-state')).toHaveCount(4);
     const peers = [
       ...etcd.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`),
       `m3=${added.peerUrl}`,

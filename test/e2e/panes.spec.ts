@@ -44,7 +44,7 @@ test(
     await page.keyboard.press('Control+5');
     await expect(pane.getByTestId('pane-nav-storage')).toHaveAttribute('aria-current', 'page');
     await expect(main.getByTestId('pane-nav-keys')).toHaveAttribute('aria-current', 'page');
-    for (const view of ['watch', 'leases', 'storage', 'raft', 'members', 'logs']) {
+    for (const view of ['watch', 'leases', 'storage', 'raft', 'overview', 'logs']) {
       await main.getByTestId(`pane-nav-${view}`).click();
       await pane.getByTestId(`pane-nav-${view}`).click();
       await expect(pane.locator('.view h1')).toBeVisible();

@@ -13,7 +13,7 @@ const LINK = { roundTripMs: 200, bitsPerSecond: 1_000_000 };
 const VIEWS =
   process.env.FIGURES === undefined
     ? []
-    : ['overview', 'keys', 'watch', 'leases', 'storage', 'raft', 'members', 'users'];
+    : ['overview', 'keys', 'watch', 'leases', 'storage', 'raft', 'users'];
 const STARTED = /^grpc_server_started_total\{.*\} (\S+)$/gm;
 const MINUTE_MS = 60_000;
 
@@ -75,7 +75,7 @@ test.describe('over a slow link', () => {
       await goTo(page, view);
       counts[view] = await requestsPerMinute(members, 4_000);
     }
-    await goTo(page, 'members');
+    await goTo(page, 'overview');
     await hide(page, true);
     counts.hidden = await requestsPerMinute(members, 10_000);
     const said = { 'first keys, ms': Math.round(firstKeysMs), 'requests in a minute': counts };

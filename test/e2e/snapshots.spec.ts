@@ -55,7 +55,7 @@ test('a dropped archive opens frozen and read-only, and can be closed', async ({
   await drop(page, 'keys-view', 'nightly.db.gz', packed);
   await expect(page.getByTestId('snapshot-checksum')).toContainText('Verified');
   await expect(page.getByTestId('cluster-health')).toHaveText('Frozen');
-  for (const view of ['watch', 'raft', 'members', 'users', 'logs']) {
+  for (const view of ['watch', 'raft', 'users', 'logs']) {
     await expect(page.getByTestId(`nav-${view}`)).toHaveCount(0);
   }
   expect(await stumbles(page)).toEqual([]);

@@ -10,9 +10,7 @@ test('manages a cluster whose members advertise Unix sockets', inFull, async ({ 
   try {
     await addRemote(page, cluster.at(0).address);
     await goTo(page, 'overview');
-    await screenshots(page, 'unix-overview');
-    await goTo(page, 'members');
-    await expect(page.getByTestId('member-row')).toHaveCount(3);
+    await expect(page.getByTestId('member-state')).toHaveCount(3);
     await screenshots(page, 'unix-members');
     await page.getByTestId('member-add').click();
     await page.getByTestId('member-name').fill('m3');

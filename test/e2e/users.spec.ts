@@ -106,8 +106,9 @@ test(
     await goTo(page, 'storage');
     await expect(page.getByRole('button', { name: 'Defragment…' })).toBeDisabled();
     await expect(page.getByTestId('snapshot-start')).toHaveAttribute('title', /^Only root can/);
-    await goTo(page, 'members');
+    await goTo(page, 'overview');
     await expect(page.getByTestId('member-add')).toBeDisabled();
+    await expect(page.getByTestId('member-add')).toHaveAttribute('title', /^Only root can/);
   },
 );
 

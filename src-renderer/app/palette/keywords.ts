@@ -6,11 +6,13 @@ const UNDO = 'undo revert rollback resume 撤销 回滚';
 const DELETE = 'delete remove 删除 移除';
 const TUNNEL = 'ssh kubernetes k8s kubectl tunnel proxy tls 隧道 代理';
 const COMPACT = 'compact compaction 压缩';
+const DIAGNOSE = 'diagnose doctor health findings 诊断 健康';
 const DEFRAGMENT = 'defragment 碎片整理';
 
 /** By item id. A view also has the keywords of its actions, because those are offered only while it is open. */
 const KEYWORDS: Readonly<Record<string, string>> = {
   undo: UNDO,
+  'action-overview.checks': DIAGNOSE,
   'action-keys.operations': UNDO,
   'action-keys.create': 'new create add put set 新建 添加',
   'action-keys.bulk': `${DELETE} rename move copy 批量 重命名 移动 复制`,
@@ -36,14 +38,13 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'cluster-read-only': 'read-only readonly 只读',
   'cluster-beside': 'split pane 分屏 并排',
 
-  'view-overview': 'overview status dashboard 概览 状态',
+  'view-overview': `overview status dashboard members learner leader metrics 概览 状态 成员 学习者 领导者 指标 ${DIAGNOSE}`,
   'view-keys': 'keys values delete import export transaction 键 值 删除 导入 导出 事务',
   'view-diff': 'changes diff compare sync revert 变更 差异 比较 对比 同步 还原',
   'view-watch': 'watch subscribe 监听 订阅',
   'view-leases': 'leases ttl revoke renew locks mutex elections holder 锁 选举 租约 续约 撤销租约',
   'view-storage': `storage quota alarm nospace 存储 配额 告警 ${BACKUP} ${RESTORE} ${COMPACT} ${DEFRAGMENT}`,
   'view-raft': 'election partition chaos fault 选举 分区 故障',
-  'view-members': 'members learner leader 成员 学习者 领导者',
   'view-database': 'database postgresql sql 数据库',
   'view-users': 'users roles authentication permissions rbac login 用户 角色 身份认证 权限 登录',
   'view-logs': 'logs 日志',

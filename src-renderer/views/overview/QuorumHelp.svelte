@@ -4,12 +4,13 @@ import type { ClusterSummary } from '../../../src-main/contract/clusters/summary
 import { hasLostQuorum, survivors } from '../../../src-main/contract/members/survivors.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import Button from '../../components/Button.svelte';
+import CodeLine from '../../components/CodeLine.svelte';
 import Icon from '../../components/Icon.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { forceMessages } from './force-messages.ts';
 import { overviewMessages } from './messages.ts';
 import type { NodeActions } from './node-actions.svelte.ts';
-import { operationStatuses, recoverySteps } from './quorum-help.ts';
+import { isOutOfService, operationStatuses, recoverySteps } from './quorum-help.ts';
 
 interface Props {
   cluster: ClusterSummary;
@@ -24,6 +25,13 @@ const app = useApp();
 const w = useMessages(overviewMessages);
 const force = useMessages(forceMessages);
 
+/** The output of etcdctl while the cluster has no leader. */
+const CLIENT_ERROR = [
+  '{"level":"warn","msg":"retrying of unary invoker failed",',
+  ' "error":"rpc error: code = DeadlineExceeded desc = context deadline exceeded"}',
+  'Error: context deadline exceeded',
+].join('\n');
+
 const canForce = $derived.by(() => {
   const isLocalRaft = can(cluster, 'processes') && can(cluster, 'raft');
   return isLocalRaft && hasLostQuorum(overview) && survivors(overview.nodes).length > 0;
@@ -32,80 +40,101 @@ const works = $derived(operationStatuses(overview, w));
 const steps = $derived(recoverySteps(cluster, overview, w));
 
 function startAll(nodes: readonly string[]): void {
-  for (const node of nodes) actions.request('start', node, overview);
+  for (const node of nodes) void actions.run('start', node);
 }
 </script>
 
 <div class="help" data-testid="quorum-help">
-  {#if cluster.health !== 'unreachable'}
-  <section aria-labelledby="works-title">
-    <div class="section-head pad"><h2 id="works-title">{w('worksTitle')}</h2></div>
-    <ul class="tbl works">
-      {#each works as item (item.name)}
-        <li class="tr">
-          <span class={item.works ? 't-ok' : 't-danger'}>
-            <Icon
-              name={item.works ? 'check' : 'close'}
-              size={14}
-              label={item.works ? w('works') : w('worksNot')}
-            />
-          </span>
-          <span>{item.name}</span>
-          <span class="dim" title={item.text}>{item.text}</span>
-        </li>
-      {/each}
-    </ul>
-  </section>
+  {#if steps.length > 0 || canForce}
+    <div class="recovery">
+      {#if steps.length > 0}
+        <section aria-labelledby="back-title" class="pad">
+          <div class="section-head"><h2 id="back-title">
+            {cluster.health === 'noQuorum' ? w('backTitle') : w('backTitleRemote')}
+          </h2></div>
+          <ol class="steps">
+            {#each steps as step, index (step.title)}
+              <li class:now={index === 0}>
+                <h3>{step.title}</h3>
+                <p>{step.text}</p>
+                {#if step.start.length > 0 || step.logs}
+                  <div class="do">
+                    {#if step.start.length > 0}
+                      <Button
+                        size="sm"
+                        busy={step.start.some((node) => actions.running.has(node))}
+                        busyLabel={w('starting')}
+                        testid="recover-start"
+                        onclick={() => startAll(step.start)}>{step.title}</Button>
+                    {/if}
+                    {#if step.logs}
+                      <Button variant="quiet" size="sm" icon="log" onclick={() => app.navigate('logs')}>
+                        {w('openLogs')}
+                      </Button>
+                    {/if}
+                  </div>
+                {/if}
+              </li>
+            {/each}
+          </ol>
+        </section>
+      {/if}
+      {#if canForce}
+        <section aria-labelledby="force-title" class="pad">
+          <div class="section-head"><h2 id="force-title">{force('offerTitle')}</h2></div>
+          <p class="sm dim">{force('offerText')}</p>
+          <div class="do">
+            <Button size="sm" testid="force-open" onclick={onforce}>{force('offer')}</Button>
+          </div>
+        </section>
+      {/if}
+    </div>
   {/if}
-  <section aria-labelledby="back-title" class="pad">
-    <div class="section-head"><h2 id="back-title">
-      {can(cluster, 'processes') && cluster.health === 'noQuorum' ? w('backTitle') : w('backTitleRemote')}
-    </h2></div>
-    <ol class="steps">
-      {#each steps as step, index (step.title)}
-        <li class:now={index === 0}>
-          <h3>{step.title}</h3>
-          <p>{step.text}</p>
-          {#if step.start.length > 0 || step.logs}
-            <div class="do">
-              {#if step.start.length > 0}
-                <Button
-                  size="sm"
-                  busy={step.start.some((node) => actions.running.has(node))}
-                  busyLabel={w('starting')}
-                  testid="recover-start"
-                  onclick={() => startAll(step.start)}>{step.title}</Button>
-              {/if}
-              {#if step.logs}
-                <Button variant="quiet" size="sm" icon="log" onclick={() => app.navigate('logs')}>
-                  {w('openLogs')}
-                </Button>
-              {/if}
-            </div>
-          {/if}
-        </li>
-      {/each}
-    </ol>
-  </section>
-  {#if canForce}
-    <section aria-labelledby="force-title" class="pad">
-      <div class="section-head"><h2 id="force-title">{force('offerTitle')}</h2></div>
-      <p class="sm dim">{force('offerText')}</p>
-      <div class="do">
-        <Button size="sm" testid="force-open" onclick={onforce}>{force('offer')}</Button>
-      </div>
+  {#if isOutOfService(overview)}
+    <section aria-labelledby="works-title">
+      <div class="section-head pad"><h2 id="works-title">{w('worksTitle')}</h2></div>
+      <ul class="tbl works">
+        {#each works as item (item.name)}
+          <li class="tr">
+            <span class={item.works ? 't-ok' : 't-danger'}>
+              <Icon
+                name={item.works ? 'check' : 'close'}
+                size={14}
+                label={item.works ? w('works') : w('worksNot')}
+              />
+            </span>
+            <span>{item.name}</span>
+            <span class="dim" title={item.text}>{item.text}</span>
+          </li>
+        {/each}
+      </ul>
+      {#if cluster.health === 'noQuorum'}
+        <div class="clients pad">
+          <p class="xs faint">{w('clientsTitle')}</p>
+          <CodeLine code={CLIENT_ERROR} label={app.i18n.t('common.copy')} />
+        </div>
+      {/if}
     </section>
   {/if}
 </div>
 
 <style>
   .help {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-5);
-    padding: var(--s-4) 0;
-    min-height: 0;
-    overflow: auto;
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 420px), 1fr));
+    align-items: start;
+    row-gap: var(--s-4);
+    padding: var(--s-3) 0 var(--s-4);
+    border-bottom: 1px solid var(--line-1);
+  }
+  .recovery,
+  .clients {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s-1);
+  }
+  .clients {
+    margin-top: var(--s-2);
   }
   .pad {
     padding: 0 var(--gutter);

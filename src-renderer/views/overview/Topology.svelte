@@ -3,11 +3,14 @@ import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { isServed } from '../../../src-main/contract/overview/served.ts';
 import { ICONS } from '../../components/icons.ts';
-import { useMessages, useT } from '../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../lib/context.ts';
+import { linkFaults } from './link-faults.ts';
 import { overviewMessages } from './messages.ts';
-import { isLagging, isUp, lagOf } from './overview-model.ts';
+import { isLagging, isStuck, isUp, lagOf } from './overview-model.ts';
+import TopologyLink, { type DrawnLink, type LinkEnd } from './TopologyLink.svelte';
 
 const { overview }: { overview: ClusterOverview } = $props();
+const app = useApp();
 const t = useT();
 const w = useMessages(overviewMessages);
 
@@ -19,7 +22,7 @@ const CENTRE = { x: 112, y: 112 };
 const MAX_NAME_CHARS = 9;
 
 /** Position and size of the database icon in the centre. */
-const HUB = { ...CENTRE, scale: 2, radius: 20 };
+const HUB = { ...CENTRE, scale: 2, gap: 25 };
 
 const isOnDatabase = $derived(can(overview.cluster, 'database'));
 const isReached = $derived(isServed(overview));
@@ -35,44 +38,73 @@ const places = $derived.by(() => {
     const uy = single ? 0 : Math.sin(angle);
     const x = CENTRE.x + (isCrowded ? 62 : 76) * ux;
     const y = CENTRE.y + (isCrowded ? 76 : 64) * uy;
-    return { node, x, y, label: labelOf(node, ux, uy) };
+    return { node, x, y, gap: radius + 5, label: labelOf(node, ux, uy) };
   });
 });
 const leader = $derived(places.find((place) => place.node.role === 'leader') ?? null);
-const links = $derived.by(() => {
+const links = $derived.by((): DrawnLink[] => {
   if (isOnDatabase) {
-    return places.map((place) => link(place, HUB, place.node.role === 'serving', HUB.radius));
+    return places.map((from) => {
+      const kind = from.node.role === 'serving' && !isStuck(from.node) ? 'live' : 'idle';
+      return { from, to: HUB, kind, labels: [], description: '' };
+    });
   }
-  if (leader === null) {
-    // Without a leader, the links show which nodes could vote for each other.
-    return places.flatMap((a, i) =>
-      places
-        .slice(i + 1)
-        .filter((b) => isUp(a.node) || isUp(b.node))
-        .map((b) => link(a, b, false)),
-    );
-  }
-  return places.filter((p) => p !== leader).map((place) => link(leader, place, isUp(place.node)));
+  return places.flatMap((a, i) =>
+    places
+      .slice(i + 1)
+      .flatMap((b) => (b === leader ? linkBetween(b, a) : linkBetween(a, b)) ?? []),
+  );
 });
 
-interface Place {
-  x: number;
-  y: number;
+interface Place extends LinkEnd {
+  node: NodeView;
 }
 
-function link(a: Place, b: Place, live: boolean, toRadius = radius) {
-  const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  const ux = (b.x - a.x) / length;
-  const uy = (b.y - a.y) / length;
-  const gap = radius + 5;
-  const to = { x: b.x - ux * (toRadius + 5), y: b.y - uy * (toRadius + 5) };
-  const wing = (side: number) =>
-    `${to.x - ux * 7 + side * uy * 4} ${to.y - uy * 7 - side * ux * 4}`;
-  return {
-    live,
-    line: `M${a.x + ux * gap} ${a.y + uy * gap}L${to.x} ${to.y}`,
-    head: `M${wing(1)}L${to.x} ${to.y}L${wing(-1)}`,
-  };
+/** Returns null for a link that carries no replication and has no fault. If there is a leader, it is `from`. */
+function linkBetween(from: Place, to: Place): DrawnLink | null {
+  const { cut, delayMs, lossPerMille } = linkFaults(from.node, to.node, app.faults);
+  const [a, b] = [from.node.name, to.node.name];
+  const labels = [
+    ...(delayMs > 0 ? [w('ringDelay', { ms: delayMs })] : []),
+    ...(lossPerMille > 0 ? [w('ringLoss', { percent: String(lossPerMille / 10) })] : []),
+  ];
+  switch (cut) {
+    case 'both':
+      return { from, to, kind: 'cut', labels, description: w('ringCut', { a, b }) };
+    case 'forward':
+      return { from, to, kind: 'oneWay', labels, description: w('ringOneWay', { a, b }) };
+    case 'backward':
+      return {
+        from: to,
+        to: from,
+        kind: 'oneWay',
+        labels,
+        description: w('ringOneWay', { a: b, b: a }),
+      };
+  }
+  // Without a leader, the links show which nodes could vote for each other.
+  const isUsed = leader === null ? isUp(from.node) || isUp(to.node) : from === leader;
+  if (!isUsed && labels.length === 0) return null;
+  const kind = from === leader && to.node.isWorking ? 'live' : 'idle';
+  const description =
+    labels.length === 0 ? '' : w('ringImpaired', { a, b, faults: labels.join(', ') });
+  return { from, to, kind, labels, description };
+}
+
+/** Describes the disk fault that is injected into a node, if there is one. */
+function diskFault({ name }: NodeView): string {
+  const disk = app.faults.find(({ node }) => node === name)?.faults.disk;
+  if (disk === undefined) return '';
+  if (disk.error !== 'none') return w(disk.error === 'full' ? 'ringFullDisk' : 'ringBrokenDisk');
+  return disk.syncDelayMs > 0 ? w('ringSlowDisk', { ms: disk.syncDelayMs }) : '';
+}
+
+function isImpaired(node: NodeView): boolean {
+  return (
+    diskFault(node) !== '' ||
+    isStuck(node) ||
+    (node.role === 'follower' && isLagging(node, overview))
+  );
 }
 
 /** Positions a node's name: above the top node, to the side in a crowded ring, and otherwise below. */
@@ -95,10 +127,9 @@ function labelOf(node: NodeView, ux: number, uy: number) {
   return { anchor: 'middle' as const, x: 0, nameY: radius + 15, noteY: radius + 28 };
 }
 
-/** The leader needs no caption. In a crowded ring, only lagging followers get one. */
+/** A leader, and any node in a crowded ring, gets a caption only if it is impaired. */
 function showsNote(node: NodeView): boolean {
-  if (node.role === 'leader' || node.role === 'serving') return false;
-  return !isCrowded || (node.role === 'follower' && isLagging(node, overview));
+  return isImpaired(node) || (!isCrowded && node.role !== 'leader' && node.role !== 'serving');
 }
 
 function shortName(name: string): string {
@@ -108,9 +139,13 @@ function shortName(name: string): string {
 
 function note(node: NodeView): string {
   if (node.process?.state === 'paused') return w('ringPaused');
+  if (diskFault(node) !== '') return diskFault(node);
+  if (isStuck(node)) return w('ringStuck');
   if (node.role === 'follower') {
-    return isLagging(node, overview) ? w('behind', { n: lagOf(node, overview) }) : w('ringInStep');
+    if (isLagging(node, overview)) return w('behind', { n: lagOf(node, overview) });
+    if (node.isWorking) return w('ringInStep');
   }
+  if (node.reach === 'unseen' && node.isWorking === false) return w('unreachableState');
   if (node.reach === 'unseen') return w('ringUnseen');
   if (node.reach === 'refuses') return w('ringRefuses');
   if (node.process === null && node.role === 'down') return w('unreachableState');
@@ -127,18 +162,16 @@ const label = $derived.by(() => {
   }
   const head = leader === null ? w('ringNoLeader') : w('ringLeads', { node: leader.node.name });
   const others = overview.nodes
-    .filter((node) => node !== leader?.node)
+    .filter((node) => node !== leader?.node || isImpaired(node))
     .map((node) => `${node.name} ${note(node)}`);
-  return w('ringLabel', { text: [head, ...others].join(', ') });
+  const faults = links.map(({ description }) => description).filter((text) => text !== '');
+  return w('ringLabel', { text: [head, ...others, ...faults].join(', ') });
 });
 </script>
 
 <figure class="ring" data-testid="topology">
   <svg viewBox="0 0 {WIDTH} {HEIGHT}" role="img" aria-label={label}>
-    {#each links as { live, line, head }, index (index)}
-      <path class="link" class:live d={line} />
-      {#if live}<path class="link live" d={head} />{/if}
-    {/each}
+    {#each links as link, index (index)}<TopologyLink {link} />{/each}
     {#if isOnDatabase}
       <g class={['hub', { silent: !isReached && !isStopped }]} data-testid="ring-database">
         <title>{isReached ? w('ringDatabase') : w('ringDatabaseSilent')}</title>
@@ -149,7 +182,9 @@ const label = $derived.by(() => {
       </g>
     {/if}
     {#each places as { node, x, y, label: at } (node.name)}
-      <g class={isStopped ? 'off' : [node.role, `t-${node.role}`]} transform="translate({x} {y})">
+      <g
+        class={isStopped ? 'off' : [node.role, isStuck(node) ? 'stuck' : `t-${node.role}`]}
+        transform="translate({x} {y})">
         <title>{node.name}: {note(node)}</title>
         <circle class="edge" r={radius} />
         {#if node.role === 'leader'}<circle class="core" r={radius - 5} />{/if}
@@ -161,7 +196,7 @@ const label = $derived.by(() => {
         {#if showsNote(node)}
           <text
             class="note"
-            class:lag={isLagging(node, overview)}
+            class:impaired={isImpaired(node)}
             x={at.x}
             y={at.noteY}
             text-anchor={at.anchor}>{note(node)}</text>
@@ -169,12 +204,14 @@ const label = $derived.by(() => {
       </g>
     {/each}
   </svg>
+  {#if app.faults.length > 0}<figcaption class="xs t-warn">{w('ringInjected')}</figcaption>{/if}
 </figure>
 
 <style>
   .ring {
     display: grid;
     place-items: center;
+    align-content: center;
     padding: var(--s-2) var(--s-1) 0;
     border-right: 1px solid var(--line-1);
   }
@@ -184,15 +221,8 @@ const label = $derived.by(() => {
     max-width: 224px;
     height: 224px;
   }
-  .link {
-    fill: none;
-    stroke: var(--line-2);
-    stroke-width: 1.25;
-    stroke-dasharray: 2 4;
-  }
-  .link.live {
-    stroke: var(--line-3);
-    stroke-dasharray: none;
+  figcaption {
+    padding-bottom: var(--s-2);
   }
   .hub path {
     fill: var(--bg-0);
@@ -227,6 +257,10 @@ const label = $derived.by(() => {
   .off {
     color: var(--line-3);
   }
+  .stuck {
+    color: var(--warn);
+  }
+  .stuck .edge,
   .off .edge,
   .down .edge,
   .unknown .edge {
@@ -256,7 +290,7 @@ const label = $derived.by(() => {
   .down .name {
     fill: var(--down);
   }
-  .note.lag {
+  .note.impaired {
     fill: var(--warn);
   }
 </style>

@@ -17,7 +17,7 @@ const en = {
   lostText: 'Writes that never reached {node}. Restart clients that watch or cache keys.',
   confirm: 'Keep only {node}',
   running: 'Recovering…',
-  done: '{node} is now the only member. Add nodes under Members to tolerate failures again.',
+  done: '{node} is now the only member. Add members to tolerate failures again.',
 } as const;
 
 const zh = {
@@ -36,7 +36,7 @@ const zh = {
   lostText: '从未到达 {node} 的写入。请重启监听或缓存了键的客户端。',
   confirm: '仅保留 {node}',
   running: '正在恢复…',
-  done: '{node} 现在是唯一的成员。请在“成员”页面中添加节点，以重新具备容错能力。',
+  done: '{node} 现在是唯一的成员。请添加成员，以重新具备容错能力。',
 } as const;
 
 export const forceMessages: Messages<typeof en> = { en, zh };

@@ -6,14 +6,20 @@ import {
   errorText,
   isPortTaken,
 } from '../../api/client.ts';
+import { type Outage, outageOf } from './outage.ts';
 
 /** Actions that bring a node online. All other actions take it offline. */
 type StartAction = 'start' | 'resume';
 type StopAction = 'stop' | 'kill' | 'restart' | 'pause';
 export type NodeAction = StartAction | StopAction;
 
-/** An action awaiting confirmation: it would lose quorum, stops the cluster, or may have been chosen by mistake. */
-export type Pending = { kind: 'node'; action: StopAction; node: string } | { kind: 'cluster' };
+/** The overview after a new probe of every member, or the reason why there is none. */
+type Evidence = ClusterOverview | { error: string };
+
+/** An action awaiting confirmation: it may lose quorum, stops the cluster, or may have been chosen by mistake. */
+export type Pending =
+  | { kind: 'node'; action: StopAction; node: string; evidence: Evidence }
+  | { kind: 'cluster' };
 
 /** A failed action. */
 export interface Failure {
@@ -32,17 +38,11 @@ export function startFailureOf({ health, startFailure }: ClusterSummary): Failur
   return failureOf('start', ContractCallError.from(startFailure));
 }
 
-/** Returns the number of voters that would remain online without this node. */
-export function votersWithout(node: string, { nodes, voting }: ClusterOverview): number {
-  const role = nodes.find(({ name }) => name === node)?.role;
-  return voting.up - (role === 'leader' || role === 'follower' || role === 'serving' ? 1 : 0);
-}
-
-/** Starts and stops nodes, and requires confirmation if an action would lose quorum. */
+/** Starts and stops nodes, and requires confirmation unless fresh evidence shows that the cluster keeps serving. */
 export class NodeActions {
   pending = $state.raw<Pending | null>(null);
-  /** The action in progress, by node name. */
-  running = $state.raw<ReadonlyMap<string, NodeAction>>(new Map());
+  /** The action in progress, by node name. `check` collects the evidence for an action. */
+  running = $state.raw<ReadonlyMap<string, NodeAction | 'check'>>(new Map());
   clusterBusy = $state<'start' | 'stop' | null>(null);
   /** The last failure. It is cleared by the next action or when the user dismisses it. */
   failure = $state.raw<Failure | null>(null);
@@ -55,19 +55,29 @@ export class NodeActions {
   }
 
   /**
-   * Runs the action, or leaves it pending if it would lose quorum. With `isTyped` (the command palette), any action
+   * Runs the action, or leaves it pending if it may lose quorum. With `isTyped` (the command palette), any action
    * that takes a node offline needs confirmation, because a name is easily mistyped.
    */
-  request(action: NodeAction, node: string, overview: ClusterOverview, isTyped = false): void {
+  async request(action: NodeAction, node: string, isTyped = false): Promise<void> {
     if (this.running.has(node)) return;
-    if (action !== 'start' && action !== 'resume') {
-      if (isTyped || votersWithout(node, overview) < overview.voting.quorum) {
-        this.pending = { kind: 'node', action, node };
-        return;
-      }
-    }
+    if (action === 'start' || action === 'resume') return this.run(action, node);
     this.pending = null;
-    void this.run(action, node);
+    this.#setRunning(node, 'check');
+    const evidence: Evidence = await this.#client
+      .call('diagnosis.run', { clusterId: this.#clusterId, depth: 'progress' })
+      .catch((error: unknown) => ({ error: errorText(error) }));
+    this.#setRunning(node, null);
+    const isSafe = !('error' in evidence) && this.outageOf(evidence, node).kind === 'survives';
+    if (isSafe && !isTyped) await this.run(action, node);
+    else this.pending = { kind: 'node', action, node, evidence };
+  }
+
+  /** Returns the effect of taking a node out of service, in addition to those that are being stopped. */
+  outageOf(overview: ClusterOverview, node: string): Outage {
+    const leaving = [...this.running]
+      .filter(([, action]) => action !== 'check' && action !== 'start' && action !== 'resume')
+      .map(([name]) => name);
+    return outageOf(overview, node, leaving);
   }
 
   requestStopCluster(): void {
@@ -89,15 +99,13 @@ export class NodeActions {
   async run(action: NodeAction, node: string): Promise<void> {
     if (this.running.has(node)) return;
     this.failure = null;
-    this.running = new Map(this.running).set(node, action);
+    this.#setRunning(node, action);
     try {
       await this.#client.call(`nodes.${action}`, { clusterId: this.#clusterId, node });
     } catch (error) {
       this.#failed(action, error);
     } finally {
-      const running = new Map(this.running);
-      running.delete(node);
-      this.running = running;
+      this.#setRunning(node, null);
     }
   }
 
@@ -115,6 +123,13 @@ export class NodeActions {
     } finally {
       this.clusterBusy = null;
     }
+  }
+
+  #setRunning(node: string, action: NodeAction | 'check' | null): void {
+    const running = new Map(this.running);
+    if (action === null) running.delete(node);
+    else running.set(node, action);
+    this.running = running;
   }
 
   #failed(action: NodeAction, error: unknown): void {

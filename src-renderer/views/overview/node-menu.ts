@@ -1,13 +1,12 @@
-/** The actions available for a node, and their effect on the cluster. */
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+/** The actions available for a node. */
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import type { IconName } from '../../components/icons.ts';
 import type { MenuItem } from '../../components/Menu.svelte';
 import type { AppContext } from '../../lib/context.ts';
 import { overviewMessages } from './messages.ts';
-import { type NodeAction, type NodeActions, votersWithout } from './node-actions.svelte.ts';
+import type { NodeAction, NodeActions } from './node-actions.svelte.ts';
 import { recoveryAction } from './node-state.ts';
-import { isAlive, isUp, type OverviewLookup } from './overview-model.ts';
+import type { OverviewLookup } from './overview-model.ts';
 
 const ICONS: Readonly<Record<NodeAction, IconName>> = {
   start: 'play',
@@ -18,7 +17,7 @@ const ICONS: Readonly<Record<NodeAction, IconName>> = {
   kill: 'close',
 };
 
-const ACTION_LABELS = {
+export const ACTION_LABELS = {
   start: 'doStart',
   resume: 'doResume',
   pause: 'doPause',
@@ -41,17 +40,12 @@ export function nodeActions(overview: ClusterOverview, actions: NodeActions, w: 
       label: () => w(ACTION_LABELS[action], { node: node.name }),
       icon: ICONS[action],
       danger: action !== 'start' && action !== 'resume',
-      run: () => actions.request(action, node.name, overview, true),
+      run: () => void actions.request(action, node.name, true),
     })),
   );
 }
 
-export function nodeMenu(
-  node: NodeView,
-  overview: ClusterOverview,
-  actions: NodeActions,
-  app: AppContext,
-): MenuItem[] {
+export function nodeMenu(node: NodeView, actions: NodeActions, app: AppContext): MenuItem[] {
   const w = app.i18n.messages(overviewMessages);
   return [
     {
@@ -68,27 +62,8 @@ export function nodeMenu(
         danger: action === 'kill',
         separated: index === 0,
         refusal: actions.running.has(node.name) ? w('nodeBusy') : null,
-        run: () => actions.request(action, node.name, overview),
+        run: () => void actions.request(action, node.name),
       }),
     ),
   ];
-}
-
-/** Describes whether the cluster stays available without this node. Returns null if the node is not running. */
-export function impactOfStopping(
-  name: string,
-  overview: ClusterOverview,
-  { i18n }: AppContext,
-): string | null {
-  const node = overview.nodes.find((one) => one.name === name);
-  if (node === undefined || !isAlive(node)) return null;
-  const w = i18n.messages(overviewMessages);
-  const { quorum } = overview.voting;
-  if (votersWithout(name, overview) < quorum) {
-    const isOnDatabase = can(overview.cluster, 'database');
-    return w(isOnDatabase ? 'menuStopsLast' : 'menuStops', { node: name });
-  }
-  const others = overview.nodes.filter((other) => other !== node && isUp(other));
-  const nodes = new Intl.ListFormat(i18n.language).format(others.map(({ name }) => name));
-  return w('menuStaysAvailable', { n: others.length, nodes, node: name });
 }

@@ -1,9 +1,9 @@
-/** Formats the state of a node for the node table. */
+/** Formats the state of a node for the table of members. */
 import type { NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { localize } from '../../api/client.ts';
 import type { AppContext } from '../../lib/context.ts';
 import { formatDuration } from '../../lib/format.ts';
-import { isAlive, type OverviewLookup } from './overview-model.ts';
+import { isAlive, isStuck, type OverviewLookup } from './overview-model.ts';
 
 /** The exit reason after a requested stop, which is not shown. */
 const CLEAN_EXIT = 'exited with code 0';
@@ -35,7 +35,9 @@ export function stateText(
   { nowMs, i18n }: Pick<AppContext, 'nowMs' | 'i18n'>,
 ): string {
   const { process, reach } = node;
-  if (isSilent(node)) return w('unreachableState');
+  const isLost = reach === 'unseen' && node.isWorking === false;
+  if (isSilent(node) || isLost) return w('unreachableState');
+  if (isStuck(node) && (process === null || process.state === 'running')) return w('noProgress');
   if (process === null) return w(REACH_LABELS[reach]);
   if (process.state === 'backoff') {
     const inMs = (process.nextRestartAtMs ?? nowMs) - nowMs;
@@ -48,11 +50,11 @@ export function stateText(
   return w(STATE_LABELS[process.state]);
 }
 
-/** Returns the second line of the state: warnings, restarts, the last error, and a remote member's version. */
+/** Returns the second line of the state: warnings, cut links, restarts and the last error. */
 export function detailText(node: NodeView, w: OverviewLookup): string {
-  const { process, version } = node;
+  const { process, cutFrom } = node;
   const parts: string[] = [...node.warnings];
-  if (process === null && version !== null) parts.push(w('version', { version }));
+  if (cutFrom.length > 0) parts.push(w('cutFrom', { names: cutFrom.join(', ') }));
   if (process !== null && process.restarts > 0) parts.push(w('restarts', { n: process.restarts }));
   if (process?.lastExit != null && !isAlive(node)) {
     if (process.lastExit === CLEAN_EXIT) return parts.join(', ');
@@ -66,7 +68,8 @@ export function detailText(node: NodeView, w: OverviewLookup): string {
 export function isBad(node: NodeView): boolean {
   const { process, warnings } = node;
   const hasEnded = process?.state === 'crashed' || process?.state === 'backoff';
-  return hasEnded || warnings.length > 0 || isSilent(node);
+  const isFailing = node.isWorking === false && (process === null || process.state === 'running');
+  return hasEnded || warnings.length > 0 || isSilent(node) || isFailing;
 }
 
 /** Returns the action that brings a local node back online, or null if it is running or remote. */

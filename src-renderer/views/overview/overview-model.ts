@@ -3,7 +3,7 @@ import type {
   ClusterOverview,
   NodeView,
 } from '../../../src-main/contract/overview/overview.ts';
-import { localize } from '../../api/client.ts';
+import { asSentence, localize } from '../../api/errors.ts';
 import { formatBytes, formatGap, type Language } from '../../lib/format.ts';
 import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
 import type { overviewMessages } from './messages.ts';
@@ -29,6 +29,17 @@ export function isAlive(node: NodeView): boolean {
 
 export function upNodes(overview: ClusterOverview): NodeView[] {
   return overview.nodes.filter(isUp);
+}
+
+/** Returns whether a node responds although it makes no progress. */
+export function isStuck(node: NodeView): boolean {
+  return isUp(node) && node.isWorking === false;
+}
+
+/** Returns the error with which the members reject this user, or null if none does. */
+export function refusalOf({ nodes }: ClusterOverview): string | null {
+  const error = nodes.find(({ reach }) => reach === 'refuses')?.error ?? null;
+  return error && asSentence(error);
 }
 
 /** Returns how far a node's applied index is behind the highest known commit index, or 0 if that is unknown. */

@@ -1,11 +1,12 @@
+/** What works while a cluster serves no requests, and the steps that restore its service. */
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import { withSymptoms } from '../../../src-main/contract/diagnosis/findings.ts';
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { asSentence, localize } from '../../api/errors.ts';
 import { joinSentences } from '../../lib/format.ts';
 import { recoveryAction } from './node-state.ts';
-import { isAlive, type OverviewLookup, upNodes } from './overview-model.ts';
-import { refusalOf } from './sentence-context.ts';
+import { isAlive, isUp, type OverviewLookup, refusalOf, upNodes } from './overview-model.ts';
 
 export interface OperationStatus {
   name: string;
@@ -20,6 +21,13 @@ export interface RecoveryStep {
   start: readonly string[];
   /** Whether the step links to the logs. */
   logs: boolean;
+}
+
+/** Returns whether the cluster as a whole has lost its quorum or its database. A slow cluster has not. */
+export function isOutOfService({ diagnosis }: ClusterOverview): boolean {
+  return diagnosis.findings.some(
+    ({ id, member }) => member === null && (id === 'no-quorum' || id === 'no-database'),
+  );
 }
 
 /** Lists which operations still work without quorum (per etcd's API guarantees) or without the SQL database. */
@@ -64,29 +72,24 @@ function startTitle(nodes: readonly NodeView[], w: OverviewLookup): string {
     : w('stepBoth', { paused, nodes: ended });
 }
 
-const step = (title: string, text: string): RecoveryStep => ({
-  ...{ title, text },
-  ...{ start: [], logs: false },
-});
+function step(title: string, text: string): RecoveryStep {
+  return { title, text, start: [], logs: false };
+}
 
-/** Returns the steps that restore service, in order. */
+/** Returns the steps that restore service, in order. There are none if the advice of the findings is all there is. */
 export function recoverySteps(
   cluster: ClusterSummary,
   overview: ClusterOverview,
   w: OverviewLookup,
 ): RecoveryStep[] {
+  if (cluster.health !== 'unreachable' && !isOutOfService(overview)) return [];
   if (refusalOf(overview) !== null) return [step(w('stepUser'), w('stepUserText'))];
-  if (cluster.health === 'noDatabase') {
-    const managesNodes = can(cluster, 'processes');
-    return [{ ...step(w('stepDatabase'), w('stepDatabaseText')), logs: managesNodes }];
-  }
+  if (cluster.health === 'noDatabase') return [];
   if (overview.nodes.some(({ isDefragmenting }) => isDefragmenting)) {
     return [step(w('stepDefragment'), w('stepDefragmentText'))];
   }
   if (can(cluster, 'database') && can(cluster, 'processes')) return databaseSteps(overview, w);
-  return can(cluster, 'processes')
-    ? localSteps(overview, w)
-    : remoteSteps(cluster, overview.nodes, w);
+  return can(cluster, 'processes') ? localSteps(overview, w) : remoteSteps(cluster, overview, w);
 }
 
 /** Stateless nodes need no quorum: each serves requests as soon as it connects to the database. */
@@ -105,15 +108,10 @@ function databaseSteps(overview: ClusterOverview, w: OverviewLookup): RecoverySt
 
 function localSteps(overview: ClusterOverview, w: OverviewLookup): RecoveryStep[] {
   const { quorum, nodes } = overview;
-  const alive = nodes.filter(isAlive).length;
+  const alive = nodes.filter((node) => isAlive(node) && !node.isLearner).length;
   const missing = quorum - alive;
   const order = startOrder(overview);
-  if (missing <= 0) {
-    if (overview.cluster.isLeaderUnknown) {
-      return [{ ...step(w('stepSilent'), w('stepSilentText')), logs: true }];
-    }
-    return [{ title: w('stepReach'), text: w('stepReachText'), start: [], logs: true }];
-  }
+  if (missing <= 0) return [];
   const first = order.slice(0, missing);
   const rest = order.slice(missing);
   const crashed = first.find((node) => node.process?.state === 'crashed');
@@ -143,7 +141,7 @@ function localSteps(overview: ClusterOverview, w: OverviewLookup): RecoveryStep[
 /** No step assumes that a member's data is lost, because that can only be verified on its host. */
 function remoteSteps(
   { health, missingKey }: ClusterSummary,
-  nodes: readonly NodeView[],
+  { nodes, diagnosis }: ClusterOverview,
   w: OverviewLookup,
 ): RecoveryStep[] {
   if (missingKey === 'locked') return [step(w('stepUnlock'), w('stepUnlockText'))];
@@ -154,49 +152,12 @@ function remoteSteps(
     );
     return [step(w('stepNetwork'), joinSentences(...errors, w('stepNetworkText')))];
   }
-  return [step(w('stepRemote'), w('stepRemoteText')), step(w('stepBack'), w('stepBackText'))];
+  const isSlow = withSymptoms(diagnosis.findings).some(
+    ({ id }) => id === 'slow-disk' || id === 'member-stalled',
+  );
+  return isSlow || nodes.every(isUp) ? [] : [step(w('stepBack'), w('stepBackText'))];
 }
 
 function names(nodes: readonly NodeView[]): string {
   return nodes.map((node) => node.name).join(', ');
-}
-
-/** Returns a plain-text diagnostic report to paste into a support request. */
-export function diagnosis(
-  cluster: ClusterSummary,
-  overview: ClusterOverview,
-  heading: string,
-  sentence: string,
-): string {
-  const nodes = overview.nodes.map((node) => {
-    const process = node.process;
-    return [
-      `  ${node.name}: ${node.role}, ${node.clientUrl || node.reach}`,
-      `term ${node.term ?? '?'}, commit ${node.commitIndex ?? '?'}, applied ${node.appliedIndex ?? '?'}`,
-      ...(process === null
-        ? []
-        : [`process ${process.state}, pid ${process.pid ?? 'none'}, restarts ${process.restarts}`]),
-      ...(process?.lastExit == null ? [] : [`last exit: ${process.lastExit}`]),
-      ...(node.error === null ? [] : [`error: ${node.error}`]),
-      ...(node.warnings.length === 0 ? [] : [`warnings: ${node.warnings.join(', ')}`]),
-    ].join('; ');
-  });
-  const isOnDatabase = can(cluster, 'database');
-  const rule = isOnDatabase
-    ? `${overview.nodes.length} nodes on a database`
-    : `quorum ${overview.quorum} of ${overview.nodes.length}`;
-  const events = overview.events
-    .slice(0, 30)
-    .map((e) => `  ${new Date(e.atMs).toISOString()} ${e.node ?? '-'} ${e.text}`);
-  return [
-    heading,
-    sentence,
-    `kind ${cluster.kind}, health ${cluster.health}, ${rule}`,
-    `cluster id ${overview.clusterIdHex ?? '?'}, term ${overview.term ?? '?'}, revision ${overview.revision ?? '?'}`,
-    'nodes:',
-    ...nodes,
-    'events, newest first:',
-    ...events,
-    '',
-  ].join('\n');
 }

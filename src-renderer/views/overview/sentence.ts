@@ -1,133 +1,149 @@
-/** The health sentence in the overview header. It states only what the app has observed. */
-
+/** The sentence in the overview's header. It words the cluster's health and findings, and decides neither. */
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import {
+  countChecksRun,
+  type Diagnosis,
+  isProblem,
+} from '../../../src-main/contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import { WARN_SHARE } from '../../../src-main/contract/storage/quota-warning.ts';
-import { formatDuration, joinSentences } from '../../lib/format.ts';
-import { databaseSentence } from './database-sentence.ts';
-import { isUp, type OverviewLookup, upNodes } from './overview-model.ts';
-import { refusalOf, type Sentence, type SentenceContext, sinceWhen } from './sentence-context.ts';
+import { isServed } from '../../../src-main/contract/overview/served.ts';
+import { formatClock, formatDuration, joinSentences, type Language } from '../../lib/format.ts';
+import { groupFindings, phraseText } from './findings/groups.ts';
+import { isUp, type OverviewLookup, refusalOf, upNodes } from './overview-model.ts';
+
+/** More members than this are counted instead of named. */
+const MAX_NAMES = 3;
+
+export interface Sentence {
+  tone: 'plain' | 'warn' | 'danger';
+  lead: string;
+  rest: string;
+}
+
+export interface SentenceContext {
+  cluster: ClusterSummary;
+  overview: ClusterOverview;
+  w: OverviewLookup;
+  nowMs: number;
+  language: Language;
+}
 
 export function sentenceOf(context: SentenceContext): Sentence {
   const { cluster, overview, w } = context;
-  const onDatabase = can(cluster, 'database') ? databaseSentence(context) : null;
-  if (onDatabase !== null) return onDatabase;
-  if (isOnlyUnresponsive(context)) return notResponding(context);
-  const up = upNodes(overview).length;
-  const n = overview.nodes.length;
   switch (cluster.health) {
-    case 'stopped':
-      return { tone: 'plain', lead: w('leadStopped'), rest: w('summaryStopped') };
-    case 'starting': {
-      const lead = can(cluster, 'processes') ? w('leadStarting') : w('leadConnecting');
-      return { tone: 'warn', lead, rest: w('summaryStarting', { up, n }) };
+    case 'stopped': {
+      const rest = w(can(cluster, 'database') ? 'dbStopped' : 'summaryStopped');
+      return { tone: 'plain', lead: w('leadStopped'), rest };
     }
-    case 'unreachable': {
-      if (cluster.missingKey !== undefined) {
-        const rest = w(cluster.missingKey === 'locked' ? 'summaryKeyLocked' : 'summaryKeyLost');
-        return { tone: 'danger', lead: w('leadUnreachable'), rest };
-      }
-      const refusal = refusalOf(overview);
-      if (refusal !== null) return { tone: 'danger', lead: w('leadRefused'), rest: refusal };
-      const isLearner = overview.nodes.some(({ role }) => role === 'learner');
-      if (isLearner) return { tone: 'danger', lead: w('leadLearner'), rest: w('summaryLearner') };
-      const rest = n === 0 ? w('summaryUnreachableNone') : w('summaryUnreachable');
-      return { tone: 'danger', lead: w('leadUnreachable'), rest };
+    case 'starting':
+      return starting(context);
+    case 'healthy': {
+      const rest = joinSentences(checksRunText(overview.diagnosis, w), service(context));
+      return { tone: 'plain', lead: w('leadHealthy'), rest };
     }
-    case 'noQuorum':
-      return can(cluster, 'processes') ? noQuorum(context) : readsFailing(context, 'danger');
+    case 'unreachable':
+      return worstCause(context) ?? unreachable(context);
     default:
-      if (overview.leader !== null || cluster.health === 'healthy') return withLeader(context);
-      if (cluster.isLeaderUnknown) return withLeader(context);
-      return can(cluster, 'processes') ? electing(context) : readsFailing(context, 'warn');
+      return worstCause(context) ?? unexplained(context);
   }
 }
 
-/** Returns whether requests time out although nothing shows that the cluster has lost its leader. */
-function isOnlyUnresponsive({ cluster, overview }: SentenceContext): boolean {
-  if (cluster.health === 'unreachable') return overview.nodes.some((node) => node.isDefragmenting);
-  // A user who may not call Status sees no leader even while reads succeed.
-  const isStatusHidden =
-    overview.noLeaderSinceMs === null && overview.nodes.some(({ reach }) => reach === 'refuses');
-  return cluster.isLeaderUnknown === true && !isStatusHidden;
+export function checksRunText(diagnosis: Diagnosis, w: OverviewLookup): string {
+  const n = diagnosis.checks.length;
+  return n === 0 ? '' : w('checksRun', { run: countChecksRun(diagnosis), n });
 }
 
-function notResponding(context: SentenceContext): Sentence {
+function worstCause(context: SentenceContext): Sentence | null {
   const { cluster, overview, w } = context;
+  const [worst, ...others] = groupFindings(overview.diagnosis.findings.filter(isProblem));
+  if (worst === undefined) return null;
+  const title = phraseText(worst.title);
+  const lead =
+    worst.members.length === 0
+      ? w('leadFinding', { title })
+      : w('leadFindingOn', { title, names: namesOf(worst.members, w) });
+  const more = others.length === 0 ? '' : w('moreProblems', { n: others.length });
+  const tone = worst.severity === 'critical' || cluster.health !== 'degraded' ? 'danger' : 'warn';
+  const state = cluster.health === 'unreachable' ? w('leadUnreachable') : service(context);
+  return { tone, lead, rest: joinSentences(more, state) };
+}
+
+function namesOf(names: readonly string[], w: OverviewLookup): string {
+  return names.length > MAX_NAMES ? w('memberCount', { n: names.length }) : names.join(', ');
+}
+
+function starting({ cluster, overview, w }: SentenceContext): Sentence {
+  const rest = w('summaryStarting', { up: upNodes(overview).length, n: overview.nodes.length });
+  if (isServed(overview)) return { tone: 'plain', lead: w('leadChecking'), rest };
+  const lead = w(can(cluster, 'processes') ? 'leadStarting' : 'leadConnecting');
+  return { tone: 'plain', lead, rest };
+}
+
+/** Describes what was observed while no finding names the cause. */
+function unexplained(context: SentenceContext): Sentence {
+  const { cluster, overview, w } = context;
+  const tone = cluster.health === 'degraded' ? 'warn' : 'danger';
+  const sampling = overview.diagnosis.isSampling ? w('summarySampling') : '';
+  const rest = joinSentences(defragmenting(context) || sampling, service(context));
+  if (overview.noLeaderSinceMs !== null || cluster.health !== 'degraded') {
+    const isLeaderless = can(cluster, 'raft') && !cluster.isLeaderUnknown && !isServed(overview);
+    return { tone, lead: w(isLeaderless ? 'leadNoLeader' : 'leadNotResponding'), rest };
+  }
+  const names = overview.nodes.filter((node) => node.isWorking === false).map(({ name }) => name);
+  if (names.length === 0) return { tone, lead: w('leadDegraded'), rest };
+  return { tone, lead: w('leadNoProgress', { n: names.length, names: namesOf(names, w) }), rest };
+}
+
+function unreachable(context: SentenceContext): Sentence {
+  const { cluster, overview, w } = context;
+  const danger = (lead: string, rest: string): Sentence => ({ tone: 'danger', lead, rest });
+  const blocked = defragmenting(context);
+  if (blocked !== '') return { tone: 'warn', lead: w('leadNotResponding'), rest: blocked };
+  if (cluster.missingKey !== undefined) {
+    const why = cluster.missingKey === 'locked' ? 'summaryKeyLocked' : 'summaryKeyLost';
+    return danger(w('leadUnreachable'), w(why));
+  }
+  const refusal = refusalOf(overview);
+  if (refusal !== null) return danger(w('leadRefused'), refusal);
+  const { nodes } = overview;
+  if (nodes.some(({ role }) => role === 'learner')) {
+    return danger(w('leadLearner'), w('summaryLearner'));
+  }
+  const why = nodes.length === 0 ? 'summaryUnreachableNone' : 'summaryUnreachable';
+  return danger(w('leadUnreachable'), w(why));
+}
+
+function defragmenting({ overview, w }: SentenceContext): string {
   const node = overview.nodes.find(({ isDefragmenting }) => isDefragmenting)?.name;
-  const why = node === undefined ? w('summaryLeaderUnknown') : w('summaryDefragmenting', { node });
-  const isTimed = !can(cluster, 'processes') && overview.noLeaderSinceMs !== null;
-  const since = isTimed ? w('summaryReadsFailing', sinceWhen(context)) : '';
-  const tone = cluster.health === 'degraded' || node !== undefined ? 'warn' : 'danger';
-  return { tone, lead: w('leadNotResponding'), rest: joinSentences(since, why) };
+  return node === undefined ? '' : w('summaryDefragmenting', { node });
 }
 
-function noQuorum(context: SentenceContext): Sentence {
-  const { overview, w } = context;
-  const { quorum, nodes } = overview;
-  const up = upNodes(overview).length;
-  const why =
-    up >= quorum
-      ? w('summaryNoLeaderUp', { up, n: nodes.length })
-      : w('summaryNoQuorum', { n: up, total: nodes.length, quorum });
-  const since = overview.noLeaderSinceMs === null ? '' : w('summarySince', sinceWhen(context));
-  return { tone: 'danger', lead: w('leadNoQuorum'), rest: joinSentences(why, since) };
-}
-
-/**
- * From here, a remote cluster that lost quorum looks the same as visible members that are partitioned from the rest.
- */
-function readsFailing(context: SentenceContext, tone: Sentence['tone']): Sentence {
-  const { overview, w } = context;
-  const since =
-    overview.noLeaderSinceMs === null ? '' : w('summaryReadsFailing', sinceWhen(context));
-  return { tone, lead: w('leadNoLeader'), rest: joinSentences(since, visibility(context)) };
-}
-
-function electing(context: SentenceContext): Sentence {
-  const { overview, w } = context;
-  const up = upNodes(overview).length;
-  const params = { ...sinceWhen(context), up, n: overview.nodes.length };
-  return { tone: 'warn', lead: w('leadElecting'), rest: w('summaryElecting', params) };
-}
-
-function withLeader(context: SentenceContext): Sentence {
-  const { cluster, overview, w } = context;
-  const rest = joinSentences(leaderText(context), visibility(context) || tolerance(overview, w));
-  if (cluster.alarms.length > 0) {
-    const isFull = cluster.alarms.includes('NOSPACE');
-    return { tone: 'danger', lead: w(isFull ? 'leadFull' : 'leadDiffers'), rest };
+/** Describes how long the cluster has not served requests, or else how many failures it can tolerate. */
+function service(context: SentenceContext): string {
+  const { cluster, overview, w, nowMs, language } = context;
+  const sinceMs = overview.noLeaderSinceMs;
+  if (sinceMs !== null) {
+    const since = { since: formatClock(sinceMs), for: formatDuration(nowMs - sinceMs, language) };
+    return joinSentences(w('summaryReadsFailing', since), visibility(context));
   }
-  const silent = overview.nodes.filter((node) => node.reach === 'silent');
-  if (silent.length === 0) {
-    if (cluster.quotaWarning === undefined) return { tone: 'plain', lead: w('leadHealthy'), rest };
-    const isHigh = cluster.quotaWarning.percent >= 100 * WARN_SHARE;
-    return { tone: 'warn', lead: w(isHigh ? 'leadNearlyFull' : 'leadFilling'), rest };
-  }
-  const lead = can(cluster, 'processes')
-    ? w('leadDegraded', { up: upNodes(overview).length, n: overview.nodes.length })
-    : w('leadSilent', { n: silent.length, nodes: silent.map(({ name }) => name).join(', ') });
-  return { tone: 'warn', lead, rest };
-}
-
-function leaderText({ overview, w, nowMs, language }: SentenceContext): string {
-  const { leader, term, leaderSinceMs, isLeaderSinceExact } = overview;
-  if (leader === null) return w('summaryLeaderHidden');
-  const named = { node: leader, term: String(term ?? '?') };
-  if (leaderSinceMs === null || !isLeaderSinceExact) return w('summaryLeads', named);
-  return w('summaryLeadsFor', { ...named, for: formatDuration(nowMs - leaderSinceMs, language) });
+  if (cluster.health !== 'healthy' && cluster.health !== 'degraded') return visibility(context);
+  if (!can(cluster, 'database')) return visibility(context) || tolerance(overview, w);
+  const { up, unseen } = overview.voting;
+  if (cluster.health === 'degraded') return up > 0 ? w('dbOnline') : '';
+  return w(up === 1 && unseen === 0 ? 'dbServesAlone' : 'dbServes');
 }
 
 /** Describes how many members are visible from here. Returns an empty string if all of them are. */
-function visibility({ cluster, overview: { nodes, voting }, w }: SentenceContext): string {
+function visibility({ cluster, overview: { nodes }, w }: SentenceContext): string {
   if (!cluster.isMemberListKnown) return w('summaryUnlisted');
   const up = nodes.filter(isUp).length;
-  const isComplete = voting.unseen === 0 || up === nodes.length;
-  return isComplete || up === 0 ? '' : w('summarySeen', { up, n: nodes.length });
+  const hasUnseen = nodes.some(({ reach, isLearner }) => reach === 'unseen' && !isLearner);
+  return hasUnseen && up > 0 ? w('summarySeen', { up, n: nodes.length }) : '';
 }
 
 function tolerance({ voting }: ClusterOverview, w: OverviewLookup): string {
-  if (voting.unseen > 0) return '';
+  if (voting.unseen > 0 || voting.spare < 0) return '';
   if (voting.voters === 1) return w('sparesSingle');
   return voting.spare > 0 ? w('spares', { n: voting.spare }) : w('sparesNone');
 }

@@ -20,7 +20,6 @@ export const VIEWS: Record<string, [route: string, ...data: Baseline[]]> = {
   Leases: ['leases'],
   Storage: ['storage', 'names'],
   Kubernetes: ['kubernetes', 'history'],
-  Members: ['members'],
   Raft: ['raft'],
   Users: ['users'],
 };

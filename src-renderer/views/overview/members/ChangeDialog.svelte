@@ -1,24 +1,26 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import type { MemberRow, MemberTable } from '../../../src-main/contract/members/members.ts';
-import { quorumEffect } from '../../../src-main/contract/members/quorum.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Notice from '../../components/Notice.svelte';
-import TextField from '../../components/TextField.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { useApp, useMessages, useT } from '../../lib/context.ts';
+import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
+import type { MemberRow, MemberTable } from '../../../../src-main/contract/members/members.ts';
+import { type QuorumRisk, quorumEffect } from '../../../../src-main/contract/members/quorum.ts';
+import { errorText } from '../../../api/client.ts';
+import Button from '../../../components/Button.svelte';
+import Checkbox from '../../../components/Checkbox.svelte';
+import CommandLine from '../../../components/CommandLine.svelte';
+import Notice from '../../../components/Notice.svelte';
+import TextField from '../../../components/TextField.svelte';
+import WriteDialog from '../../../components/WriteDialog.svelte';
+import { useApp, useMessages, useT } from '../../../lib/context.ts';
+import { joinSentences } from '../../../lib/format.ts';
 import { changeCommand, parseUrls, startCommand } from './commands.ts';
-import type { ChangeInput, ChangeKind } from './members-model.svelte.ts';
+import type { ChangeInput, ChangeKind, Verification } from './members-model.svelte.ts';
 import { membersMessages } from './messages.ts';
 
 interface Props {
   kind: ChangeKind;
   member: MemberRow | null;
   table: MemberTable;
+  verification: Verification;
   managesNodes: boolean;
   reach: Reach;
   run: (input: ChangeInput) => Promise<void>;
@@ -26,14 +28,16 @@ interface Props {
   onclose: () => void;
 }
 
-const { kind, member, table, managesNodes, reach, run, ondone, onclose }: Props = $props();
+const { kind, member, table, verification, managesNodes, reach, run, ondone, onclose }: Props =
+  $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(membersMessages);
 
 let name = $state(untrack(() => `member${table.members.length + 1}`));
 let urlText = $state(untrack(() => member?.peerUrls.join(',') ?? ''));
-let insist = $state(false);
+/** The risk that the user has accepted. Accepting one risk does not accept another that appears later. */
+let accepted = $state<QuorumRisk | null>(null);
 let deleteData = $state(false);
 let running = $state(false);
 let problem = $state('');
@@ -51,12 +55,16 @@ const isSame = $derived(kind === 'update' && urls?.join() === member?.peerUrls.j
 const effect = $derived(
   kind === 'move' || isSame ? null : quorumEffect(table.members, kind, member?.id ?? null),
 );
-const risk = $derived(effect?.risk ?? 'none');
+const isChecking = $derived(verification === 'running');
+const risk = $derived(isChecking ? 'none' : (effect?.risk ?? 'none'));
+const needsConsent = $derived(risk === 'noQuorum' || risk === 'unverified');
+const insist = $derived(needsConsent && accepted === risk);
 const canRun = $derived(
   urls !== null &&
     !isSame &&
     risk !== 'lastVoter' &&
-    (risk !== 'noQuorum' || insist) &&
+    !isChecking &&
+    (!needsConsent || insist) &&
     name !== '',
 );
 const WAITS = {
@@ -94,7 +102,7 @@ const texts = $derived(
   }[kind],
 );
 const rows = $derived(
-  effect === null
+  effect === null || isChecking
     ? []
     : [
         { label: w('rowVoters'), before: effect.before.voters, after: effect.after.voters },
@@ -141,6 +149,11 @@ async function submit(): Promise<void> {
         testid="member-urls"
       />
     {/if}
+    {#if isChecking}
+      <p class="checking sm dim" role="status" data-testid="member-checking">{w('checking')}</p>
+    {:else if typeof verification === 'object'}
+      <Notice tone="warn" testid="member-unchecked">{w('checkFailed', verification)}</Notice>
+    {/if}
     {#if rows.length > 0}
       <dl class="kv" data-testid="quorum-effect">
         {#each rows as row (row.label)}
@@ -157,15 +170,20 @@ async function submit(): Promise<void> {
       <Notice tone="warn">{w('riskNoSpare')}</Notice>
     {:else if risk === 'lastVoter'}
       <Notice tone="danger" testid="member-refusal">{w('riskLastVoter')}</Notice>
-    {:else if risk === 'noQuorum' && effect !== null}
+    {:else if needsConsent && effect !== null}
+      {@const { after, failing, unverified } = effect}
       <Notice tone="danger" testid="member-refusal">
-        {w('riskNoQuorum', {
-          up: effect.after.up,
-          voters: effect.after.voters,
-          quorum: effect.after.quorum,
-        })}
+        {joinSentences(
+          risk === 'noQuorum'
+            ? w('riskNoQuorum', { up: after.up, voters: after.voters, quorum: after.quorum })
+            : w('riskUnverified', { names: unverified.join(', ') }),
+          failing.length === 0 ? '' : w('riskFailing', { n: failing.length, names: failing.join(', ') }),
+        )}
       </Notice>
-      <Checkbox bind:checked={insist} testid="member-insist">{w('insist')}</Checkbox>
+      <Checkbox
+        bind:checked={() => insist, (isChecked) => (accepted = isChecked ? risk : null)}
+        testid="member-insist"
+      >{w(risk === 'noQuorum' ? 'insist' : 'insistUnverified')}</Checkbox>
     {/if}
     {#each promotionRisks as promotionRisk (promotionRisk)}
       <Notice tone="warn" testid="promotion-risk">{w(RISKS[promotionRisk])}</Notice>
@@ -194,7 +212,7 @@ async function submit(): Promise<void> {
     <Button
       variant={kind === 'remove' ? 'dangerFill' : 'primary'}
       disabled={!canRun}
-      title={isSame ? t('common.unchanged') : undefined}
+      title={isChecking ? w('checking') : isSame ? t('common.unchanged') : undefined}
       busy={running}
       busyLabel={w('working')}
       testid="member-submit"
@@ -208,5 +226,9 @@ async function submit(): Promise<void> {
     display: flex;
     flex-direction: column;
     gap: var(--s-3);
+  }
+  /* As high as the numbers that replace it, so that the buttons stay in place. */
+  .checking {
+    min-height: 86px;
   }
 </style>

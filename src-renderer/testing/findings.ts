@@ -1,0 +1,40 @@
+/** Builds the findings of a diagnosis for tests. */
+import type { Message } from '../../src-main/base/message.ts';
+import type {
+  Check,
+  CheckId,
+  Diagnosis,
+  Finding,
+  Phrase,
+} from '../../src-main/contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '../../src-main/messages/diagnosis.ts';
+
+export function phrase({ text, ref }: Message): Phrase {
+  return { text, ref };
+}
+
+export function evidence(summary: Message): Finding['evidence'] {
+  return { measured: 0, threshold: 1, unit: 'count', summary: phrase(summary) };
+}
+
+export function finding(
+  id: CheckId,
+  member: string | null,
+  change: Partial<Finding> = {},
+): Finding {
+  return {
+    id,
+    severity: member === null ? 'critical' : 'warning',
+    member,
+    title: phrase(diagnosisMessage(`title.${id}`)),
+    evidence: evidence(diagnosisMessage('evidence.stopped')),
+    consequence: phrase(diagnosisMessage(`consequence.${id}`)),
+    nextStep: { advice: phrase(diagnosisMessage(`advice.${id}`)), action: null, command: null },
+    symptoms: [],
+    ...change,
+  };
+}
+
+export function diagnosis(findings: Finding[], checks: Check[] = []): Diagnosis {
+  return { findings, checks, isSampling: false };
+}

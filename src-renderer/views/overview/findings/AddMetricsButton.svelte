@@ -1,0 +1,18 @@
+<script lang="ts">
+import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
+import Button from '../../../components/Button.svelte';
+import { useApp, useMessages } from '../../../lib/context.ts';
+import { findingsMessages } from './messages.ts';
+
+const { cluster }: { cluster: ClusterSummary } = $props();
+const app = useApp();
+const w = useMessages(findingsMessages);
+</script>
+
+<!-- A local cluster has no connection settings. -->
+{#if !can(cluster, 'processes')}
+  <Button size="sm" testid="add-metrics" onclick={() => app.editConnection(cluster.id, 'metrics')}>
+    {w('addMetrics')}
+  </Button>
+{/if}

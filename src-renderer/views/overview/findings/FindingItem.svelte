@@ -1,0 +1,116 @@
+<script lang="ts">
+import Button from '../../../components/Button.svelte';
+import CommandLine from '../../../components/CommandLine.svelte';
+import Icon from '../../../components/Icon.svelte';
+import { useMessages } from '../../../lib/context.ts';
+import { joinSentences } from '../../../lib/format.ts';
+import { evidenceOf, type FindingGroup, phraseText } from './groups.ts';
+import MembersLine from './MembersLine.svelte';
+import { findingsMessages } from './messages.ts';
+import type { Steps } from './next-steps.ts';
+import SymptomList from './SymptomList.svelte';
+
+interface Props {
+  group: FindingGroup;
+  steps: Steps;
+}
+
+const { group, steps }: Props = $props();
+const w = useMessages(findingsMessages);
+
+const TONES = { critical: 't-danger', warning: 't-warn', info: 'dim' } as const;
+const evidence = $derived(evidenceOf(group));
+</script>
+
+<li class="finding" data-testid="finding" data-id={group.id} data-severity={group.severity}>
+  <span class={['severity med', TONES[group.severity]]}>
+    <Icon name={group.severity === 'info' ? 'info' : 'alert'} size={14} />
+    {w(group.severity)}
+  </span>
+  <div class="cause">
+    <h3>
+      <span class="strong">{phraseText(group.title)}</span>
+      <span data-testid="finding-members">{group.members.join(', ')}</span>
+    </h3>
+    {#each evidence as line (line.phrase.text)}
+      <MembersLine {line} isNamed={evidence.length > 1} />
+    {/each}
+    <p class="dim">{joinSentences(...group.consequences.map(phraseText))}</p>
+    {#if group.symptoms.length > 0}
+      <p class="symptoms xs faint">{w('symptoms')}</p>
+      <SymptomList symptoms={group.symptoms} />
+    {/if}
+  </div>
+  <div class="next">
+    <div>
+      <p class="label xs faint">{w('nextStep')}</p>
+      <p>{joinSentences(...group.advice.map(phraseText))}</p>
+    </div>
+    {#if steps.buttons.length > 0}
+      <div class="buttons">
+        {#each steps.buttons as { id, label, isBusy, run } (id)}
+          <Button size="sm" busy={isBusy} busyLabel={w('working')} testid="step-{id}" onclick={run}>
+            {label}
+          </Button>
+        {/each}
+      </div>
+    {/if}
+    {#each steps.commands as command, index (index)}
+      <CommandLine {command} testid="step-command" />
+    {/each}
+  </div>
+</li>
+
+<style>
+  .finding {
+    display: grid;
+    grid-template-columns: 76px minmax(0, 640px) minmax(0, 640px);
+    gap: var(--s-2) var(--s-4);
+    align-items: start;
+    padding: var(--s-3) var(--gutter);
+    border-bottom: 1px solid var(--line-1);
+    font-size: var(--text-sm);
+    line-height: 18px;
+    overflow-wrap: anywhere;
+  }
+  .severity {
+    display: flex;
+    align-items: center;
+    gap: 6px;
+    line-height: 20px;
+    white-space: nowrap;
+  }
+  h3 {
+    font-size: var(--text-md);
+    line-height: 20px;
+  }
+  h3 .strong {
+    margin-right: var(--s-1);
+  }
+  .symptoms {
+    margin-top: var(--s-2);
+  }
+  .next {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    padding-left: var(--s-4);
+  }
+  .label {
+    line-height: 20px;
+  }
+  .buttons {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s-2);
+  }
+  @container pane (max-width: 880px) {
+    .finding {
+      grid-template-columns: 76px minmax(0, 1fr);
+    }
+    .next {
+      grid-column: 2;
+      padding-left: 0;
+    }
+  }
+</style>

@@ -1,0 +1,86 @@
+/** Groups findings and gaps that differ only in their member, so that each text is shown once. */
+import type {
+  Check,
+  Finding,
+  Gap,
+  Phrase,
+} from '../../../../src-main/contract/diagnosis/findings.ts';
+import { localize } from '../../../api/client.ts';
+
+export interface FindingGroup extends Pick<Finding, 'id' | 'severity' | 'title'> {
+  /** Unique among the groups of one list. */
+  key: string;
+  findings: Finding[];
+  members: string[];
+  consequences: Phrase[];
+  advice: Phrase[];
+  symptoms: FindingGroup[];
+}
+
+/** A text, and the members to which it applies. They are empty if it applies to the cluster. */
+export interface MembersPhrase {
+  members: string[];
+  phrase: Phrase;
+}
+
+export function phraseText({ text, ref }: Phrase): string {
+  return localize(text, ref);
+}
+
+/** Keeps the order of the findings. A different title, as for a full and a nearly full database, starts a new group. */
+export function groupFindings(all: readonly Finding[]): FindingGroup[] {
+  const groups = groupBy(all, ({ id, severity, title }) => `${id} ${severity} ${title.text}`);
+  return [...groups].map(([key, findings]) => ({
+    key,
+    id: findings[0].id,
+    severity: findings[0].severity,
+    title: findings[0].title,
+    findings,
+    members: membersOf(findings),
+    consequences: distinct(findings.map(({ consequence }) => consequence)),
+    advice: distinct(findings.map(({ nextStep }) => nextStep.advice)),
+    symptoms: groupFindings(findings.flatMap(({ symptoms }) => symptoms)),
+  }));
+}
+
+export function evidenceOf({ findings }: FindingGroup): MembersPhrase[] {
+  return byPhrase(findings, ({ evidence }) => evidence.summary);
+}
+
+export function reasonsOf({ gaps }: Check): MembersPhrase[] {
+  return byPhrase(gaps, ({ reason }) => reason);
+}
+
+/** Returns the gaps that this remedy would close. */
+export function gapsNeeding(checks: readonly Check[], needs: Gap['needs']): Gap[] {
+  return checks.flatMap(({ gaps }) => gaps).filter((gap) => gap.needs === needs);
+}
+
+export function byPhrase<T extends { member: string | null }>(
+  items: readonly T[],
+  phraseOf: (item: T) => Phrase,
+): MembersPhrase[] {
+  const groups = groupBy(items, (item) => phraseOf(item).text);
+  return [...groups.values()].map((same) => ({
+    members: membersOf(same),
+    phrase: phraseOf(same[0]),
+  }));
+}
+
+function membersOf(items: readonly { member: string | null }[]): string[] {
+  return [...new Set(items.flatMap(({ member }) => member ?? []))];
+}
+
+function distinct(phrases: readonly Phrase[]): Phrase[] {
+  return [...new Map(phrases.map((phrase) => [phrase.text, phrase])).values()];
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, [T, ...T[]]> {
+  const groups = new Map<string, [T, ...T[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
+}

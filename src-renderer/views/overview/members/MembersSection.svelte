@@ -1,0 +1,157 @@
+<script lang="ts">
+import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
+import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
+import { errorText } from '../../../api/client.ts';
+import Button from '../../../components/Button.svelte';
+import Notice from '../../../components/Notice.svelte';
+import { useApp, useMessages } from '../../../lib/context.ts';
+import type { NodeActions } from '../node-actions.svelte.ts';
+import { poll } from '../poll.ts';
+import Topology from '../Topology.svelte';
+import ChangeDialog from './ChangeDialog.svelte';
+import MembersTable from './MembersTable.svelte';
+import type { MembersModel, Proposal } from './members-model.svelte.ts';
+import { membersMessages } from './messages.ts';
+import { membershipKey, rowsOf } from './rows.ts';
+import { membersSummary } from './summary.ts';
+
+interface Props {
+  cluster: ClusterSummary;
+  overview: ClusterOverview;
+  actions: NodeActions;
+  model: MembersModel;
+  /** The reason why membership changes are disabled, if they are. */
+  refusal: string | null;
+}
+
+const { cluster, overview, actions, model, refusal }: Props = $props();
+const app = useApp();
+const w = useMessages(membersMessages);
+
+/** The overview reports most changes, so the member list is polled quickly only during a change or after a failure. */
+const POLL_MS = { urgent: 1_000, usual: 10_000 } as const;
+
+const isListed = $derived(
+  can(cluster, 'members') && cluster.health !== 'stopped' && cluster.health !== 'unreachable',
+);
+const table = $derived(isListed ? model.table : null);
+const rows = $derived(rowsOf(overview.nodes, table));
+const unsettled = $derived(table?.unsettled ?? []);
+const key = $derived(membershipKey(overview.nodes));
+const isUrgent = $derived(
+  model.proposal !== null || model.problem !== null || unsettled.length > 0,
+);
+/** Without a quorum, the findings already explain why the list cannot be read. */
+const isServing = $derived(cluster.health === 'healthy' || cluster.health === 'degraded');
+const hasTopology = $derived(overview.nodes.length > 1 || can(cluster, 'database'));
+const hasFaults = $derived(
+  app.faults.length > 0 || overview.nodes.some(({ cutFrom }) => cutFrom.length > 0),
+);
+
+$effect(() => {
+  void key;
+  if (!isListed) return undefined;
+  return poll(() => model.read(), isUrgent ? POLL_MS.urgent : POLL_MS.usual);
+});
+
+/** Returns the completion callback of a change. By the time it runs, another dialog may be open. */
+function doneWith(proposal: Proposal): () => void {
+  return () => {
+    const { kind, member } = proposal;
+    const name = member?.name || (member?.id ?? '');
+    const text = {
+      add: w('doneAdd'),
+      promote: w('donePromote', { name }),
+      update: w('doneUpdate', { name }),
+      remove: w('doneRemove', { name }),
+      move: w('doneMove', { name }),
+    };
+    if (model.proposal === proposal) model.proposal = null;
+    app.toasts.done(text[kind]);
+  };
+}
+</script>
+
+<section aria-labelledby="members-title" data-testid="members">
+  <div class="section-head">
+    <h2 id="members-title">{w('title')}</h2>
+    <span class="note" data-testid="members-sentence">{membersSummary(overview, app.nowMs, app.i18n)}</span>
+    {#if can(cluster, 'members')}
+      <div class="acts">
+        <Button
+          size="sm"
+          icon="plus"
+          disabled={refusal !== null}
+          title={refusal ?? undefined}
+          testid="member-add"
+          onclick={() => void model.propose('add', null)}
+        >{w('add')}</Button>
+      </div>
+    {/if}
+  </div>
+  {#if unsettled.length > 0}
+    <Notice tone="warn" testid="members-unsettled">{w('unsettled', { names: unsettled.join(', ') })}</Notice>
+  {/if}
+  {#if isListed && isServing && model.problem !== null}
+    <Notice tone="warn" testid="members-failed">{w('failed', { error: errorText(model.problem) })}</Notice>
+  {/if}
+  <div class="body" class:drawn={hasTopology} class:faulty={hasFaults}>
+    {#if hasTopology}<Topology {overview} />{/if}
+    <MembersTable {rows} {overview} {actions} {model} {refusal} />
+  </div>
+</section>
+
+{#if model.proposal !== null && model.table !== null}
+  {@const { kind, member } = model.proposal}
+  <ChangeDialog
+    {kind}
+    {member}
+    table={model.table}
+    verification={model.verification}
+    managesNodes={can(cluster, 'processes')}
+    reach={cluster}
+    run={(input) => model.change(kind, member, input)}
+    ondone={doneWith(model.proposal)}
+    onclose={() => (model.proposal = null)}
+  />
+{/if}
+
+<style>
+  .section-head {
+    margin: 0;
+    padding: var(--s-3) var(--gutter) var(--s-2);
+    border-bottom: 1px solid var(--line-1);
+  }
+  .note {
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+  .body {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    border-bottom: 1px solid var(--line-1);
+  }
+  .drawn {
+    grid-template-columns: 268px minmax(0, 1fr);
+  }
+  @container pane (max-width: 1132px) {
+    .drawn {
+      grid-template-columns: 232px minmax(0, 1fr);
+    }
+  }
+  /* Unless a link or a disk has a fault, the table has all the information that the diagram has. */
+  @container pane (max-width: 970px) {
+    .drawn:not(.faulty) {
+      grid-template-columns: minmax(0, 1fr);
+    }
+    .drawn:not(.faulty) > :global(.ring) {
+      display: none;
+    }
+  }
+  @container pane (max-width: 700px) {
+    .drawn {
+      grid-template-columns: minmax(0, 1fr);
+    }
+  }
+</style>

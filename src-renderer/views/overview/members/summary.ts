@@ -1,0 +1,30 @@
+import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
+import { formatDuration, joinSentences } from '../../../lib/format.ts';
+import type { I18n } from '../../../lib/i18n/i18n.svelte.ts';
+import { membersMessages } from './messages.ts';
+
+/** Returns the line above the table of members: the size of the quorum, and the leader. */
+export function membersSummary(overview: ClusterOverview, nowMs: number, i18n: I18n): string {
+  const { cluster, voting } = overview;
+  const w = i18n.messages(membersMessages);
+  if (!can(cluster, 'raft') || cluster.health === 'unreachable') return '';
+  const voters = w('voters', { n: voting.voters });
+  const size = cluster.isMemberListKnown
+    ? w('summary', { voters, quorum: voting.quorum })
+    : w('summaryPartial');
+  const isKnown = cluster.isMemberListKnown || cluster.health !== 'starting';
+  return isKnown ? joinSentences(size, leaderText(overview, nowMs, i18n)) : '';
+}
+
+function leaderText(overview: ClusterOverview, nowMs: number, i18n: I18n): string {
+  const { leader, term, leaderSinceMs, isLeaderSinceExact, nodes } = overview;
+  const w = i18n.messages(membersMessages);
+  if (leader === null) {
+    return nodes.some(({ reach }) => reach === 'refuses') ? w('summaryLeaderHidden') : '';
+  }
+  const named = { node: leader, term: String(term ?? '?') };
+  if (leaderSinceMs === null || !isLeaderSinceExact) return w('summaryLeads', named);
+  const tenure = formatDuration(nowMs - leaderSinceMs, i18n.language);
+  return w('summaryLeadsFor', { ...named, for: tenure });
+}

@@ -1,0 +1,148 @@
+<script lang="ts">
+import type { MemberSeries } from '../../../../src-main/contract/diagnosis/diagnosis.ts';
+import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
+import { type ContractClient, errorText } from '../../../api/client.ts';
+import Select from '../../../components/Select.svelte';
+import { useMessages, useT } from '../../../lib/context.ts';
+import { formatClock } from '../../../lib/format.ts';
+import AddMetricsButton from '../findings/AddMetricsButton.svelte';
+import { byPhrase, gapsNeeding } from '../findings/groups.ts';
+import MembersLine from '../findings/MembersLine.svelte';
+import { poll } from '../poll.ts';
+import MetricPlot from './MetricPlot.svelte';
+import { plotsMessages } from './messages.ts';
+import { memberToHighlight, metricsOf } from './metrics.ts';
+import StatusPlots from './StatusPlots.svelte';
+
+interface Props {
+  overview: ClusterOverview;
+  client: ContractClient;
+}
+
+const { overview, client }: Props = $props();
+const t = useT();
+const w = useMessages(plotsMessages);
+
+const POLL_MS = 5_000;
+/** The minimum span of the x axis, so that a new line grows in from the right. */
+const MIN_SPAN_MS = 60_000;
+
+let series = $state.raw<readonly MemberSeries[]>([]);
+/** When the series were read, on the clock of their points. */
+let readAtMs = $state<number | null>(null);
+let failure = $state<string | null>(null);
+let chosen = $state<string | null>(null);
+
+const members = $derived(series.map(({ member }) => member));
+const highlighted = $derived(
+  chosen !== null && members.includes(chosen) ? chosen : memberToHighlight(overview, members),
+);
+const gaps = $derived(
+  byPhrase(gapsNeeding(overview.diagnosis.checks, 'metrics'), ({ reason }) => reason),
+);
+const hasNoMetrics = $derived(readAtMs !== null && series.length === 0);
+const times = $derived(series.flatMap(({ points }) => points.map(({ atMs }) => atMs)));
+const toMs = $derived(Math.max(readAtMs ?? overview.atMs, ...times));
+const fromMs = $derived(Math.min(toMs - MIN_SPAN_MS, ...times));
+
+async function read(): Promise<void> {
+  try {
+    series = await client.call('diagnosis.series', { clusterId: overview.cluster.id });
+    failure = null;
+  } catch (error) {
+    failure = errorText(error);
+  }
+  readAtMs = overview.atMs;
+}
+
+$effect(() => poll(read, POLL_MS));
+</script>
+
+<section aria-labelledby="plots-title" data-testid="plots">
+  <div class="section-head">
+    <h2 id="plots-title">{w('title')}</h2>
+    {#if !hasNoMetrics}
+      <span class="note">
+        {times.length === 0 ? t('plot.measuring') : t('plot.before', { time: formatClock(Math.min(...times)) })}
+      </span>
+    {/if}
+    {#if members.length > 1}
+      <div class="acts sm faint">
+        <i class="key own"></i>
+        <Select
+          value={highlighted}
+          label={w('highlight')}
+          hideLabel
+          size="sm"
+          options={members.map((member) => ({ value: member, label: member }))}
+          testid="plots-member"
+          onchange={(member) => (chosen = member)}
+        />
+        <i class="key"></i>{w('otherMembers')}
+      </div>
+    {/if}
+  </div>
+  {#if failure !== null}
+    <p class="why sm t-warn">{w('failed', { error: failure })}</p>
+  {:else if gaps.length > 0}
+    <div class="why sm dim" data-testid="plots-gaps">
+      <div>
+        {#each gaps as line (line.phrase.text)}<MembersLine {line} />{/each}
+        {#if hasNoMetrics}<p>{w('noMetrics')}</p>{/if}
+      </div>
+      <AddMetricsButton cluster={overview.cluster} />
+    </div>
+  {/if}
+  <div class="grid">
+    {#if hasNoMetrics}
+      <StatusPlots {overview} {client} />
+    {:else}
+      {#each metricsOf(overview) as metric (metric.id)}
+        <MetricPlot {metric} {series} {highlighted} {fromMs} {toMs} />
+      {/each}
+    {/if}
+  </div>
+</section>
+
+<style>
+  section {
+    min-width: 0;
+    padding: var(--s-3) var(--gutter) var(--s-4);
+    container: plots / inline-size;
+  }
+  .section-head {
+    flex-wrap: wrap;
+  }
+  .acts {
+    white-space: nowrap;
+  }
+  .acts :global(select) {
+    max-width: 220px;
+    color: var(--fg-1);
+  }
+  .key {
+    width: 16px;
+    margin-left: var(--s-2);
+    border-top: 1px solid var(--plot-2);
+  }
+  .key.own {
+    border-top: 2px solid var(--plot-1);
+  }
+  .why {
+    display: flex;
+    align-items: flex-start;
+    justify-content: space-between;
+    gap: var(--s-4);
+    margin-bottom: var(--s-3);
+  }
+  .grid {
+    display: grid;
+    grid-template-columns: repeat(3, minmax(0, 1fr));
+    gap: var(--s-3) var(--s-6);
+  }
+  @container plots (max-width: 640px) {
+    .grid {
+      grid-template-columns: repeat(auto-fill, minmax(190px, 1fr));
+    }
+  }
+</style>

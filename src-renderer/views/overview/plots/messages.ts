@@ -1,0 +1,53 @@
+import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
+
+const en = {
+  title: 'Metrics',
+  highlight: 'Highlighted member',
+  otherMembers: 'other members',
+  walSyncMs: 'Log sync time',
+  commitMs: 'Commit time',
+  peerRoundTripMs: 'Peer round trip',
+  requestsPerSecond: 'Requests per second',
+  errorsPerSecond: 'Errors per second',
+  watchers: 'Watchers',
+  sentBytesPerSecond: 'Sent to clients per second',
+  receivedBytesPerSecond: 'Received per second',
+  dbSizeBytes: 'Database size',
+  noData: 'no recent data',
+  withOthers: '{value}, others up to {highest}',
+  label: '{title} of {member}: {note}',
+  noMetrics: 'No member reports its metrics, so these plots show only what its status provides.',
+  failed: 'Could not load the metrics: {error}',
+  writes: 'New revisions',
+  writesNote: '{rate} per second',
+  latency: 'Latency',
+  latencyNote: '{time} to the slowest member',
+  sizeNote: '{size} on the largest member',
+} as const;
+
+const zh: Translation<typeof en> = {
+  title: '指标',
+  highlight: '突出显示的成员',
+  otherMembers: '其他成员',
+  walSyncMs: '日志同步耗时',
+  commitMs: '提交耗时',
+  peerRoundTripMs: '成员间往返时间',
+  requestsPerSecond: '每秒请求数',
+  errorsPerSecond: '每秒错误数',
+  watchers: '监听数',
+  sentBytesPerSecond: '每秒发往客户端',
+  receivedBytesPerSecond: '每秒接收',
+  dbSizeBytes: '数据库大小',
+  noData: '近期无数据',
+  withOthers: '{value}，其他成员最高 {highest}',
+  label: '{member} 的{title}：{note}',
+  noMetrics: '没有成员提供指标，因此图表只显示状态接口提供的数据。',
+  failed: '无法加载指标：{error}',
+  writes: '新修订版本',
+  writesNote: '每秒 {rate} 个',
+  latency: '延迟',
+  latencyNote: '最慢的成员 {time}',
+  sizeNote: '占用最多的成员 {size}',
+};
+
+export const plotsMessages: Messages<typeof en> = { en, zh };

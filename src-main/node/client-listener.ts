@@ -69,6 +69,7 @@ export async function listenForClients(
         quotaBytes: node.quotaBytes,
         proposals: node.proposals,
         roundTrips: node.roundTrips,
+        isPeerConnected: node.isPeerConnected,
         snapshotTimes: node.snapshotTimes,
         ...(node.database === undefined ? {} : { database: node.database }),
         counters,

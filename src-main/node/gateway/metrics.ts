@@ -5,7 +5,7 @@ import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
 import type { NodeCounters } from '../metrics/node-counters.ts';
 import type { SnapshotTimes } from '../metrics/snapshot-times.ts';
 import { MetricsText, type Sample } from '../metrics/text.ts';
-import type { PeerTraffic } from '../peer/traffic.ts';
+import type { PeerCount, PeerTraffic } from '../peer/traffic.ts';
 import type { CallCounts, MethodCount } from '../rpc/call-counts.ts';
 import { minorVersion } from '../version.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
@@ -28,6 +28,8 @@ export interface NodeMetrics {
   proposals: { pending: number; failed: number };
   /** Keyed by member ID. */
   roundTrips: ReadonlyMap<bigint, LatencyHistogram>;
+  /** Set only for a Raft member. It also knows of links that an injected fault has cut. */
+  isPeerConnected?: ((id: bigint) => boolean) | undefined;
   /** Set only for a Raft member. */
   snapshotTimes?: SnapshotTimes | undefined;
   /** Set only for a database-backed node. */
@@ -59,7 +61,7 @@ export function renderMetrics(
   if (node !== undefined) {
     addNodeMetrics(text, node);
     addPeerMetrics(text, node.counters.peers, node.roundTrips);
-    addConnectionMetrics(text, node.counters.peers, backend.memberId);
+    addConnectionMetrics(text, node, backend.memberId);
     addCallMetrics(text, node.counters.calls);
     addCallTimes(text, node.counters);
     addStreamMetrics(text, node.counters.streams);
@@ -154,25 +156,25 @@ function addPeerMetrics(
   );
 }
 
-function addConnectionMetrics(text: MetricsText, { members }: PeerTraffic, self: bigint): void {
-  const each = (of: 'isConnected' | 'disconnects') =>
-    [...members].map(
+function addConnectionMetrics(text: MetricsText, node: NodeMetrics, self: bigint): void {
+  const each = (of: (id: bigint, count: PeerCount) => number) =>
+    [...node.counters.peers.members].map(
       ([id, count]): Sample => [
         { Local: self.toString(16), Remote: id.toString(16) },
-        Number(count[of]),
+        of(id, count),
       ],
     );
   text.addAll(
     'etcd_network_active_peers',
     'gauge',
     'Whether a member is connected.',
-    each('isConnected'),
+    each((id) => Number(node.isPeerConnected?.(id) === true)),
   );
   text.addAll(
     'etcd_network_disconnected_peers_total',
     'counter',
     'Lost connections to members.',
-    each('disconnects'),
+    each((_, { disconnects }) => disconnects),
   );
 }
 

@@ -112,7 +112,6 @@ export class PeerSender {
 
   close(): void {
     this.#closed = true;
-    this.#count.isConnected = false;
     clearTimeout(this.#timer);
     this.#socket?.destroy();
   }
@@ -131,7 +130,6 @@ export class PeerSender {
       this.#socket = socket;
       this.#connectedAtMs = performance.now();
       this.#wasConnected = true;
-      this.#count.isConnected = true;
       this.#backoffMs = RECONNECT_MIN_MS;
       this.#lastErrors.clear();
       socket.once('close', () => this.#lost(socket.errored?.message ?? 'closed by the peer'));
@@ -156,7 +154,6 @@ export class PeerSender {
     this.#socket = undefined;
     this.#connectedAtMs = undefined;
     if (this.#closed) return;
-    this.#count.isConnected = false;
     this.#count.disconnects++;
     this.#logger.warn('peer connection lost', { peer: this.#peer, reason });
     this.#events.unreachable();

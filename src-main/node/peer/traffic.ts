@@ -4,8 +4,7 @@ export interface PeerCount {
   receivedBytes: number;
   /** Frames dropped because the connection was down or its queue was full. */
   lostFrames: number;
-  /** The state of the outgoing connection, and how often it was lost. */
-  isConnected: boolean;
+  /** How often the outgoing connection was lost. */
   disconnects: number;
 }
 
@@ -24,7 +23,6 @@ export class PeerTraffic {
       sentBytes: 0,
       receivedBytes: 0,
       lostFrames: 0,
-      isConnected: false,
       disconnects: 0,
     };
     this.#counts.set(id, count);

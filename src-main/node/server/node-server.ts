@@ -124,7 +124,9 @@ export class NodeServer implements Backend, InspectBackend {
     return this.#group.snapshots.times;
   }
 
-  /** Round-trip times to the other members, measured while this member was the leader. */
+  readonly isPeerConnected = (id: bigint): boolean => this.#parts.peers.transport.isConnected(id);
+
+  /** Round-trip times to the other members, measured since this member became the leader. */
   get roundTrips(): ReadonlyMap<bigint, LatencyHistogram> {
     return this.#parts.inspector.roundTrips.histograms;
   }

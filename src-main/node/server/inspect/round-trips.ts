@@ -42,7 +42,6 @@ export class RoundTrips {
     this.#histogramOf(from).observe(tookMs);
   }
 
-  /** All measurements since startup, including those from earlier terms as leader. */
   get histograms(): ReadonlyMap<bigint, LatencyHistogram> {
     return this.#histograms;
   }
@@ -60,9 +59,10 @@ export class RoundTrips {
     return this.#roundTripUs.get(member) ?? 0;
   }
 
-  /** Drops the latest measurements when this member loses leadership. */
+  /** Drops the measurements when this member loses leadership, because a follower could not update them. */
   forget(): void {
     this.#sentAtMs.clear();
     this.#roundTripUs.clear();
+    this.#histograms.clear();
   }
 }

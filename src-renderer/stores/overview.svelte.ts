@@ -6,8 +6,8 @@ import { followNewest } from '../api/follow.ts';
 /** The minimum interval between key counts. A count also needs a new revision. */
 export const COUNT_KEYS_MS = 250;
 /** etcd visits every key to count them. Above MANY_KEYS, counting is throttled to COUNT_SHARE of the time. */
-const MANY_KEYS = 100_000;
-const COUNT_SHARE = 0.05;
+const MANY_KEYS = 20_000;
+const COUNT_SHARE = 0.02;
 
 /** The current cluster's overview and its key and lease counts, shared by the shell and the views. */
 export class OverviewStore {

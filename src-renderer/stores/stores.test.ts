@@ -102,7 +102,7 @@ describe('OverviewStore', () => {
     store.dispose();
   });
 
-  it('counts very many keys for a twentieth of the time, and anew what begins anew', async () => {
+  it('counts very many keys for a fiftieth of the time, and counts again after a reset', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
     store.follow('c1');
@@ -111,7 +111,7 @@ describe('OverviewStore', () => {
     await vi.advanceTimersByTimeAsync(200);
     stream.push({ ...led(), revision: 60 });
     fake.lastCall('keys.count').resolve({ count: 1_000_000, revision: 50 });
-    await vi.advanceTimersByTimeAsync(3_700);
+    await vi.advanceTimersByTimeAsync(9_700);
     expect(fake.calls).toHaveLength(1);
     await vi.advanceTimersByTimeAsync(100);
     expect(fake.calls).toHaveLength(2);

@@ -9,6 +9,8 @@ import { findPrefixes } from './find-store.ts';
 /** The pause between searches doubles from the first value to the second. */
 const FIRST_PAUSE_MS = 2_000;
 const MAX_PAUSE_MS = 300_000;
+/** Once a store is known, searching for more gets at most this share of the time, because etcd counts every range. */
+const SEARCH_SHARE = 0.01;
 
 export interface StoreSource {
   readonly etcd: EtcdConnection;
@@ -86,12 +88,16 @@ export class StoreFinder implements Disposable {
     const isEmpty = revision === 1 && this.#store === undefined;
     const isReachable = cluster.upCount > 0 && cluster.refusedUser === undefined;
     if (!isReachable || isEmpty || revision === this.#revision || this.#searching !== null) return;
-    if (this.#clock.nowMs() < this.#nextAtMs) return;
-    this.#nextAtMs = this.#clock.nowMs() + this.#pauseMs;
+    const startedAtMs = this.#clock.nowMs();
+    if (startedAtMs < this.#nextAtMs) return;
+    this.#nextAtMs = startedAtMs + this.#pauseMs;
     this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
     this.find().then(
       () => {
         this.#revision = revision;
+        if (this.#found.length === 0) return;
+        const pauseMs = Math.min((this.#clock.nowMs() - startedAtMs) / SEARCH_SHARE, MAX_PAUSE_MS);
+        this.#nextAtMs = Math.max(this.#nextAtMs, startedAtMs + pauseMs);
       },
       // The overview reports an unreachable cluster, and the search is repeated after the pause.
       () => {},

@@ -11,6 +11,8 @@ const SLASH = Uint8Array.of(0x2f);
 export const READ_MS = 1_000;
 /** etcd visits every key to count it. The interval therefore grows with the keys, to five minutes for a million. */
 const READ_MS_PER_KEY = 0.3;
+/** The keys of the folders that are not shown are visited too but not counted, so reading gets at most this share of the time. */
+const READ_SHARE = 0.01;
 
 export interface Folder {
   prefix: Uint8Array;
@@ -49,11 +51,13 @@ export class KeyMap {
     const reading = ++this.#newest;
     this.#readRevision = this.#revision;
     this.#isThrottled = true;
+    const startedAtMs = performance.now();
     const folders = await this.#read().catch(() => []);
     if (reading !== this.#newest) return;
     this.folders = folders;
     const total = folders.reduce((sum, { keys }) => sum + (keys ?? 0), 0);
-    const delayMs = Math.max(READ_MS, total * READ_MS_PER_KEY);
+    const byTimeMs = this.isTruncated ? (performance.now() - startedAtMs) / READ_SHARE : 0;
+    const delayMs = Math.max(READ_MS, total * READ_MS_PER_KEY, byTimeMs);
     this.#timer = setTimeout(() => {
       this.#isThrottled = false;
       this.follow(this.#revision);

@@ -87,3 +87,26 @@ test('delays the next read by the number of keys, not by the response time', asy
   expect(reads).toBe(3);
   map.dispose();
 });
+
+test('delays the next read by the response time if some folders are not counted', async () => {
+  const fake = new FakeClient();
+  let reads = 0;
+  fake.answer('keys.level', async () => {
+    reads++;
+    await new Promise((resolve) => setTimeout(resolve, 1_000));
+    const entries = Array.from({ length: 13 }, (_, i) => {
+      const prefix = Uint8Array.of(i + 65, 47);
+      return { kind: 'folder', prefix, first: prefix } as const;
+    });
+    return { entries, next: null, revision: 5 };
+  });
+  fake.answer('keys.countFolders', ({ prefixes }) => ({ counts: prefixes.map(() => 1) }));
+  const map = new KeyMap(fake.client, 'c1');
+  map.follow(1);
+  map.follow(2);
+  await vi.advanceTimersByTimeAsync(100_000);
+  expect(reads).toBe(1);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(reads).toBe(2);
+  map.dispose();
+});

@@ -129,7 +129,7 @@ const LAYERS = {
     ['notes/*'],
     ['notes/experiments', 'raft/scenarios'],
     ['clusters/*'],
-    ['diff/*'],
+    ['diagnosis/*', 'diff/*'],
     ['kubernetes/*'],
     ['clusters/secrets'],
     ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],
@@ -137,6 +137,8 @@ const LAYERS = {
     ['values'],
     ['kubernetes-codec'],
     ['overview/*', 'session/*', 'snapshots/*'],
+    ['diagnosis/collect'],
+    ['diagnosis/rules'],
     ['shared/*'],
   ],
   'src-main/node/': [

@@ -11,6 +11,7 @@ import { SECRET_CALLS } from './clusters/secrets.ts';
 import { SSH_CALLS } from './clusters/ssh.ts';
 import { DATABASE_CALLS } from './database/database.ts';
 import type { Calls, OutputOf } from './define.ts';
+import { DIAGNOSIS_CALLS } from './diagnosis/diagnosis.ts';
 import { DIFF_CALLS } from './diff/diff.ts';
 import { KEY_BULK_CALLS } from './keys/bulk.ts';
 import { KEY_CALLS } from './keys/keys.ts';
@@ -53,6 +54,7 @@ export const CALLS = {
   ...KEY_BULK_CALLS,
   ...KEY_OPERATION_CALLS,
   ...KEY_TRANSFER_CALLS,
+  ...DIAGNOSIS_CALLS,
   ...DIFF_CALLS,
   ...KUBERNETES_STORE_CALLS,
   ...LEASE_CALLS,

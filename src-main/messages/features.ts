@@ -66,8 +66,8 @@ export const featuresMessage = defineMessages('features', {
     zh: '无法移除最后一个投票成员：集群将无法工作',
   },
   wouldLoseQuorum: {
-    en: 'this change would lose the quorum: only {up} of {voters} voting members would be online, and {quorum} are required',
-    zh: '此更改会导致失去法定人数：{voters} 个投票成员中只有 {up} 个在线，而需要 {quorum} 个',
+    en: 'this change would lose the quorum: only {up} of {voters} voting members would be working, and {quorum} are required',
+    zh: '此更改会导致失去法定人数：{voters} 个投票成员中只有 {up} 个正常工作，而需要 {quorum} 个',
   },
   notEnoughStarted: {
     en: 'etcd rejected the change: too few of the remaining voting members have ever started',
@@ -203,10 +203,10 @@ export const featuresMessage = defineMessages('features', {
   waitForCatchUp: { en: 'Wait until the member has caught up.', zh: '请等待该成员追上进度。' },
   alreadyRestarting: { en: 'a rolling restart is already in progress', zh: '滚动重启已在进行中' },
   restartLosesQuorum: {
-    en: 'cannot restart another node without losing the quorum; unreachable: {names}',
-    zh: '再重启一个节点就会失去法定人数；不可达的成员：{names}',
+    en: 'cannot restart another node without losing the quorum; not working: {names}',
+    zh: '再重启一个节点就会失去法定人数；未正常工作的成员：{names}',
   },
-  startMemberFirst: { en: 'Start the unreachable member first.', zh: '请先启动不可达的成员。' },
+  startMemberFirst: { en: 'Start or repair that member first.', zh: '请先启动或修复该成员。' },
   nodeNotBack: {
     en: '{name} did not come back online, so the remaining nodes were not restarted',
     zh: '{name} 未恢复在线，其余节点未重启',

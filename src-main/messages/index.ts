@@ -1,7 +1,8 @@
-import type { Templates } from '../base/message.ts';
+import { fillTemplate, type MessageRef, type Templates } from '../base/message.ts';
 import { clustersMessage } from './clusters.ts';
 import { connectionStringMessage } from './connection-string.ts';
 import { databaseMessage } from './database.ts';
+import { diagnosisMessage } from './diagnosis.ts';
 import { diffMessage } from './diff.ts';
 import { editsMessage } from './edits.ts';
 import { experimentsMessage } from './experiments.ts';
@@ -28,6 +29,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...clustersMessage.templates,
   ...connectionStringMessage.templates,
   ...databaseMessage.templates,
+  ...diagnosisMessage.templates,
   ...diffMessage.templates,
   ...driverMessage.templates,
   ...editsMessage.templates,
@@ -49,3 +51,16 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...tunnelMessage.templates,
   ...valuesMessage.templates,
 };
+
+/** Returns the Chinese text of a message, or undefined if its id is unknown. `plain` converts parameters without an id. */
+export function inChinese(
+  { id, params = {} }: MessageRef,
+  plain: (value: string, name: string) => string = (value) => value,
+): string | undefined {
+  const template = TEMPLATES[id]?.zh;
+  if (template === undefined) return undefined;
+  return fillTemplate(template, (name) => {
+    const value = params[name] ?? '';
+    return typeof value === 'string' ? plain(value, name) : (inChinese(value, plain) ?? value.id);
+  });
+}

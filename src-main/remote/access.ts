@@ -15,6 +15,8 @@ export interface AccessSettings {
   user?: { name: string; password: string | (() => string) } | undefined;
   /** Absent if the members are directly reachable. */
   tunnel?: Tunnel | undefined;
+  /** Addresses that serve /metrics, for members whose client port does not. */
+  metricsEndpoints?: readonly string[] | undefined;
   keepAliveMs?: number | undefined;
   /** The default timeout of a call. */
   timeoutMs?: number | undefined;
@@ -58,6 +60,10 @@ export class Access implements Disposable {
     const forwarder = new PortForwarder(tunnelThrough(proxy, this.clock));
     this.#proxies.set(proxy.url, forwarder);
     return forwarder;
+  }
+
+  get metricsEndpoints(): readonly string[] {
+    return this.#settings.metricsEndpoints ?? [];
   }
 
   get keepAliveMs(): number {

@@ -80,6 +80,15 @@ export const ETCD_FACTS = {
     versions: [['3.5.0', '3.5.4']],
     workaround: 'With every version, alarms are read from Status.',
   },
+  mayCorruptData: {
+    behaviour:
+      'A crash under load or during a defragmentation can make the data of a member diverge.',
+    versions: [
+      ['0.0.0', '3.4.21'],
+      ['3.5.0', '3.5.5'],
+    ],
+    workaround: 'The diagnosis reports the version as unsafe.',
+  },
   quotaReportedAsZero: {
     behaviour: 'Status reports a quota of 0 if the default quota applies.',
     versions: [['3.6.0', '3.6.5']],

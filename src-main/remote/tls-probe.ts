@@ -2,7 +2,12 @@
 
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect, type PeerCertificate, type TLSSocket } from 'node:tls';
+import {
+  connect,
+  type DetailedPeerCertificate,
+  type PeerCertificate,
+  type TLSSocket,
+} from 'node:tls';
 import { type Clock, systemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { remoteMessage } from '../messages/remote.ts';
@@ -29,6 +34,10 @@ export interface TlsProbe {
   names: string;
   validTo: string;
   issuer: string;
+  /** The server's certificate, followed by the CAs that it was verified with or that the server sent. */
+  chain: PeerCertificate[];
+  /** The certificate that the client offers; null if it has none. */
+  client: PeerCertificate | null;
 }
 
 /** Performs a handshake and reports certificate errors without enforcing them. Never throws. */
@@ -40,8 +49,14 @@ export function probeTls(
   clock: Clock = systemClock,
 ): Promise<TlsProbe> {
   const result: TlsProbe = {
-    ...{ isTls: false, verifyError: null, broken: null },
-    ...{ names: '', validTo: '', issuer: '' },
+    isTls: false,
+    verifyError: null,
+    broken: null,
+    names: '',
+    validTo: '',
+    issuer: '',
+    chain: [],
+    client: null,
   };
   const serverName = material?.serverName ?? (isIP(host) === 0 ? host : null);
   return new Promise((resolve) => {
@@ -68,12 +83,15 @@ export function probeTls(
       end(null, errorMessage(error));
       return;
     }
+    const own: Partial<PeerCertificate> | null = open.getCertificate();
+    if (own?.valid_to !== undefined) result.client = own as PeerCertificate;
     open.once('secureConnect', () => {
       result.isTls = true;
       // The declared type is Error, but the value is a code.
       const { authorizationError } = open;
       if (!open.authorized) result.verifyError = String(authorizationError ?? 'unauthorized');
       Object.assign(result, describe(open.getPeerCertificate()));
+      result.chain = chainOf(open.getPeerCertificate(true));
       open.write(PREFACE);
     });
     open.once('data', () => end(null, ''));
@@ -104,6 +122,15 @@ export function speaksPlaintext(
     if (socket.destroyed) end(false);
     else socket.write(PREFACE);
   });
+}
+
+function chainOf(leaf: DetailedPeerCertificate): PeerCertificate[] {
+  const chain: DetailedPeerCertificate[] = [];
+  // A root is its own issuer.
+  for (let next = leaf; next?.valid_to && !chain.includes(next); next = next.issuerCertificate) {
+    chain.push(next);
+  }
+  return chain;
 }
 
 function describe(certificate: PeerCertificate): Pick<TlsProbe, 'names' | 'validTo' | 'issuer'> {

@@ -1,3 +1,4 @@
+import type { FindingSummary } from '../diagnosis/findings.ts';
 import type { ContractError } from '../errors.ts';
 import type { KubernetesStore } from '../kubernetes/store.ts';
 import type { SnapshotInfo } from '../snapshots/info.ts';
@@ -9,12 +10,14 @@ export type ClusterKind = 'local' | 'remote' | 'snapshot';
 
 export type ClusterHealth =
   | 'healthy'
+  /** The cluster serves requests or is electing a leader, but it has a finding or a member that makes no progress. */
   | 'degraded'
   | 'noQuorum'
   /** The nodes are reachable, but their database is not. */
   | 'noDatabase'
   | 'stopped'
   | 'unreachable'
+  /** The nodes are starting, or the first checks have not finished. */
   | 'starting';
 
 /** The settings, without passwords, with which another client can connect as this app does. */
@@ -116,7 +119,7 @@ export interface ClientCertificates {
 
 /** The values are rounded, so that the cluster summary does not change with every write. */
 export interface QuotaWarning {
-  /** The size of the largest member, as a percentage of the quota, rounded down. */
+  /** The size of the fullest member, as a percentage of its quota, rounded down. */
   percent: number;
   quotaBytes: number;
   /** Whole minutes until the quota is reached at the current rate; null unless that is within an hour. */
@@ -143,9 +146,11 @@ export interface ClusterSummary extends ClusterTraits, Reach {
   health: ClusterHealth;
   /** Set if no leader is known although no member reports its loss, as when requests time out. */
   isLeaderUnknown?: boolean;
+  /** The warning and critical findings, worst first; absent if there are none. */
+  findings?: FindingSummary[] | undefined;
   /** Active alarms, such as NOSPACE. */
   alarms: string[];
-  /** Set from 80% of a known quota, or if the quota will be reached within an hour. It does not affect `health`. */
+  /** Set from 80% of a known quota, or if the quota will be reached within an hour. */
   quotaWarning?: QuotaWarning | undefined;
   /** The user that the app logs in as, if the password is missing or was rejected. */
   refusedUser?: string | undefined;

@@ -70,6 +70,9 @@ export interface MemberRow {
   isUp: boolean;
   /** The member is not routable from this machine, and may be healthy. */
   isUnseen?: boolean;
+  /** As in NodeView. */
+  isWorking: boolean | null;
+  cutFrom: string[];
   peerUrls: string[];
   clientUrls: string[];
   version: string | null;

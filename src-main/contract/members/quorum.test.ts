@@ -1,8 +1,14 @@
 import { expect, test } from 'vitest';
-import { quorumEffect } from './quorum.ts';
+import { outageEffect, quorumEffect, quorumOf } from './quorum.ts';
 
-const voter = (id: string, isUp = true) => ({ id, isUp, isLearner: false });
-const learner = (id: string, isUp = true) => ({ id, isUp, isLearner: true });
+const voter = (id: string, isWorking: boolean | null = true, cutFrom: string[] = []) => ({
+  id,
+  name: id,
+  isWorking,
+  cutFrom,
+  isLearner: false,
+});
+const learner = (id: string, isWorking = true) => ({ ...voter(id, isWorking), isLearner: true });
 
 test('a learner changes no quorum until it is promoted', () => {
   const members = [voter('a'), voter('b'), voter('c'), learner('d')];
@@ -35,13 +41,30 @@ test('the last voter stays', () => {
   expect(quorumEffect([voter('a'), learner('b')], 'remove', 'a').risk).toBe('lastVoter');
 });
 
-test('members that cannot be seen from here are not missing', () => {
-  const members = [
-    voter('a'),
-    ...['b', 'c'].map((id) => ({ ...voter(id, false), isUnseen: true })),
-  ];
+test('a removal that relies on a member of unknown progress is unverified', () => {
+  const members = [voter('a'), voter('b', null), voter('c', null)];
   expect(quorumEffect(members, 'remove', 'b')).toMatchObject({
     after: { voters: 2, up: 1, unseen: 1, spare: 0 },
-    risk: 'noSpare',
+    risk: 'unverified',
+    unverified: ['c'],
   });
+});
+
+test('one working voter proves a quorum, so a dead member can be removed and a learner added', () => {
+  const members = [voter('a'), voter('b', null), voter('c', false)];
+  expect(quorumEffect(members, 'remove', 'c').risk).toBe('none');
+  expect(quorumEffect(members, 'add', null).risk).toBe('none');
+});
+
+test('a cut between the followers leaves no spare, because they cannot elect a leader', () => {
+  const members = [voter('a'), voter('b', true, ['c']), voter('c', true, ['b'])];
+  expect(quorumOf(members)).toMatchObject({ up: 3, spare: 0 });
+  expect(outageEffect(members, 'a')).toMatchObject({ risk: 'noQuorum', failing: ['b', 'c'] });
+  expect(outageEffect(members, 'b').risk).toBe('none');
+});
+
+test('an outage costs the quorum only if the member was working', () => {
+  const members = [voter('a'), voter('b'), voter('c', false)];
+  expect(outageEffect(members, 'a')).toMatchObject({ risk: 'noQuorum', failing: ['c'] });
+  expect(outageEffect(members, 'c').risk).toBe('none');
 });

@@ -1,5 +1,6 @@
 import type { ClusterSummary } from '../clusters/summary.ts';
 import { type Calls, gives } from '../define.ts';
+import type { Diagnosis } from '../diagnosis/findings.ts';
 import { inCluster } from '../fields.ts';
 import type { Quorum } from '../members/quorum.ts';
 
@@ -39,6 +40,11 @@ export interface NodeView {
   memberId: string | null;
   role: NodeRole;
   reach: MemberReach;
+  isLearner: boolean;
+  /** Whether the member makes progress, and so counts towards the quorum; null if that is unknown. */
+  isWorking: boolean | null;
+  /** The names of the members to which it has no connection, according to either end. */
+  cutFrom: string[];
   /** The address at which the member responds; empty if there is none. */
   clientUrl: string;
   peerUrl: string | null;
@@ -47,6 +53,8 @@ export interface NodeView {
   appliedIndex: number | null;
   dbSizeBytes: number | null;
   dbSizeInUseBytes: number | null;
+  /** The member's own quota; null if it is unknown. */
+  quotaBytes: number | null;
   version: string | null;
   /** Round trip of the last Status call. */
   latencyMs: number | null;
@@ -121,6 +129,8 @@ export interface ClusterOverview {
   /** The voters, and how many of them count towards the quorum. On a database, one node is enough. */
   voting: Quorum;
   nodes: NodeView[];
+  /** It has no checks for a stopped cluster, a snapshot, ZooKeeper or Consul. */
+  diagnosis: Diagnosis;
   /** Newest first, bounded. */
   events: ClusterEvent[];
   atMs: number;

@@ -81,9 +81,13 @@ export const STORAGE_CALLS = {
     effect: 'destroy',
     needs: 'maintenance',
   },
+  /**
+   * Fails with FailedPrecondition if the other members are not a working quorum, unless `insist` is set. `unverified`
+   * names the members whose progress was unknown, if the quorum depended on them.
+   */
   'storage.defragment': {
-    input: inCluster({ node: nodeName }),
-    output: gives<{ beforeBytes: number; afterBytes: number }>(),
+    input: inCluster({ node: nodeName, insist: z.boolean().default(false) }),
+    output: gives<{ beforeBytes: number; afterBytes: number; unverified?: string[] }>(),
     // The member serves no requests while it is defragmented.
     effect: 'destroy',
     needs: 'maintenance',

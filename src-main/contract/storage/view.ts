@@ -7,6 +7,8 @@ export interface StorageMember {
   role: NodeRole;
   dbSizeBytes: number;
   dbSizeInUseBytes: number;
+  /** null if the member does not report it. */
+  quotaBytes: number | null;
   /** The app is taking a snapshot of this member, so it cannot be defragmented now. */
   isCopied?: boolean;
 }
@@ -25,7 +27,7 @@ export interface StorageView {
   /** Set for nodes on a SQL database. All sizes are that database's, and there is no quota or defragmentation. */
   store?: 'database' | undefined;
   members: StorageMember[];
-  /** null if the cluster does not report it, as with a remote etcd whose metrics are unavailable. */
+  /** The smallest quota of any member; null if none reports it, as with a remote etcd whose metrics are unavailable. */
   quotaBytes: number | null;
   revision: number;
   /** The highest revision known to be compacted. */

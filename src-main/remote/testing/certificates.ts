@@ -25,13 +25,13 @@ export class Authority {
     this.#key = join(dir, `${name}.key`);
     const signedBy = above === undefined ? [] : ['-CA', above.ca, '-CAkey', above.#key];
     openssl('req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', [
-      ...['-keyout', this.#key, '-out', this.ca, '-days', '2', '-subj', `/CN=${name} of a test`],
+      ...['-keyout', this.#key, '-out', this.ca, '-days', '90', '-subj', `/CN=${name} of a test`],
       ...signedBy,
     ]);
   }
 
   /** `names` is a subjectAltName, such as `IP:127.0.0.1`. A negative `days` gives an expired certificate. */
-  async sign(commonName: string, names: string, days = 2): Promise<Pair> {
+  async sign(commonName: string, names: string, days = 90): Promise<Pair> {
     const base = join(this.#dir, `${commonName}-${++this.#serial}`);
     const [cert, key, request, extensions] = ['.crt', '.key', '.csr', '.ext'].map(
       (ending) => base + ending,

@@ -4,6 +4,7 @@ import type { Connection } from '../clusters/cluster-set.ts';
 import { clusterHandlers } from '../clusters/handlers.ts';
 import { snapshotHandlers } from '../clusters/snapshot-handlers.ts';
 import { databaseHandlers } from '../database/handlers.ts';
+import { diagnosisHandlers } from '../diagnosis/handlers.ts';
 import { diffHandlers } from '../diff/handlers.ts';
 import { bulkHandlers } from '../keys/bulk/handlers.ts';
 import { keyHandlers } from '../keys/handlers.ts';
@@ -39,6 +40,7 @@ export function createHandlers(services: Services): Handlers {
     clusterHandlers(clusters),
     snapshotHandlers(clusters.snapshots, services),
     databaseHandlers(cluster),
+    diagnosisHandlers(cluster),
     diffHandlers(cluster, connection),
     bulkHandlers(cluster, connection),
     keyHandlers(cluster, connection),

@@ -123,6 +123,8 @@ export class Cluster implements Disposable {
         endpoints: () => supervisor?.definition.nodes.map(clientUrl) ?? this.#endpoints,
         access,
         members,
+        hasAutoCompaction: () => supervisor?.definition.autoCompaction != null,
+        comparisonFile: join(operationsDir, 'divergence.json'),
         ...times,
       }),
     );

@@ -8,6 +8,7 @@ import type {
   ClusterSummary,
   ClusterTraits,
 } from '../../contract/clusters/summary.ts';
+import { NO_DIAGNOSIS } from '../../contract/diagnosis/findings.ts';
 import { quorumOf } from '../../contract/members/quorum.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { AccessSettings } from '../../remote/access.ts';
@@ -99,6 +100,7 @@ export class StoreConnection implements Disposable {
         ...{ cluster: this.description, atMs: this.times.wallClockMs(), nodes: [], events: [] },
         ...{ clusterIdHex: null, revision: null, leader: null, term: null, leaderSinceMs: null },
         ...{ isLeaderSinceExact: false, noLeaderSinceMs: null, quorum: 0, voting: quorumOf([]) },
+        diagnosis: NO_DIAGNOSIS,
       });
     const subscriptions = [this.#changes.on(send), this.#poller.follow(send)];
     send();

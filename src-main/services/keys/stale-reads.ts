@@ -17,7 +17,7 @@ export type KeySource =
 export function readerOf(cluster: KeySource): KeyReader {
   if ('storeKeys' in cluster) return cluster.storeKeys.reader();
   const { monitor, etcd } = cluster;
-  return monitor.summary().health === 'noQuorum' ? staleReader(etcd) : etcd;
+  return monitor.availability() === 'noQuorum' ? staleReader(etcd) : etcd;
 }
 
 function staleReader(etcd: KeyReader): KeyReader {

@@ -1,12 +1,13 @@
 import { assert } from '../../base/assert.ts';
 import { idToHex } from '../../base/bytes.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
 import type { MemberRow, MemberTable, PromotionRisk } from '../../contract/members/members.ts';
 import { type MemberAction, quorumEffect } from '../../contract/members/quorum.ts';
+import { diagnosisMessage } from '../../messages/diagnosis.ts';
 import { featuresMessage } from '../../messages/features.ts';
 import { MaintenanceService, Member } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -21,14 +22,10 @@ import { MemberChanger } from './member-change.ts';
 import { MemberClient } from './member-client.ts';
 import { memberRows } from './member-rows.ts';
 import { isSame, readdress } from './member-urls.ts';
+import { freshEffect } from './quorum-guard.ts';
 
 const LIST_TIMEOUT_MS = 3_000;
 const MOVE_TIMEOUT_MS = 10_000;
-/**
- * A slow member is not down, so a change that would lose the quorum is re-checked for this long before it is rejected.
- */
-const RECHECK_FOR_MS = 5_000;
-const RECHECK_EVERY_MS = 250;
 
 export interface MemberAdminOptions {
   etcd: EtcdConnection;
@@ -44,7 +41,7 @@ export class MemberAdmin implements Disposable {
   /** Undefined for a remote cluster. */
   readonly #local: LocalMembers | undefined;
   #isRaftdeck: boolean | undefined;
-  #disposed = false;
+  readonly #lifetime = new AbortController();
   /** The members at the start of the last change. */
   #found: readonly Member[] = [];
   /** etcd allows only one membership change at a time. */
@@ -243,13 +240,14 @@ export class MemberAdmin implements Disposable {
   async handOver(name: string): Promise<void> {
     const { nodes, leader } = await this.#options.monitor.freshOverview();
     const id = nodes.find(
-      ({ role, reach }) => role === 'follower' && reach === 'answers',
+      ({ role, reach, isWorking }) =>
+        role === 'follower' && reach === 'answers' && isWorking !== false,
     )?.memberId;
     if (leader === name && id) await this.moveLeader({ id });
   }
 
   dispose(): void {
-    this.#disposed = true;
+    this.#lifetime.abort();
     this.#changer.dispose();
     this.#local?.dispose();
   }
@@ -279,7 +277,7 @@ export class MemberAdmin implements Disposable {
     });
   }
 
-  /** Rejects a change that would lose the quorum, unless `insist` is set. Throws NotFound for an unknown member. */
+  /** Rejects a change that would or might lose the quorum, unless `insist` is set. Throws NotFound for an unknown member. */
   async #check(
     action: MemberAction,
     id: string | null,
@@ -291,40 +289,31 @@ export class MemberAdmin implements Disposable {
       throw failure('Unsupported', featuresMessage('proxyHidesMembers'), hint);
     }
     this.#found = found;
-    const assess = () => {
-      const rows = this.#table(found).members;
-      return { rows, effect: quorumEffect(rows, action, id) };
-    };
+    const rows = () => this.#table(found).members;
+    const effectOf = () => quorumEffect(rows(), action, id);
     await this.#options.monitor.freshOverview();
-    let seen = assess();
-    const row = seen.rows.find((member) => member.id === id) ?? null;
+    const row = rows().find((member) => member.id === id) ?? null;
     if (id !== null && row === null)
       throw failure('NotFound', featuresMessage('unknownMember', { name: id }));
-    const { clock } = this.#options;
-    const deadlineMs = clock.nowMs() + RECHECK_FOR_MS;
-    const needsRecheck = () =>
-      !insist &&
-      !this.#disposed &&
-      seen.effect.risk === 'noQuorum' &&
-      // A process that is known to be stopped has no error, so there is nothing to wait for.
-      seen.rows.some((member) => !member.isUp && member.error !== null);
-    while (needsRecheck() && clock.nowMs() < deadlineMs) {
-      await sleep(RECHECK_EVERY_MS, clock);
-      await this.#options.monitor.freshOverview();
-      seen = assess();
-    }
-    const { after, risk } = seen.effect;
-    if (risk === 'lastVoter') {
+    if (effectOf().risk === 'lastVoter') {
       throw failure('FailedPrecondition', featuresMessage('lastVoter'));
     }
-    if (risk !== 'noQuorum' || insist) return row;
+    if (insist) return row;
+    const effect = await freshEffect(this.#options, effectOf, this.#lifetime.signal);
+    const { up, voters, quorum } = effect.after;
+    if (effect.risk === 'noQuorum') {
+      const names = effect.failing.join(', ');
+      throw failure(
+        'FailedPrecondition',
+        featuresMessage('wouldLoseQuorum', { up, voters, quorum }),
+        names === '' ? undefined : diagnosisMessage('reason.repairFirst', { names }),
+      );
+    }
+    if (effect.risk !== 'unverified') return row;
     throw failure(
       'FailedPrecondition',
-      featuresMessage('wouldLoseQuorum', {
-        up: after.up,
-        voters: after.voters,
-        quorum: after.quorum,
-      }),
+      diagnosisMessage('reason.unverified', { names: effect.unverified.join(', ') }),
+      diagnosisMessage('reason.verifyFirst'),
     );
   }
 

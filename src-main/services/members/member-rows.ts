@@ -31,6 +31,8 @@ export function memberRows(
         isLearner: member.isLearner,
         isUp,
         isUnseen: seen?.reach === 'unseen',
+        isWorking: member.name === '' ? false : (seen?.isWorking ?? null),
+        cutFrom: seen?.cutFrom ?? [],
         peerUrls: member.peerURLs,
         clientUrls: member.clientURLs,
         version: seen?.version ?? null,

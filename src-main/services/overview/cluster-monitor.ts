@@ -7,12 +7,24 @@ import type {
   ClusterTraits,
   QuotaWarning,
 } from '../../contract/clusters/summary.ts';
+import { NO_DIAGNOSIS } from '../../contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import { Collector } from '../diagnosis/collect/collector.ts';
+import { type Assessment, diagnose } from '../diagnosis/rules/diagnose.ts';
+import type {
+  Availability,
+  ClusterSnapshot,
+  Comparison,
+  Observations,
+} from '../diagnosis/rules/observations.ts';
 import { Signal } from '../shared/signal.ts';
+import { availabilityOf, snapshotOf } from './cluster-snapshot.ts';
 import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
 import type { NewEvent } from './event-log.ts';
+import { type ExaminationPlan, examine } from './examination.ts';
 import { MemberSampler, type SamplerOptions } from './member-sampler.ts';
+import type { MemberFacts } from './overview-model.ts';
 import { type Interest, PollSchedule } from './poll-schedule.ts';
 
 /** How long a caller that needs a fresh overview waits for the slowest member. */
@@ -26,17 +38,22 @@ export interface MonitorOptions extends SamplerOptions {
   id: string;
   kind: ClusterKind;
   traits: () => ClusterTraits;
+  /** Returns whether the app has started the nodes with automatic compaction. */
+  hasAutoCompaction?: () => boolean;
+  /** Stores a divergence of the members' data. */
+  comparisonFile?: string;
 }
 
 /**
  * Publishes a cluster's overview, and polls the cluster only while it has followers. PollSchedule decides when to poll,
- * MemberSampler sends the requests, and ClusterState keeps the history.
+ * MemberSampler sends the requests, ClusterState keeps the history, and Collector adds what the diagnosis needs.
  */
 export class ClusterMonitor implements Disposable {
   readonly #clock: Clock;
   readonly #sampler: MemberSampler;
   readonly #state: ClusterState;
   readonly #schedule: PollSchedule;
+  readonly #collector: Collector;
   readonly #sources: OverviewSources;
   readonly #followers: Record<Interest, Signal<ClusterOverview>> = {
     full: new Signal(),
@@ -58,6 +75,18 @@ export class ClusterMonitor implements Disposable {
     this.#state = state;
     this.#schedule = new PollSchedule({ sampler, state, clock, interest, onChange });
     this.#sources = { ...options, sampler, state, quotaWarning: null };
+    this.#collector = new Collector({
+      toMembers: sampler.toMembers,
+      toCluster: sampler.toCluster,
+      access: options.access,
+      clock,
+      wallClockMs,
+      snapshot: () => snapshotOf(this.#sources, sampler.facts()),
+      isReady: () => this.#isSurveyed(),
+      isShown: () => (interest() === null ? null : interest() === 'full'),
+      comparisonFile: options.comparisonFile,
+      onChange,
+    });
   }
 
   /** As in the cluster summary, without the cost of building one. */
@@ -69,11 +98,13 @@ export class ClusterMonitor implements Disposable {
   follow(listener: (overview: ClusterOverview) => void, interest: Interest = 'full'): Disposable {
     this.#state.discountGap(this.#state.last.members);
     const subscription = this.#followers[interest].on(listener);
+    this.#collector.followersChanged();
     listener(this.overview());
     this.#schedule.pollNow();
     return {
       dispose: () => {
         subscription.dispose();
+        this.#collector.followersChanged();
         if (this.#state.isPolled) return;
         this.#schedule.stop();
         this.#sampler.markStale();
@@ -84,6 +115,42 @@ export class ClusterMonitor implements Disposable {
   /** Returns an overview in which every member has been polled, even if the cluster had no followers. */
   freshOverview(): Promise<ClusterOverview> {
     return this.until(() => this.#state.isComplete, FRESH_TIMEOUT_MS);
+  }
+
+  /** Collects fresh evidence, and returns the overview that is based on it. */
+  async examine(plan: ExaminationPlan): Promise<ClusterOverview> {
+    const interest = this.follow(() => {});
+    const pace = this.#collector.examining(plan.metricsEndpoints);
+    const subject = {
+      sampler: this.#sampler,
+      collector: this.#collector,
+      clock: this.#clock,
+      isSurveyed: () => this.#isSurveyed(),
+      isDisposed: () => this.#disposed,
+      observations: () => this.observations(),
+    };
+    try {
+      await examine(subject, plan);
+      this.#publish();
+      return this.overview();
+    } finally {
+      pace.dispose();
+      interest.dispose();
+    }
+  }
+
+  /** Returns what the diagnosis is based on, without sending a request. */
+  observations(): Observations {
+    return this.#collector.observations(snapshotOf(this.#sources, this.#sampler.facts()));
+  }
+
+  availability(): Availability {
+    return availabilityOf(this.#sources, this.#sampler.facts());
+  }
+
+  /** Passes the result of a comparison of hashes to the diagnosis, or the reason why there is none. */
+  recordComparison(result: Comparison | string): Promise<void> {
+    return this.#collector.recordComparison(result);
   }
 
   /** Returns the first overview that satisfies `predicate`, or the latest one after the timeout. */
@@ -121,6 +188,7 @@ export class ClusterMonitor implements Disposable {
   reconnect(): void {
     this.#sampler.reconnect();
     this.#state.reconnected();
+    this.#collector.reset();
     this.#schedule.expireMemberList();
     this.poke();
   }
@@ -152,7 +220,9 @@ export class ClusterMonitor implements Disposable {
 
   /** Returns the overview from the latest responses, without polling. */
   overview(): ClusterOverview {
-    return composeOverview(this.#sources, this.#sampler.facts());
+    return this.#compose(this.#sampler.facts(), (snapshot) =>
+      diagnose(this.#collector.observations(snapshot)),
+    );
   }
 
   summary(): ClusterSummary {
@@ -173,7 +243,30 @@ export class ClusterMonitor implements Disposable {
     this.#disposed = true;
     this.#schedule.stop();
     this.#cancelPublish?.();
+    this.#collector.dispose();
     this.#sampler.dispose();
+  }
+
+  #isSurveyed(): boolean {
+    const isLive = !this.#disposed && this.#sampler.connection.kind !== 'snapshot';
+    return isLive && this.#state.isComplete && this.#sampler.isSurveyed;
+  }
+
+  #compose(
+    members: MemberFacts[],
+    assess: (snapshot: ClusterSnapshot) => Assessment,
+  ): ClusterOverview {
+    const { snapshot, startFailure } = this.#sources.traits();
+    if (snapshot === undefined) {
+      return composeOverview(this.#sources, members, assess(snapshotOf(this.#sources, members)));
+    }
+    // An opened snapshot has no members that could be slow or lose their quorum.
+    const health = startFailure === undefined ? 'healthy' : 'unreachable';
+    return composeOverview(this.#sources, members, {
+      health,
+      diagnosis: NO_DIAGNOSIS,
+      members: [],
+    });
   }
 
   #interest(): Interest | null {
@@ -196,7 +289,7 @@ export class ClusterMonitor implements Disposable {
     const leader = this.#state.record(members);
     // Polling speeds up as soon as the leader is lost.
     if (hadLeader && leader === null) this.#schedule.reschedule();
-    const overview = composeOverview(this.#sources, members);
+    const overview = this.#compose(members, (snapshot) => this.#collector.update(snapshot));
     this.#followers.full.emit(overview);
     this.#followers.background.emit(overview);
     this.#observers.emit(overview);

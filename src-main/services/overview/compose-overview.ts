@@ -1,17 +1,18 @@
 import type {
-  ClusterHealth,
   ClusterSummary,
   ClusterTraits,
   QuotaWarning,
 } from '../../contract/clusters/summary.ts';
+import { isProblem } from '../../contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { Access } from '../../remote/access.ts';
+import type { Assessment, MemberAssessment } from '../diagnosis/rules/diagnose.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { databaseRules } from './database-nodes.ts';
 import type { MemberSampler } from './member-sampler.ts';
 import type { Observation } from './overview-events.ts';
 import {
-  type HealthRules,
+  type ClusterRules,
   lastCrashOf,
   type MemberFacts,
   raftRules,
@@ -28,25 +29,35 @@ export interface OverviewSources {
   sampler: MemberSampler;
   state: ClusterState;
   quotaWarning: QuotaWarning | null;
+  hasAutoCompaction?: (() => boolean) | undefined;
 }
 
-/** Builds the overview that clients receive from the members' current state and the cluster's history. */
-export function composeOverview(sources: OverviewSources, members: MemberFacts[]): ClusterOverview {
+type Verdicts = Pick<Assessment, 'health' | 'diagnosis' | 'members'>;
+
+const UNASSESSED: MemberAssessment = { isWorking: null, cutFrom: [], quotaBytes: null };
+
+/** Builds the overview that clients receive from the members' current state, the diagnosis and the history. */
+export function composeOverview(
+  sources: OverviewSources,
+  members: MemberFacts[],
+  assessment: Verdicts,
+): ClusterOverview {
   const { sampler, state } = sources;
   const { isOnDatabase } = sampler;
   const leader = state.leaderOf(members);
   const nowMs = sources.wallClockMs();
   const rules = rulesOf(sampler);
-  const voting = rules.votersOf(members, leader);
   // A member that responds keeps its role, even while reads through the cluster time out.
   const reported = isOnDatabase ? leader : state.history.leaderOf(members);
-  const nodes = members.map((member) =>
-    toNodeView(member, rules.roleOf(member, member.status === null ? leader : reported)),
-  );
+  const nodes = members.map((member, i) => {
+    const role = rules.roleOf(member, member.status === null ? leader : reported);
+    return toNodeView(member, role, assessment.members[i] ?? UNASSESSED);
+  });
+  const voting = rules.quorumOf(nodes);
   const tenure = state.history.tenureOf(leader);
   const terms = isOnDatabase ? [] : nodes.flatMap((node) => node.term ?? []);
   return {
-    cluster: summarize(sources, { members, leader }, nowMs),
+    cluster: summarize(sources, { members, leader }, assessment),
     clusterIdHex: state.clusterIdHex,
     revision: state.revision,
     leader: leader?.name || null,
@@ -58,18 +69,26 @@ export function composeOverview(sources: OverviewSources, members: MemberFacts[]
     quorum: voting.quorum,
     voting,
     nodes,
+    diagnosis: assessment.diagnosis,
     events: state.log.list(),
     atMs: nowMs,
   };
 }
 
-function summarize(sources: OverviewSources, current: Observation, nowMs: number): ClusterSummary {
+function summarize(
+  sources: OverviewSources,
+  current: Observation,
+  { health, diagnosis }: Verdicts,
+): ClusterSummary {
   const { sampler, quotaWarning } = sources;
   const { members } = current;
   const { tokens, missing } = sources.access;
   const traits = sources.traits();
-  const health = healthOf(sources, current, nowMs);
-  const isImpaired = health === 'degraded' || health === 'noQuorum';
+  const findings = diagnosis.findings
+    .filter(isProblem)
+    .map(({ id, severity, member, title }) => ({ id, severity, member, title }));
+  const hasNoQuorum = findings.some(({ id }) => id === 'no-quorum');
+  const isImpaired = health === 'degraded' || (health === 'noQuorum' && !hasNoQuorum);
   return {
     id: sources.id,
     ...traits,
@@ -82,6 +101,7 @@ function summarize(sources: OverviewSources, current: Observation, nowMs: number
     unseenCount: members.filter(({ reach }) => reach === 'unseen').length,
     isMemberListKnown: sampler.hasMemberList,
     health,
+    ...(findings.length === 0 ? {} : { findings }),
     ...(isImpaired && isLeaderUnknown(sources, current) ? { isLeaderUnknown: true } : {}),
     ...lastCrashOf(members),
     ...(tokens?.isRefused ? { refusedUser: tokens.user } : {}),
@@ -91,22 +111,7 @@ function summarize(sources: OverviewSources, current: Observation, nowMs: number
   };
 }
 
-function healthOf(sources: OverviewSources, current: Observation, nowMs: number): ClusterHealth {
-  const { sampler, state } = sources;
-  // A snapshot has no members that could be slow or lose their quorum.
-  const { snapshot, startFailure } = sources.traits();
-  if (snapshot !== undefined) return startFailure === undefined ? 'healthy' : 'unreachable';
-  const health = rulesOf(sampler).healthOf(sampler.connection, current.members, current.leader, {
-    isServed: sampler.isServed(),
-    noLeaderForMs: state.isPolled ? nowMs - (state.outage.sinceMs ?? nowMs) : 0,
-    isLeaderUnknown: isLeaderUnknown(sources, current),
-  });
-  const isFailing = health === 'noQuorum' || health === 'noDatabase' || health === 'unreachable';
-  // A member that has not been polled yet is not missing.
-  return isFailing && state.isPolled && !state.isComplete ? 'starting' : health;
-}
-
-function isLeaderUnknown(
+export function isLeaderUnknown(
   { sampler, state }: OverviewSources,
   { members, leader }: Observation,
 ): boolean {
@@ -114,7 +119,7 @@ function isLeaderUnknown(
   return state.history.leaderOf(members) !== null || !state.history.isLeaderMissing(members);
 }
 
-function rulesOf({ isOnDatabase }: MemberSampler): HealthRules {
+export function rulesOf({ isOnDatabase }: MemberSampler): ClusterRules {
   return isOnDatabase ? databaseRules : raftRules;
 }
 

@@ -38,15 +38,15 @@ it('tells nodes on a database by their missing peer URLs', () => {
   expect(areOnDatabase([{ ...member, memberId: null, peerUrl: null }])).toBe(false);
 });
 
-describe('health', () => {
+describe('availability', () => {
   it.each([
-    ['healthy', ['serving', 'serving'], true, 0],
-    ['healthy', ['serving'], true, 0],
-    ['healthy', ['refuses', 'refuses'], true, 0],
+    ['served', ['serving', 'serving'], true, 0],
+    ['served', ['serving'], true, 0],
+    ['served', ['refuses', 'refuses'], true, 0],
     // A failed node affects only its own clients, no matter how many nodes fail.
-    ['degraded', ['serving', 'silent', 'silent'], true, 0],
-    ['degraded', ['serving', 'waiting'], true, 0],
-    ['degraded', ['serving', 'serving'], false, 1_000],
+    ['served', ['serving', 'silent', 'silent'], true, 0],
+    ['served', ['serving', 'waiting'], true, 0],
+    ['interrupted', ['serving', 'serving'], false, 1_000],
     ['noDatabase', ['serving', 'serving'], false, 6_000],
     ['noDatabase', ['waiting', 'silent'], false, 6_000],
     ['unreachable', ['silent', 'silent'], false, 100],
@@ -54,18 +54,25 @@ describe('health', () => {
     const facts = nodes(...sketches);
     const database = isServed ? findDatabase(facts) : null;
     const service = { isServed, noLeaderForMs: ms };
-    expect(databaseRules.healthOf({ kind: 'remote', engine: null }, facts, database, service)).toBe(
-      health,
-    );
+    expect(
+      databaseRules.availabilityOf({ kind: 'remote', engine: null }, facts, database, service),
+    ).toBe(health);
   });
 });
 
 it('needs one node, and gives nobody a role of Raft', () => {
   const facts = nodes('serving', 'waiting', 'silent');
-  expect(databaseRules.votersOf(facts, DATABASE)).toEqual({
-    ...{ voters: 3, quorum: 1, up: 1, unseen: 0, spare: 0 },
+  const views = facts.map((one, i) => {
+    const assessment = { isWorking: i === 0, cutFrom: [], quotaBytes: null };
+    return toNodeView(one, databaseRules.roleOf(one, DATABASE), assessment);
   });
-  const views = facts.map((one) => toNodeView(one, databaseRules.roleOf(one, DATABASE)));
+  expect(databaseRules.quorumOf(views)).toEqual({
+    voters: 3,
+    quorum: 1,
+    up: 1,
+    unseen: 0,
+    spare: 0,
+  });
   expect(views.map(({ role }) => role)).toEqual(['serving', 'waiting', 'down']);
   // An idle node does not follow the others' writes, so it must not appear to lag.
   expect(views[0]).toMatchObject({ commitIndex: null, appliedIndex: null });

@@ -1,16 +1,15 @@
 /**
- * Health rules for nodes on a SQL database. They elect no leader: each serves for as long as it reaches the database.
+ * The rules for nodes on a SQL database. They elect no leader: each serves for as long as it reaches the database.
  */
 
 import { can } from '../../contract/clusters/capabilities.ts';
 import type { MemberAddress } from './member-list.ts';
 import {
+  type ClusterRules,
   ELECTION_GRACE_MS,
-  type HealthRules,
   isAlive,
   type Leadership,
   type MemberFacts,
-  warningsOf,
 } from './overview-model.ts';
 
 /** Takes the place of the leader while the database is reachable. It is never displayed as a leader. */
@@ -32,7 +31,7 @@ export function findDatabase(members: readonly MemberFacts[]): Leadership | null
   return members.some(hasDatabase) ? DATABASE : null;
 }
 
-export const databaseRules: HealthRules = {
+export const databaseRules: ClusterRules = {
   roleOf(member, database) {
     if (member.status !== null) {
       return database !== null && hasDatabase(member) ? 'serving' : 'waiting';
@@ -41,13 +40,13 @@ export const databaseRules: HealthRules = {
   },
 
   /** One serving node is enough. */
-  votersOf(members, database) {
-    const up = database === null ? 0 : members.filter(hasDatabase).length;
-    const unseen = members.filter(({ reach }) => reach === 'unseen' || reach === 'refuses').length;
+  quorumOf(members) {
+    const up = members.filter(({ isWorking }) => isWorking).length;
+    const unseen = members.filter(({ isWorking }) => isWorking === null).length;
     return { voters: members.length, quorum: 1, up, unseen, spare: up + unseen - 1 };
   },
 
-  healthOf(connection, members, database, { isServed, noLeaderForMs }) {
+  availabilityOf(connection, members, database, { isServed, noLeaderForMs }) {
     const hasProcesses = can(connection, 'processes');
     const own = members.flatMap(({ process }) => process ?? []);
     if (hasProcesses && own.every(({ pid }) => pid === null)) {
@@ -56,17 +55,11 @@ export const databaseRules: HealthRules = {
     if (members.some(({ reach, error }) => reach === 'refuses' && error !== null)) {
       return 'unreachable';
     }
-    if (database !== null || isServed) {
-      const allServe = members.every(
-        (member) => member.reach !== 'silent' && (member.status === null || hasDatabase(member)),
-      );
-      const hasAlarm = members.some(({ status }) => warningsOf(status).length > 0);
-      return allServe && !hasAlarm ? 'healthy' : 'degraded';
-    }
+    if (database !== null || isServed) return 'served';
     const isNew = noLeaderForMs < ELECTION_GRACE_MS;
     if (members.every(({ reach }) => reach === 'silent' || reach === 'unseen')) {
       return hasProcesses && isNew ? 'starting' : 'unreachable';
     }
-    return isNew ? 'degraded' : 'noDatabase';
+    return isNew ? 'interrupted' : 'noDatabase';
   },
 };

@@ -6,7 +6,7 @@ import {
   isAlive,
   type Leadership,
   type MemberFacts,
-  votersOf,
+  quorumSize,
 } from './overview-model.ts';
 import { MAX_POLL_GAP_MS, type Moment, StatusTimes } from './status-times.ts';
 
@@ -202,8 +202,8 @@ export class LeaderHistory {
       const isLeaderless = hasNoLeader(member) || (tenure?.hasExited && names(member, tenure));
       return isLeaderless ? (this.#times.requestedAtMs(member) ?? []) : [];
     });
-    const { voters, quorum } = votersOf(members);
-    return times.sort((a, b) => b - a)[voters - quorum] ?? null;
+    const voters = members.filter(({ isLearner }) => !isLearner).length;
+    return times.sort((a, b) => b - a)[voters - quorumSize(members)] ?? null;
   }
 
   #extendVacancy(seenAtMs: number, processChangedAtMs: number | null): void {

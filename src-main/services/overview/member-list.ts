@@ -23,6 +23,8 @@ export interface MemberAddress {
   urls: string[];
   peerUrl: string | null;
   isLearner: boolean;
+  /** The member was added, but has never joined. */
+  isUnstarted?: boolean;
   process: NodeSnapshot | null;
 }
 
@@ -190,6 +192,7 @@ function toAddresses(
       .map(({ url }) => url),
     peerUrl: member.peerURLs[0] ?? null,
     isLearner: member.isLearner,
+    isUnstarted: member.name === '',
     process: null,
   }));
   return byName(addresses);

@@ -26,22 +26,24 @@ export class MemberSampler implements Disposable {
   readonly probe: ServiceProbe;
   readonly #options: SamplerOptions;
   /** A separate connection, so that polls do not queue behind large values. */
-  readonly #toCluster: EtcdConnection;
+  readonly toCluster: EtcdConnection;
   /** Also includes the members' advertised addresses, at which another server may respond. */
-  readonly #toMembers: EtcdConnection;
+  readonly toMembers: EtcdConnection;
   readonly #statuses: MemberStatuses;
   /** The names of the members that this app is defragmenting. */
   readonly #defragmenting = new Set<string>();
+  /** The member list has been requested since the last reconnect, even if that failed. */
+  #wasListed = false;
   #disposed = false;
 
   constructor(connection: ConnectionType, options: SamplerOptions) {
     this.connection = connection;
     this.#options = options;
     const { access, clock } = options;
-    this.#toCluster = new EtcdConnection(options.endpoints(), { access });
-    this.#toMembers = new EtcdConnection(options.endpoints(), { access });
-    this.#statuses = new MemberStatuses(this.#toMembers, () => this.#trustedAddresses(), clock);
-    this.probe = new ServiceProbe(this.#toCluster, options.wallClockMs);
+    this.toCluster = new EtcdConnection(options.endpoints(), { access });
+    this.toMembers = new EtcdConnection(options.endpoints(), { access });
+    this.#statuses = new MemberStatuses(this.toMembers, () => this.#trustedAddresses(), clock);
+    this.probe = new ServiceProbe(this.toCluster, options.wallClockMs);
   }
 
   get hasProcesses(): boolean {
@@ -68,6 +70,11 @@ export class MemberSampler implements Disposable {
     return (!this.isProbed || this.probe.hasCompleted) && this.#statuses.isFresh();
   }
 
+  /** The members are known, and those that respond promptly have responded. */
+  get isSurveyed(): boolean {
+    return this.hasProcesses || (this.#wasListed && !this.#statuses.isDiscovering());
+  }
+
   /** Returns whether the read probe succeeds; null if that is unknown or the cluster is not probed. */
   isServed(): boolean | null {
     return this.isProbed ? this.probe.isServed(this.#options.wallClockMs()) : null;
@@ -85,7 +92,13 @@ export class MemberSampler implements Disposable {
       const { name, peerUrl, isLearner, process } = address;
       const { url, ...response } = this.#statuses.of(address);
       const facts = {
-        ...{ name, peerUrl, isLearner, process, clientUrl: url },
+        name,
+        peerUrl,
+        isLearner,
+        isUnstarted: address.isUnstarted === true,
+        advertisedUrls: address.urls,
+        process,
+        clientUrl: url,
         ...response,
         memberId: response.memberId ?? address.listedId ?? null,
         isDefragmenting: this.#defragmenting.has(name),
@@ -107,6 +120,14 @@ export class MemberSampler implements Disposable {
     if (this.isProbed) void this.probe.run().then(() => onResponse(false));
   }
 
+  /** Reloads the member list, and resolves when every member has responded or failed since. */
+  async survey(): Promise<void> {
+    await this.refreshMembers();
+    if (this.#disposed) return;
+    this.pollAll(() => {});
+    await this.#statuses.settled();
+  }
+
   /** Polls one member and returns whether its status changed. */
   pollOne(url: string): Promise<boolean> {
     return this.#statuses.pollAt(url);
@@ -117,18 +138,19 @@ export class MemberSampler implements Disposable {
     const { members, endpoints } = this.#options;
     await members.refresh();
     if (this.#disposed) return false;
+    this.#wasListed = true;
     const all = [...new Set([...endpoints(), ...members.current().flatMap(({ urls }) => urls)])];
-    const hasChanged = this.#toMembers.endpoints.join() !== all.join();
+    const hasChanged = this.toMembers.endpoints.join() !== all.join();
     // The endpoints of a local cluster change when nodes are added or removed.
-    this.#toCluster.setEndpoints(endpoints());
-    this.#toMembers.setEndpoints(all);
+    this.toCluster.setEndpoints(endpoints());
+    this.toMembers.setEndpoints(all);
     return hasChanged;
   }
 
   /** Reads the exact times of an election from its winner; null for etcd, or without permission. */
   async readElection({ name, term }: Leadership): Promise<Election | null> {
     try {
-      const { events } = await this.#toMembers.inspectRaft(this.urlOf(name) ?? '', 0);
+      const { events } = await this.toMembers.inspectRaft(this.urlOf(name) ?? '', 0);
       return electionIn(events, term);
     } catch {
       return null;
@@ -153,17 +175,18 @@ export class MemberSampler implements Disposable {
   }
 
   reconnect(): void {
+    this.#wasListed = false;
     this.#statuses.clear();
     this.probe.reset();
     this.#options.members.reset();
-    this.#toCluster.reconnect(this.#options.endpoints());
-    this.#toMembers.reconnect(this.#options.endpoints());
+    this.toCluster.reconnect(this.#options.endpoints());
+    this.toMembers.reconnect(this.#options.endpoints());
   }
 
   dispose(): void {
     this.#disposed = true;
-    this.#toCluster.dispose();
-    this.#toMembers.dispose();
+    this.toCluster.dispose();
+    this.toMembers.dispose();
   }
 
   /** Returns the listed members or, without a member list, those that respond. */

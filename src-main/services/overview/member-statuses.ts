@@ -9,11 +9,14 @@ import type { MemberReach } from '../../contract/overview/overview.ts';
 import type { StatusResponse } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { type RemoteError, toRemoteError } from '../../remote/errors.ts';
+import { AdaptiveTimeout } from './adaptive-timeout.ts';
 import type { MemberAddress } from './member-list.ts';
 
 const TIMEOUT_MS = 1_000;
 /** The first request includes connection setup, possibly while many other clusters connect too. */
 const FIRST_TIMEOUT_MS = 3_000;
+/** An advertised address that has not responded within this time is probably not routable. */
+const DISCOVERY_MS = 1_000;
 /** At an address that alternates between members, each member counts as present for this long. */
 const SHARED_MS = 10_000;
 /** The retry interval for an advertised address at which the member has never responded. */
@@ -29,7 +32,9 @@ interface StatusSample {
 }
 
 interface AddressState {
-  inFlight: boolean;
+  /** The request in flight; null if there is none. */
+  inFlight: Promise<unknown> | null;
+  timeout: AdaptiveTimeout;
   /** The generation in which the last request was sent. */
   age: number;
   requestedAtMs: number;
@@ -94,6 +99,18 @@ export class MemberStatuses {
   /** Returns whether every known address has responded or failed since polling started. */
   isFresh(): boolean {
     return this.#given().every((url) => this.#addresses.get(url)?.age === this.#age);
+  }
+
+  /** Returns whether the first request to some address has just been sent. */
+  isDiscovering(): boolean {
+    return [...this.#addresses.values()].some(
+      ({ age, requestedAtMs }) => age < 0 && this.#clock.nowMs() - requestedAtMs < DISCOVERY_MS,
+    );
+  }
+
+  /** Resolves when the requests that are now in flight have completed or failed. */
+  async settled(): Promise<void> {
+    await Promise.all([...this.#addresses.values()].map(({ inFlight }) => inFlight));
   }
 
   /**
@@ -196,24 +213,31 @@ export class MemberStatuses {
   async pollAt(url: string): Promise<boolean> {
     const entry = this.#addresses.get(url) ?? newAddressState();
     this.#addresses.set(url, entry);
-    if (entry.inFlight) return true;
+    if (entry.inFlight !== null) return true;
     const before = lastOf(entry);
+    entry.inFlight = this.#request(url, entry).finally(() => {
+      entry.inFlight = null;
+    });
+    await entry.inFlight;
+    return !isDeepStrictEqual(lastOf(entry), before);
+  }
+
+  async #request(url: string, entry: AddressState): Promise<void> {
     const age = this.#age;
-    entry.inFlight = true;
     entry.requestedAtMs = this.#clock.nowMs();
     try {
-      const timeoutMs = entry.lastId === null ? FIRST_TIMEOUT_MS : TIMEOUT_MS;
+      const timeoutMs = entry.lastId === null ? FIRST_TIMEOUT_MS : entry.timeout.ms;
       const status = await this.#etcd.status(url, { timeoutMs });
       const atMs = this.#clock.nowMs();
+      if (entry.lastId !== null) entry.timeout.observe(atMs - entry.requestedAtMs);
       entry.lastId = idToHex(status.header?.memberId ?? 0n);
       entry.samples.set(entry.lastId, { status, latencyMs: atMs - entry.requestedAtMs, atMs });
       entry.failure = null;
     } catch (error) {
       entry.failure = toRemoteError(error, { endpoint: url, method: 'Status' });
+      if (entry.failure.code === 'Timeout') entry.timeout.observe(TIMEOUT_MS);
     }
-    entry.inFlight = false;
     entry.age = age;
-    return !isDeepStrictEqual(lastOf(entry), before);
   }
 }
 
@@ -226,9 +250,13 @@ function lastOf({
 }
 
 function newAddressState(): AddressState {
-  const never = Number.NEGATIVE_INFINITY;
   return {
-    ...{ inFlight: false, age: -1, requestedAtMs: never, samples: new Map(), lastId: null },
+    inFlight: null,
+    timeout: new AdaptiveTimeout(TIMEOUT_MS, FIRST_TIMEOUT_MS),
+    age: -1,
+    requestedAtMs: Number.NEGATIVE_INFINITY,
+    samples: new Map(),
+    lastId: null,
     failure: null,
   };
 }

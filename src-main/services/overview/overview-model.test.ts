@@ -5,12 +5,13 @@ import { StatusResponse } from '../../proto/etcd/rpc.ts';
 import type { NodeSnapshot } from '../../supervisor/node-state.ts';
 import { changesOf, type Observation } from './overview-events.ts';
 import {
+  alarmsIn,
+  availabilityOf,
   findLeader,
-  healthOf,
+  follows,
   type MemberFacts,
   roleOf,
   toNodeView,
-  votersOf,
   warningsOf,
 } from './overview-model.ts';
 
@@ -61,6 +62,8 @@ function member(i: number, sketch: Sketch): MemberFacts {
     process: { ...(process as NodeSnapshot), ...sketch.process },
   };
 }
+
+const UNASSESSED = { isWorking: null, cutFrom: [], quotaBytes: null };
 
 const cluster = (...sketches: Sketch[]) => sketches.map((sketch, i) => member(i + 1, sketch));
 
@@ -124,24 +127,24 @@ describe('roleOf', () => {
   });
 });
 
-describe('healthOf', () => {
+describe('availabilityOf', () => {
   const LOCAL: ConnectionType = { kind: 'local', engine: 'bundled' };
   const REMOTE: ConnectionType = { kind: 'remote', engine: null };
   const health = (members: MemberFacts[], noLeaderForMs = 0, connection: ConnectionType = LOCAL) =>
-    healthOf(connection, members, findLeader(members), { isServed: null, noLeaderForMs });
+    availabilityOf(connection, members, findLeader(members), { isServed: null, noLeaderForMs });
   const up = { leader: 1n };
 
   it.each([
-    ['healthy', [up, up, up], 0],
-    ['degraded', [up, up, { down: true }], 0],
-    ['degraded', [up, up, { ...up, errors: ['memberID:1 alarm:NOSPACE '] }], 0],
+    ['served', [up, up, up], 0],
+    ['served', [up, up, { down: true }], 0],
+    ['served', [up, up, { ...up, errors: ['memberID:1 alarm:NOSPACE '] }], 0],
     ['stopped', [{ down: true }, { down: true }, { down: true }], 0],
     ['noQuorum', [{ down: true, process: { state: 'crashed' } }, { down: true }], 0],
     ['starting', [{}, {}, {}], 100],
     ['starting', [{ leader: 0n }, { process: { state: 'starting' } }, {}], 100],
-    ['degraded', [{ leader: 0n }, { leader: 0n }, { process: { state: 'starting' } }], 100],
+    ['interrupted', [{ leader: 0n }, { leader: 0n }, { process: { state: 'starting' } }], 100],
     ['noQuorum', [{ leader: 0n }, { down: true }, { down: true }], 100],
-    ['degraded', [{ leader: 0n }, { leader: 0n }, { down: true }], 100],
+    ['interrupted', [{ leader: 0n }, { leader: 0n }, { down: true }], 100],
     ['noQuorum', [{ leader: 0n }, { leader: 0n }, { down: true }], 6_000],
   ] as [string, Sketch[], number][])('%s (case %#)', (expected, sketches, noLeaderForMs) => {
     expect(health(cluster(...sketches), noLeaderForMs)).toBe(expected);
@@ -151,7 +154,7 @@ describe('healthOf', () => {
     const refused = { reach: 'refuses' as const, process: null, error: 'wrong password' };
     const members = cluster({}, {}).map((m) => ({ ...m, ...refused }));
     const service = { isServed: true, noLeaderForMs: 0 };
-    expect(healthOf(REMOTE, members, null, service)).toBe('unreachable');
+    expect(availabilityOf(REMOTE, members, null, service)).toBe('unreachable');
   });
 
   it('is out of reach where only a learner answers, which takes no reads', () => {
@@ -159,7 +162,7 @@ describe('healthOf', () => {
     const status = { ...StatusResponse.create(), leader: 2n, isLearner: true };
     const members = [{ ...(member as MemberFacts), status }];
     const service = { isServed: null, noLeaderForMs: 0 };
-    expect(healthOf(REMOTE, members, findLeader(members), service)).toBe('unreachable');
+    expect(availabilityOf(REMOTE, members, findLeader(members), service)).toBe('unreachable');
   });
 
   it('is unreachable where no remote member answers', () => {
@@ -169,12 +172,12 @@ describe('healthOf', () => {
 
   it.each([
     // A member that the app cannot reach is not necessarily down.
-    ['healthy', [up, { reach: 'unseen' }, { reach: 'unseen' }], true, 0],
-    ['healthy', [{ reach: 'refuses' }, { reach: 'refuses' }], true, 0],
-    ['healthy', [{ reach: 'unseen' }], true, 0],
-    ['degraded', [up, up, { reach: 'silent' }], true, 0],
+    ['served', [up, { reach: 'unseen' }, { reach: 'unseen' }], true, 0],
+    ['served', [{ reach: 'refuses' }, { reach: 'refuses' }], true, 0],
+    ['served', [{ reach: 'unseen' }], true, 0],
+    ['served', [up, up, { reach: 'silent' }], true, 0],
     // The leader that the members still report may be gone.
-    ['degraded', [up, { reach: 'unseen' }, { reach: 'unseen' }], false, 100],
+    ['interrupted', [up, { reach: 'unseen' }, { reach: 'unseen' }], false, 100],
     ['noQuorum', [up, { reach: 'unseen' }, { reach: 'unseen' }], false, 6_000],
     ['unreachable', [{ reach: 'silent' }, { reach: 'unseen' }], false, 6_000],
   ] as [string, Sketch[], boolean, number][])(
@@ -182,31 +185,35 @@ describe('healthOf', () => {
     (expected, sketches, isServed, noLeaderForMs) => {
       const members = cluster(...sketches).map((m) => ({ ...m, process: null }));
       const leader = isServed ? findLeader(members) : null;
-      expect(healthOf(REMOTE, members, leader, { isServed, noLeaderForMs })).toBe(expected);
+      expect(availabilityOf(REMOTE, members, leader, { isServed, noLeaderForMs })).toBe(expected);
     },
   );
 });
 
 describe('details', () => {
-  it('counts the quorum of the voters', () => {
-    const members = cluster({}, {}, {}, {}, {}).map((m, i) => ({ ...m, isLearner: i === 4 }));
-    expect(votersOf(members)).toMatchObject({ voters: 4, quorum: 3 });
-    expect(votersOf(cluster({}))).toMatchObject({ voters: 1, quorum: 1 });
-  });
-
-  it('counts on nobody who follows no leader, and promises nothing of whom it cannot see', () => {
-    const spares = (...sketches: Sketch[]) => {
+  it('does not count a member without a leader, or with an outdated one, as following', () => {
+    const following = (...sketches: Sketch[]) => {
       const members = cluster(...sketches);
-      return votersOf(members, findLeader(members));
+      return members.map((one) => follows(one, findLeader(members)));
     };
     const up = { leader: 1n };
-    expect(spares(up, up, up)).toMatchObject({ up: 3, unseen: 0, spare: 1 });
+    expect(following(up, up, up)).toEqual([true, true, true]);
     // A partitioned member responds to the app, but has no contact with its peers.
-    expect(spares(up, up, { leader: 0n, term: 9 })).toMatchObject({ up: 2, spare: 0 });
+    expect(following(up, up, { leader: 0n, term: 9 })).toEqual([true, true, false]);
     // A deposed leader that has not noticed yet.
     const next = { leader: 2n, term: 2 };
-    expect(spares(up, next, next)).toMatchObject({ up: 2, spare: 0 });
-    expect(spares(up, { reach: 'unseen' }, { reach: 'unseen' })).toMatchObject({ unseen: 2 });
+    expect(following(up, next, next)).toEqual([false, true, true]);
+  });
+
+  it('parses the alarms of every etcd version', () => {
+    const alarms = [
+      { memberId: '7b', type: 'NOSPACE' },
+      { memberId: '0', type: 'CORRUPT' },
+    ];
+    const errors = ['memberID:123 alarm:NOSPACE ', 'alarm:CORRUPT ', 'etcdserver: no leader'];
+    expect(alarmsIn(errors)).toEqual(alarms);
+    // etcd 3.7 randomly prints one or two spaces.
+    expect(alarmsIn(['memberID:123  alarm:NOSPACE', 'alarm:CORRUPT'])).toEqual(alarms);
   });
 
   it('finds a leader that cannot be seen by those who follow it', () => {
@@ -223,7 +230,7 @@ describe('details', () => {
   it('shows an alarm at the member that has it', () => {
     const errors = ['memberID:2 alarm:NOSPACE '];
     const members = cluster({ leader: 1n, errors }, { leader: 1n, errors });
-    expect(members.map((member) => toNodeView(member, 'follower').warnings)).toEqual([
+    expect(members.map((member) => toNodeView(member, 'follower', UNASSESSED).warnings)).toEqual([
       [],
       ['NOSPACE'],
     ]);
@@ -238,7 +245,7 @@ describe('details', () => {
       reason: 'disk full',
     } as const;
     const [paused] = cluster({ process: { paused: true, lastExit } });
-    const view = toNodeView(paused as MemberFacts, 'unknown').process;
+    const view = toNodeView(paused as MemberFacts, 'unknown', UNASSESSED).process;
     expect(view).toMatchObject({ state: 'paused', lastExit: 'exited with code 1: disk full' });
   });
 });

@@ -1,8 +1,8 @@
-/** Pure functions that derive the leader, roles and health from the members' Status responses. */
+/** Pure functions that derive the leader, the roles and the cluster's availability from the members' Status responses. */
 import { idToHex } from '../../base/bytes.ts';
 import { type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
-import type { ClusterHealth, ClusterSummary } from '../../contract/clusters/summary.ts';
-import { type Quorum, quorumOf } from '../../contract/members/quorum.ts';
+import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import { type Quorum, quorumOf, type Voter } from '../../contract/members/quorum.ts';
 import type {
   MemberReach,
   NodeProcessState,
@@ -11,6 +11,8 @@ import type {
 } from '../../contract/overview/overview.ts';
 import type { StatusResponse } from '../../proto/etcd/rpc.ts';
 import { describeExit, type NodeSnapshot } from '../../supervisor/node-state.ts';
+import type { MemberAssessment } from '../diagnosis/rules/diagnose.ts';
+import type { Alarm, Availability } from '../diagnosis/rules/observations.ts';
 
 /** The state of one member at one moment. */
 export interface MemberFacts {
@@ -21,6 +23,9 @@ export interface MemberFacts {
   clientUrl: string;
   peerUrl: string | null;
   isLearner: boolean;
+  /** The member was added, but has never joined. */
+  isUnstarted?: boolean;
+  advertisedUrls?: string[];
   /** The last response; null if the last request failed. */
   status: StatusResponse | null;
   latencyMs: number | null;
@@ -66,7 +71,7 @@ export function findLeader(members: readonly MemberFacts[]): Leadership | null {
     const known = followers.get(leader) ?? { count: 0, term: 0 };
     followers.set(leader, { count: known.count + 1, term: Math.max(known.term, term) });
   }
-  const { quorum } = votersOf(members);
+  const quorum = quorumSize(members);
   const unseen = members.filter((m) => !m.isLearner && m.reach === 'unseen').length;
   for (const [leader, { count, term }] of followers) {
     if (found !== null && term <= found.term) continue;
@@ -86,18 +91,8 @@ function isNameless({ process, memberId }: MemberFacts): boolean {
   return process !== null && process.pid !== null && memberId === null;
 }
 
-/** Counts the voters that contribute to the quorum: the leader and its followers. */
-export function votersOf(
-  members: readonly MemberFacts[],
-  leader: Leadership | null = null,
-): Quorum {
-  return quorumOf(
-    members.map((member) => ({
-      isLearner: member.isLearner,
-      isUp: follows(member, leader),
-      isUnseen: member.reach === 'unseen' || member.reach === 'refuses',
-    })),
-  );
+export function quorumSize(members: readonly MemberFacts[]): number {
+  return Math.floor(members.filter(({ isLearner }) => !isLearner).length / 2) + 1;
 }
 
 /** A member that responds but has no leader, or an outdated one, does not count towards the quorum. */
@@ -131,7 +126,20 @@ export function warningsOf(status: StatusResponse | null): string[] {
   return [...warnings];
 }
 
-/** The cluster-wide inputs to the health check. */
+/**
+ * Parses the alarms in the errors of Status. The Alarm RPC is avoided because it goes through etcd's log, after which a
+ * member of 3.5.0 to 3.5.4 may fail to restart.
+ */
+export function alarmsIn(errors: readonly string[]): Alarm[] {
+  return errors.flatMap((error) => {
+    const type = /alarm:\s*(NOSPACE|CORRUPT)\b/.exec(error)?.[1] as Alarm['type'] | undefined;
+    // The ID may be missing, because etcd does not always know which member's data is corrupt.
+    const memberId = idToHex(BigInt(/memberID:\s*(\d+)/.exec(error)?.[1] ?? 0));
+    return type === undefined ? [] : [{ type, memberId }];
+  });
+}
+
+/** The cluster-wide inputs to the availability. */
 export interface Service {
   /** Whether a linearizable read succeeded; null if unknown. */
   isServed: boolean | null;
@@ -150,15 +158,13 @@ export function ownWarnings({ status, memberId }: MemberFacts): string[] {
   return warningsOf({ ...status, errors });
 }
 
-export function healthOf(
+/** Returns whether the cluster serves this app. The diagnosis decides whether it is healthy. */
+export function availabilityOf(
   connection: ConnectionType,
   members: readonly MemberFacts[],
   leader: Leadership | null,
   service: Service,
-): ClusterHealth {
-  const allRespond = members.every(({ reach }) => reach !== 'silent');
-  const hasAlarm = members.some((member) => warningsOf(member.status).length > 0);
-  const whenServed = allRespond && !hasAlarm ? 'healthy' : 'degraded';
+): Availability {
   const isElecting = service.noLeaderForMs < ELECTION_GRACE_MS;
   if (members.some(({ reach, error }) => reach === 'refuses' && error !== null)) {
     return 'unreachable';
@@ -169,11 +175,11 @@ export function healthOf(
     const isOnlyLearner =
       responding.length > 0 && responding.every(({ status }) => status?.isLearner);
     if (isOnlyLearner && !service.isServed) return 'unreachable';
-    if (service.isServed) return whenServed;
+    if (service.isServed) return 'served';
     if (members.every(({ reach }) => reach === 'silent' || reach === 'unseen'))
       return 'unreachable';
-    if (leader !== null && service.isServed === null) return whenServed;
-    return isElecting ? 'degraded' : 'noQuorum';
+    if (leader !== null && service.isServed === null) return 'served';
+    return isElecting ? 'interrupted' : 'noQuorum';
   }
   const alive = members.filter((m) => m.process?.pid != null);
   if (alive.length === 0) {
@@ -181,8 +187,8 @@ export function healthOf(
     const isStopped = members.every(({ process }) => (process?.state ?? 'stopped') === 'stopped');
     return isStopped ? 'stopped' : 'noQuorum';
   }
-  if (leader !== null) return whenServed;
-  const { quorum } = votersOf(members);
+  if (leader !== null) return 'served';
+  const quorum = quorumSize(members);
   // One restarting node does not make the whole cluster "starting".
   const responding = members.filter(
     ({ isLearner, status }) => !isLearner && status !== null,
@@ -190,35 +196,39 @@ export function healthOf(
   const starting = responding < quorum && members.some((m) => m.process?.state === 'starting');
   if (starting || members.every(({ status }) => status === null)) {
     if (!isElecting) return 'noQuorum';
-    return service.isLeaderUnknown && !starting ? 'degraded' : 'starting';
+    return service.isLeaderUnknown && !starting ? 'interrupted' : 'starting';
   }
-  return canElect(members) && isElecting ? 'degraded' : 'noQuorum';
+  return canElect(members) && isElecting ? 'interrupted' : 'noQuorum';
 }
 
 /** Returns whether enough voters of a local cluster are running to elect a leader. */
 export function canElect(members: readonly MemberFacts[]): boolean {
-  const { quorum } = votersOf(members);
+  const quorum = quorumSize(members);
   return members.filter((m) => !m.isLearner && isAlive(m)).length >= quorum;
 }
 
 /** After this long without a leader, the cluster is considered to have lost its quorum. */
 export const ELECTION_GRACE_MS = 5_000;
 
-/** Derives roles, quorum and health. Raft clusters and nodes on a database have different rules. */
-export interface HealthRules {
+/** Derives roles, quorum and availability. Raft clusters and nodes on a database have different rules. */
+export interface ClusterRules {
   roleOf(member: MemberFacts, leader: Leadership | null): NodeRole;
-  votersOf(members: readonly MemberFacts[], leader: Leadership | null): Quorum;
-  healthOf(
+  quorumOf(members: readonly Voter[]): Quorum;
+  availabilityOf(
     connection: ConnectionType,
     members: readonly MemberFacts[],
     leader: Leadership | null,
     service: Service,
-  ): ClusterHealth;
+  ): Availability;
 }
 
-export const raftRules: HealthRules = { roleOf, votersOf, healthOf };
+export const raftRules: ClusterRules = { roleOf, quorumOf, availabilityOf };
 
-export function toNodeView(member: MemberFacts, role: NodeRole): NodeView {
+export function toNodeView(
+  member: MemberFacts,
+  role: NodeRole,
+  assessment: MemberAssessment,
+): NodeView {
   const { status, process } = member;
   // Nodes on a database have no Raft log.
   const log = role === 'serving' || role === 'waiting' ? null : status;
@@ -227,6 +237,8 @@ export function toNodeView(member: MemberFacts, role: NodeRole): NodeView {
     memberId: member.memberId,
     role,
     reach: member.reach,
+    isLearner: member.isLearner,
+    ...assessment,
     clientUrl: member.clientUrl,
     peerUrl: member.peerUrl,
     term: status?.raftTerm ?? null,
@@ -264,7 +276,7 @@ export function lastCrashOf(members: readonly MemberFacts[]): Pick<ClusterSummar
   return lastCrash === undefined ? {} : { lastCrash };
 }
 
-function processState(process: NodeSnapshot): NodeProcessState {
+export function processState(process: NodeSnapshot): NodeProcessState {
   if (process.paused && process.state === 'running') return 'paused';
   return process.state === 'orphaned' ? 'running' : process.state;
 }

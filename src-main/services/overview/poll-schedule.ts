@@ -101,6 +101,7 @@ export class PollSchedule {
     this.#listedAtApplied = applied;
     void sampler.refreshMembers().then((hasChanged) => {
       if (hasChanged) this.#pollAll();
+      this.#options.onChange();
     });
   }
 

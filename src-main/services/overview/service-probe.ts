@@ -4,11 +4,12 @@
  */
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
+import { AdaptiveTimeout } from './adaptive-timeout.ts';
 
-/** Longer than an election, so that a read can wait for the new leader. */
-const TIMEOUT_MS = 3_000;
-/** A read that has been pending for this long counts as failed until it returns. */
-const SLOW_READ_MS = 1_500;
+/** A read that has been pending for this long counts as failed until it returns. Slow disks extend it to the maximum. */
+const SLOW_READ_MS = { min: 1_500, max: 4_000 } as const;
+/** The timeout is longer than an election, so that a read can wait for the new leader. */
+const TIMEOUT_FACTOR = 2;
 
 export class ServiceProbe {
   /** At least one read has completed or failed. */
@@ -20,6 +21,7 @@ export class ServiceProbe {
   /** The result of the last read; null if it was inconclusive. */
   #isServed: boolean | null = null;
   #startedAtMs: number | null = null;
+  readonly #slowRead = new AdaptiveTimeout(SLOW_READ_MS.min, SLOW_READ_MS.max);
 
   constructor(etcd: Pick<EtcdConnection, 'range'>, wallClockMs: () => number) {
     this.#etcd = etcd;
@@ -30,7 +32,7 @@ export class ServiceProbe {
   isServed(nowMs: number): boolean | null {
     if (!this.hasCompleted) return null;
     const waitsMs = this.#startedAtMs === null ? 0 : nowMs - this.#startedAtMs;
-    return waitsMs > SLOW_READ_MS ? false : this.#isServed;
+    return waitsMs > this.#slowRead.ms ? false : this.#isServed;
   }
 
   reset(): void {
@@ -43,12 +45,19 @@ export class ServiceProbe {
     this.#startedAtMs = this.#wallClockMs();
     try {
       const key = Buffer.from([0]);
-      await this.#etcd.range({ key, countOnly: true }, { timeoutMs: TIMEOUT_MS });
+      await this.#etcd.range(
+        { key, countOnly: true },
+        { timeoutMs: TIMEOUT_FACTOR * this.#slowRead.ms },
+      );
       this.#isServed = true;
     } catch (error) {
       this.#isServed = provesQuorum(error);
     } finally {
-      if (this.#isServed) this.servedAtMs = this.#wallClockMs();
+      if (this.#isServed) {
+        this.servedAtMs = this.#wallClockMs();
+        // The first read includes the connection set-up.
+        if (this.hasCompleted) this.#slowRead.observe(this.servedAtMs - this.#startedAtMs);
+      }
       this.#startedAtMs = null;
       this.hasCompleted = true;
     }

@@ -20,7 +20,7 @@ export async function readMetrics(endpoint: string, access: Access): Promise<Met
   }
 }
 
-/** One scrape. `value` sums a metric over all labels, and `by` splits it by one label. */
+/** One scrape. `value` sums a metric over all labels, and `by` sums it for each value of one label. */
 export class Metrics {
   readonly #sums = new Map<string, number>();
   readonly #labelled = new Map<string, { labels: string; value: number }[]>();
@@ -44,18 +44,23 @@ export class Metrics {
 
   by(name: string, label: string): Map<string, number> {
     const found = new Map<string, number>();
+    const pattern = new RegExp(`(?:^|,)${label}="([^"]*)"`);
     for (const { labels, value } of this.#labelled.get(name) ?? []) {
-      const key = new RegExp(`(?:^|,)${label}="([^"]*)"`).exec(labels)?.[1];
-      if (key !== undefined) found.set(key, value);
+      const key = pattern.exec(labels)?.[1];
+      if (key !== undefined) found.set(key, (found.get(key) ?? 0) + value);
     }
     return found;
   }
 }
 
-/** Sends a GET request to a member's client port. Rejects unless the status is 200. */
-export function readText(url: string, access: Access): Promise<string> {
+/** Sends a GET request to a member. Rejects unless the status is 200. */
+export function readText(
+  url: string,
+  access: Access,
+  signal: AbortSignal = AbortSignal.timeout(TIMEOUT_MS),
+): Promise<string> {
   return new Promise((resolve, reject) => {
-    const request = open(url, access, (response) => {
+    const request = open(url, access, signal, (response) => {
       if (response.statusCode !== HTTP_OK) {
         response.destroy(new Error(`HTTP ${response.statusCode}`));
       }
@@ -80,12 +85,13 @@ export function readText(url: string, access: Access): Promise<string> {
 function open(
   url: string,
   access: Access,
+  signal: AbortSignal,
   onResponse: (response: IncomingMessage) => void,
 ): ClientRequest {
   const endpoint = parseEndpoint(url);
   const gate = access.forwarderTo(endpoint);
   const options = {
-    signal: AbortSignal.timeout(TIMEOUT_MS),
+    signal,
     // Compression shrinks about 100 kB to 5 kB.
     headers: { 'accept-encoding': 'gzip' },
     ...(gate === null ? {} : { socketPath: gate.path(endpoint.address) }),

@@ -4,7 +4,9 @@ import type { ClusterOverview, NodeView } from '../../contract/overview/overview
 import { RollingRestart } from './rolling-restart.ts';
 
 /** Fakes three nodes that restart immediately or never. The leader transfers leadership when it stops. */
-function cluster(options: { down?: string; lost?: string; fails?: string; newest?: string } = {}) {
+function cluster(
+  options: Partial<Record<'down' | 'lost' | 'fails' | 'stalls' | 'newest', string>> = {},
+) {
   const names = ['n1', 'n2', 'n3'];
   const done: string[] = [];
   let leader = 'n1';
@@ -17,6 +19,8 @@ function cluster(options: { down?: string; lost?: string; fails?: string; newest
         name,
         process,
         reach: isUp ? 'answers' : 'silent',
+        isWorking: isUp,
+        cutFrom: [],
         error: null,
         version: isUp ? '3.5' : null,
         commitIndex: 9,
@@ -28,11 +32,15 @@ function cluster(options: { down?: string; lost?: string; fails?: string; newest
       const up = names.filter((name) => !gone.has(name)).length;
       const voting = { voters: 3, quorum: 2, up, unseen: 0, spare: up - 2 };
       // A non-voting member that was added outside the app and runs elsewhere.
-      const learner = { name: 'far', role: 'learner', reach: 'silent', process: null };
+      const learner = { name: 'far', isLearner: true, reach: 'silent', process: null };
       return { nodes: [...nodes(), learner], leader, voting } as ClusterOverview;
     },
     follow: () => ({ dispose() {} }),
     until: async () => monitor.overview(),
+    examine: async () => {
+      if (options.stalls !== undefined) gone.add(options.stalls);
+      return monitor.overview();
+    },
   };
   const supervisor = {
     outdated: () => names.filter((name) => !done.includes(name) && name !== options.newest),
@@ -70,7 +78,13 @@ it('leaves alone those that run with it already', async () => {
 it('does not start if a restart would lose the quorum', async () => {
   const { rolling, done } = cluster({ down: 'n2' });
   const prepare = async () => void done.push('prepared');
-  await expect(rolling.run(prepare)).rejects.toThrow('unreachable: n2');
+  await expect(rolling.run(prepare)).rejects.toThrow('not working: n2');
+  expect(done).toEqual([]);
+});
+
+it('does not start if only a fresh probe shows that a node has stalled', async () => {
+  const { rolling, done } = cluster({ stalls: 'n3' });
+  await expect(rolling.run(async () => {})).rejects.toThrow('not working: n3');
   expect(done).toEqual([]);
 });
 

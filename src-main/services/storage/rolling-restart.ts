@@ -49,11 +49,12 @@ export class RollingRestart implements Disposable {
     this.waiting = running.map(({ name }) => name);
     const interest = monitor.follow(() => {});
     try {
-      const overview = await monitor.until(hasSpare, SETTLES_WITHIN_MS);
+      await monitor.until(hasSpare, SETTLES_WITHIN_MS);
+      const overview = await monitor.examine({ depth: 'progress' });
       if (!hasSpare(overview)) {
         throw failure(
           'FailedPrecondition',
-          featuresMessage('restartLosesQuorum', { names: unreachableNames(overview) }),
+          featuresMessage('restartLosesQuorum', { names: failingNames(overview) }),
           featuresMessage('startMemberFirst'),
         );
       }
@@ -89,11 +90,12 @@ export class RollingRestart implements Disposable {
       const lag = (first?.commitIndex ?? 0) - (node?.appliedIndex ?? 0);
       const isBack = node !== undefined && first !== undefined && isServing(node) && lag < MAX_LAG;
       // Another node may have failed meanwhile, and the next restart would then lose the quorum.
-      if (isBack && hasSpare(overview)) return;
+      if (isBack && hasSpare(overview) && hasSpare(await monitor.examine({ depth: 'progress' })))
+        return;
       if (this.#disposed || clock.nowMs() > deadlineMs) {
         throw failure(
           'Timeout',
-          featuresMessage('nodeNotBack', { name: isBack ? unreachableNames(overview) : name }),
+          featuresMessage('nodeNotBack', { name: isBack ? failingNames(overview) : name }),
           featuresMessage('checkNodeLog'),
         );
       }
@@ -104,12 +106,14 @@ export class RollingRestart implements Disposable {
 
 /** A cluster of one or two voters never has a spare, so it is restarted anyway. */
 function hasSpare({ voting }: ClusterOverview): boolean {
-  return voting.voters <= 2 || voting.spare >= 1;
+  return voting.voters <= 2 || (voting.spare >= 1 && voting.up > voting.quorum);
 }
 
-function unreachableNames({ nodes }: ClusterOverview): Text {
-  const silent = nodes.filter(({ reach, role }) => reach === 'silent' && role !== 'learner');
-  return silent.map(({ name }) => name).join(', ') || featuresMessage('someMember');
+function failingNames({ nodes }: ClusterOverview): Text {
+  const failing = nodes.filter(
+    ({ isWorking, cutFrom, isLearner }) => !isLearner && (isWorking !== true || cutFrom.length > 0),
+  );
+  return failing.map(({ name }) => name).join(', ') || featuresMessage('someMember');
 }
 
 function isServing({ version, error, process }: NodeView): boolean {

@@ -119,7 +119,11 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
     const memberId = cluster.monitor.overview().nodes[0]?.memberId ?? '';
     const isTaken = () => !cluster.storage.work.isRunning('snapshot', memberId) || undefined;
     await until('the app has it', isTaken);
-    const { afterBytes } = await cluster.storage.defragment({ clusterId: 'far', node: 'm0' });
+    const { afterBytes } = await cluster.storage.defragment({
+      clusterId: 'far',
+      node: 'm0',
+      insist: false,
+    });
     expect(afterBytes).toBeGreaterThan(24 * MIB);
     await direct.put({ key: Buffer.from('after') });
     source.resume?.();
@@ -134,7 +138,8 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
     await look(await line.listen());
     const { ends } = open();
     await until('it stalls', () => line.isStalled || undefined);
-    const defragment = () => cluster.storage.defragment({ clusterId: 'far', node: 'm0' });
+    const defragment = () =>
+      cluster.storage.defragment({ clusterId: 'far', node: 'm0', insist: false });
     await expect(defragment()).rejects.toMatchObject({
       code: 'FailedPrecondition',
       message: expect.stringContaining('cannot defragment m0 while its snapshot is being saved'),

@@ -20,6 +20,7 @@ import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { CallContext } from '../session/dispatcher.ts';
 import { failure } from '../shared/errors.ts';
+import { groupIds, toComparison } from './comparison.ts';
 
 /** Counting at an old revision takes linear time in etcd. */
 const COUNT_TIMEOUT_MS = 20_000;
@@ -69,13 +70,13 @@ interface Head {
 
 /**
  * Compares Maintenance.HashKV of all members, at the newest revision that every non-empty member has. Hashes are
- * comparable only between members with the same compact revision.
+ * comparable only between members with the same compact revision. The diagnosis gets the result too.
  */
 export async function compareHashes(
   cluster: HashedCluster,
-  { signal }: CallContext,
+  { signal }: Pick<CallContext, 'signal'>,
+  nodes: readonly NodeView[] = cluster.monitor.overview().nodes,
 ): Promise<HashComparison> {
-  const { nodes } = cluster.monitor.overview();
   const heads = await Promise.all(nodes.map((node) => headOf(cluster, node, signal)));
   try {
     const revisions = heads.flatMap(({ status }) => status?.header?.revision ?? []);
@@ -96,7 +97,14 @@ export async function compareHashes(
       hashes.set(head, await hashOf(head, revision, never.has(head.node.memberId), signal));
     }
     const members = heads.flatMap((head) => hashes.get(head) ?? []);
-    return { revision, members, verdict: lacksAll(heads) ? 'differ' : hashVerdict(members) };
+    const groups = await groupsByRevision(heads, signal);
+    const result = {
+      revision,
+      members,
+      verdict: groups ? 'differ' : hashVerdict(members),
+    } as const;
+    await cluster.monitor.recordComparison(toComparison(result, nodes, groups, cluster.monitor));
+    return result;
   } finally {
     for (const { line } of heads) line.dispose();
   }
@@ -107,13 +115,28 @@ function isEmpty({ status }: Head): boolean {
 }
 
 /**
- * Returns whether a member is empty although it has applied as many entries as a non-empty one, so it is not just
- * lagging.
+ * Groups the members by revision if one is at a lower revision than another without lagging behind it, as after it has
+ * lost its newest keys. Their hashes at the lower revision are equal. Returns null if there is no such member.
  */
-function lacksAll(heads: readonly Head[]): boolean {
-  const applied = (head: Head) => head.status?.raftAppliedIndex ?? 0;
-  const full = heads.filter((head) => head.status !== null && !isEmpty(head));
-  return heads.some((head) => isEmpty(head) && full.some((one) => applied(head) >= applied(one)));
+async function groupsByRevision(
+  heads: readonly Head[],
+  signal: AbortSignal,
+): Promise<string[][] | null> {
+  // Status does not read the revision and the index together, so only a member that has not changed counts.
+  const again = await Promise.all(
+    heads.map(({ line, status }) => status && line.status(signal).catch(() => null)),
+  );
+  const steady = heads.flatMap(({ node, status }, i) => {
+    const [revision, applied] = [status?.header?.revision, status?.raftAppliedIndex];
+    const isSame =
+      again[i]?.header?.revision === revision && again[i]?.raftAppliedIndex === applied;
+    if (!isSame || revision === undefined || applied === undefined) return [];
+    return [{ id: node.memberId ?? '', revision, applied }];
+  });
+  const lacksKeys = steady.some((low) =>
+    steady.some((high) => low.revision < high.revision && low.applied >= high.applied),
+  );
+  return lacksKeys ? groupIds(steady, ({ revision }) => revision) : null;
 }
 
 /** Hashing blocks a member's writes, so members are hashed one at a time, the leader last. */

@@ -190,7 +190,7 @@ describe('a comparison of the members', () => {
       dispose() {},
     });
     return {
-      monitor: { overview: () => ({ nodes }) },
+      monitor: { overview: () => ({ nodes }), recordComparison: async () => {} },
       etcd: { openChannel },
     } as unknown as Cluster;
   };
@@ -198,6 +198,7 @@ describe('a comparison of the members', () => {
   it.each([
     ['all are empty', [1, 1, 1], [5, 5, 5], 1, 'equal'],
     ['some hold nothing of what they applied', [20_002, 1, 1], [9, 9, 9], 20_002, 'differ'],
+    ['one has lost its newest keys', [101, 101, 91], [9, 9, 9], 91, 'differ'],
     ['one has only begun to catch up', [20_002, 20_000, 1], [9, 9, 2], 20_000, 'equal'],
   ] as const)('is about what they hold now: %s', async (...given) => {
     const [, revisions, applied, revision, verdict] = given;
@@ -225,7 +226,10 @@ describe('a comparison of the members', () => {
       return { hash: 1, compactRevision: 2 };
     };
     const openChannel = (url: string) => ({ unary: unary.bind(null, url), dispose: () => {} });
-    const cluster = { monitor: { overview: () => ({ nodes }) }, etcd: { openChannel } };
+    const cluster = {
+      monitor: { overview: () => ({ nodes }), recordComparison: async () => {} },
+      etcd: { openChannel },
+    };
     const { signal } = new AbortController();
     const found = await compareHashes(cluster as unknown as Cluster, { signal });
     expect(asked).toEqual(['http://n2:1', 'http://n3:1', 'http://n1:1']);

@@ -13,23 +13,10 @@ import { EtcdConnection } from '../../remote/connection.ts';
 import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { RemoteMembers } from '../overview/member-list.ts';
-import { alarmsIn } from './alarms.ts';
 import { defragment } from './defragment.ts';
 import { StorageInspector } from './storage.ts';
 import { compareHashes } from './storage-checks.ts';
 import { unreachableReason } from './unreachable-reason.ts';
-
-it('reads alarms out of the words of any etcd', () => {
-  const nodes = [{ name: 'n1', memberId: idToHex(123n) }];
-  const words = ['memberID:123 alarm:NOSPACE ', 'alarm:CORRUPT ', 'etcdserver: no leader'];
-  const alarms = [
-    { memberId: idToHex(123n), name: 'n1', type: 'NOSPACE' },
-    { memberId: idToHex(0n), name: idToHex(0n), type: 'CORRUPT' },
-  ];
-  expect(alarmsIn(words, nodes)).toEqual(alarms);
-  // etcd 3.7 randomly prints one or two spaces.
-  expect(alarmsIn(['memberID:123  alarm:NOSPACE', 'alarm:CORRUPT'], nodes)).toEqual(alarms);
-});
 
 it('says why a member tells no size, and blames none that may be well', () => {
   const why = (change: object) => {

@@ -15,13 +15,13 @@ import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { CompactionProbe } from '../keys/compaction-probe.ts';
 import { MemberWork } from '../members/member-work.ts';
+import { checkOutage } from '../members/quorum-guard.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToId } from '../shared/ids.ts';
 import { Poller } from '../shared/poller.ts';
 import { type Metrics, readMetrics } from '../shared/prometheus-text.ts';
-import { alarmsIn } from './alarms.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { defragment } from './defragment.ts';
 import { InUseLag } from './in-use-lag.ts';
@@ -34,13 +34,10 @@ import type { ScanBounds } from './version-scan.ts';
 const POLL_MS = 2_000;
 /** Counting all keys takes linear time in etcd, so it gets at most this share of the time. */
 const COUNT_SHARE = 0.02;
-/** The polling interval for metrics, and for everything else while the members apply no entries. */
-const METRICS_EVERY_MS = 10_000;
+/** The polling interval while the members apply no entries. */
+const IDLE_POLL_MS = 10_000;
 const COUNT_TIMEOUT_MS = 3_000;
-const STATUS_TIMEOUT_MS = 2_000;
-/** How often the quota is read while no view shows it and there is no warning. It changes only with a restart. */
-const QUOTA_EVERY_MS = 60_000;
-/** A smaller database is far from any practical quota, so it causes no background requests. */
+/** A smaller database is far from any practical quota, so its growth is not extrapolated. */
 const MIN_WARNED_BYTES = 1024 * 1024;
 
 /** Monitors and maintains the sizes, quota, alarms and compaction of one cluster. */
@@ -61,15 +58,8 @@ export class StorageInspector implements Disposable {
   #inUseLag = new InUseLag();
   readonly usage: UsageInspector;
   readonly #observing: Disposable;
-  /** Null if the metrics are unavailable. */
-  #metrics: { quotaBytes: number | null; compactRevision: number | null } | null = null;
-  #metricsAtMs = Number.NEGATIVE_INFINITY;
   #keyCount: number | null = null;
   #nextCountAtMs = Number.NEGATIVE_INFINITY;
-  #alarms: StorageView['alarms'] = [];
-  /** From Status, which includes the quota since etcd 3.6. */
-  #reportedQuotaBytes: number | null = null;
-  #quotaReadAtMs = Number.NEGATIVE_INFINITY;
   #largestBytes = 0;
   #defragNeedsRoom = false;
   /** The time of the last round, and what the members had applied by then. */
@@ -125,10 +115,6 @@ export class StorageInspector implements Disposable {
     this.#probe = new CompactionProbe(this.#etcd);
     this.#inUseLag = new InUseLag();
     this.usage.forget();
-    this.#reportedQuotaBytes = null;
-    this.#quotaReadAtMs = Number.NEGATIVE_INFINITY;
-    this.#metrics = null;
-    this.#metricsAtMs = Number.NEGATIVE_INFINITY;
     this.#lastRead = null;
   }
 
@@ -163,7 +149,7 @@ export class StorageInspector implements Disposable {
   }
 
   defragment(input: CallParsed<'storage.defragment'>): Promise<CallOutput<'storage.defragment'>> {
-    return this.#sequencer.take(() => this.#defragment(input.node));
+    return this.#sequencer.take(() => this.#defragment(input));
   }
 
   setAutoCompaction({ setting }: CallParsed<'storage.setAutoCompaction'>): Promise<void> {
@@ -210,7 +196,12 @@ export class StorageInspector implements Disposable {
     this.#readSoon();
   }
 
-  async #defragment(node: string): Promise<CallOutput<'storage.defragment'>> {
+  async #defragment(
+    input: CallParsed<'storage.defragment'>,
+  ): Promise<CallOutput<'storage.defragment'>> {
+    const { node, insist } = input;
+    const guard = { monitor: this.#monitor, clock: this.#clock };
+    const unverified = insist ? [] : await checkOutage(guard, node);
     const { nodes } = this.#monitor.overview();
     const member = nodes.find(({ name }) => name === node);
     if (member === undefined)
@@ -222,7 +213,7 @@ export class StorageInspector implements Disposable {
       const detail = { ...(await defragment(this.#etcd, member, committed, this.#clock)) };
       const text = `${node} was defragmented`;
       this.#monitor.record({ node, kind: 'defragmented', text, detail });
-      return detail;
+      return unverified.length === 0 ? detail : { ...detail, unverified };
     } finally {
       work.dispose();
       silence.dispose();
@@ -237,28 +228,17 @@ export class StorageInspector implements Disposable {
     const hasShrunk = sizeBytes > 0 && sizeBytes < this.#largestBytes;
     this.#largestBytes = sizeBytes || this.#largestBytes;
     if (hasShrunk) this.#readSoon();
-    const hasQuota = can(cluster, 'maintenance') && !can(cluster, 'database');
-    if (!hasQuota || sizeBytes < MIN_WARNED_BYTES) {
-      this.#monitor.setQuotaWarning(null);
-      return;
-    }
-    const nowMs = this.#clock.nowMs();
-    const intervalMs = cluster.quotaWarning === undefined ? QUOTA_EVERY_MS : METRICS_EVERY_MS;
-    const isKnown = this.#poller.hasListeners || this.#supervisor?.definition.quotaBytes != null;
-    if (!isKnown && nowMs - this.#quotaReadAtMs >= intervalMs) {
-      this.#quotaReadAtMs = nowMs;
-      // After a failure the last known quota stays.
-      this.#readQuota(nodes).catch(() => {});
-    }
+    const shareOf = ({ dbSizeBytes, quotaBytes }: NodeView) =>
+      (dbSizeBytes ?? 0) / (quotaBytes ?? 1);
+    const [fullest] = nodes
+      .filter(({ quotaBytes }) => quotaBytes !== null)
+      .sort((a, b) => shareOf(b) - shareOf(a));
+    const isWatched = can(cluster, 'maintenance') && sizeBytes >= MIN_WARNED_BYTES;
     this.#monitor.setQuotaWarning(
-      quotaWarning(sizeBytes, this.#quotaBytes(), this.samples.after(0)),
+      isWatched && fullest !== undefined
+        ? quotaWarning(fullest.dbSizeBytes ?? 0, fullest.quotaBytes, this.samples.after(0))
+        : null,
     );
-  }
-
-  async #readQuota(nodes: readonly NodeView[]): Promise<void> {
-    await this.#readStatus(nodes);
-    if (this.#reportedQuotaBytes === null) await this.#readMetrics(nodes);
-    this.#checkQuota(this.#monitor.overview());
   }
 
   /** Raftdeck's own nodes and snapshot files report an exact size. */
@@ -274,38 +254,31 @@ export class StorageInspector implements Disposable {
   }
 
   async #round(): Promise<void> {
-    const { cluster, nodes, revision } = this.#monitor.overview();
+    const { nodes, revision } = this.#monitor.overview();
     const isUp = nodes.some((node) => node.dbSizeBytes !== null);
     if (!isUp) return;
     const [atMs, applied] = [this.#clock.nowMs(), this.#monitor.applied()];
     const last = this.#lastRead;
     const isIdle = applied !== null && applied === last?.applied;
-    if (isIdle && atMs - last.atMs < METRICS_EVERY_MS) return;
+    if (isIdle && atMs - last.atMs < IDLE_POLL_MS) return;
     this.#lastRead = { atMs, applied };
     // Without a quorum nothing is written or compacted, and the reads would wait for hung members.
-    const isLeaderless = cluster.health === 'noQuorum';
+    const isLeaderless = this.#monitor.availability() === 'noQuorum';
     // Each read may fail independently, and the sizes are still shown.
     await Promise.all([
-      this.#readStatus(nodes).catch(() => {}),
+      this.#readVersionFacts().catch(() => {}),
       isLeaderless ? null : this.#readCount().catch(() => {}),
-      this.#readMetrics(nodes),
     ]);
-    const fromMetrics = this.#metrics?.compactRevision ?? null;
-    if (fromMetrics !== null) this.#probe.learned(fromMetrics);
+    for (const { scrapes, status } of this.#monitor.observations().members) {
+      const compactRevision = scrapes.at(-1)?.compactRevision ?? null;
+      if (status !== null && compactRevision !== null) this.#probe.learned(compactRevision);
+    }
     if (isLeaderless) return;
     // Another client may have compacted since the metrics were read.
     await this.#probe.refresh(revision ?? 0).catch(() => {});
   }
 
-  /** Reads one member's Status. Every member knows all alarms, and all should have the same quota. */
-  async #readStatus(nodes: readonly NodeView[]): Promise<void> {
-    const online = nodes.filter(({ reach }) => reach === 'answers');
-    const node = online.find(({ role }) => role === 'leader') ?? online[0];
-    if (node === undefined) return;
-    const limits = { timeoutMs: STATUS_TIMEOUT_MS };
-    const { errors, dbSizeQuota } = await this.#etcd.status(node.clientUrl, limits);
-    this.#alarms = alarmsIn(errors, nodes);
-    this.#reportedQuotaBytes = Number(dbSizeQuota ?? 0) || null;
+  async #readVersionFacts(): Promise<void> {
     this.#defragNeedsRoom = await this.#etcd.mayBe('defragmentNeedsRoom');
   }
 
@@ -326,18 +299,6 @@ export class StorageInspector implements Disposable {
     return readMetrics(clientUrl, this.#access);
   }
 
-  async #readMetrics(nodes: readonly NodeView[]): Promise<void> {
-    const now = this.#clock.nowMs();
-    if (now - this.#metricsAtMs < METRICS_EVERY_MS) return;
-    this.#metricsAtMs = now;
-    const node = nodes.find((n) => n.dbSizeBytes !== null);
-    const metrics = node === undefined ? null : await this.metricsOf(node);
-    this.#metrics = metrics && {
-      quotaBytes: metrics.value('etcd_server_quota_backend_bytes') || null,
-      compactRevision: metrics.value('etcd_debugging_mvcc_compact_revision'),
-    };
-  }
-
   #autoCompaction(): StorageView['autoCompaction'] {
     if (this.#supervisor === null) return null;
     // The definition's schema allows more values than this call can set.
@@ -350,14 +311,19 @@ export class StorageInspector implements Disposable {
 
   #quotaBytes(): number | null {
     if (can(this.#monitor.summary(), 'database')) return null;
-    const reported = this.#reportedQuotaBytes ?? this.#metrics?.quotaBytes ?? null;
-    return this.#supervisor?.definition.quotaBytes ?? reported;
+    const reported = this.#monitor.overview().nodes.flatMap(({ quotaBytes }) => quotaBytes ?? []);
+    const smallest = reported.length === 0 ? null : Math.min(...reported);
+    return this.#supervisor?.definition.quotaBytes ?? smallest;
   }
 
   #memberOf(node: NodeView): StorageMember[] {
     const { name, memberId, role, dbSizeBytes, dbSizeInUseBytes } = node;
     if (memberId === null || dbSizeBytes === null) return [];
-    const sizes = { dbSizeBytes, dbSizeInUseBytes: dbSizeInUseBytes ?? 0 };
+    const sizes = {
+      dbSizeBytes,
+      dbSizeInUseBytes: dbSizeInUseBytes ?? 0,
+      quotaBytes: node.quotaBytes,
+    };
     const isCopied = this.work.isRunning('snapshot', memberId);
     return [{ name, memberId, role, ...sizes, ...(isCopied ? { isCopied } : {}) }];
   }
@@ -374,7 +340,10 @@ export class StorageInspector implements Disposable {
       compactRevision,
       keyCount: this.#keyCount,
       autoCompaction: this.#autoCompaction(),
-      alarms: this.#alarms,
+      alarms: this.#monitor.observations().alarms.map((alarm) => ({
+        ...alarm,
+        name: nodes.find(({ memberId }) => memberId === alarm.memberId)?.name ?? alarm.memberId,
+      })),
       samples: this.samples.after(0),
       unreachable: nodes.filter((node) => node.dbSizeBytes === null).map(unreachableReason),
       defragNeedsRoom: this.#defragNeedsRoom,

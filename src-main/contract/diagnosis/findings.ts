@@ -1,0 +1,129 @@
+/** The result of a diagnosis. It is separate from the calls because the renderer uses it and cannot load zod. */
+import type { MessageRef } from '../../base/message.ts';
+
+/** Each check has the id of the finding that it produces. Findings of equal severity are listed in this order. */
+export const CHECK_IDS = [
+  'no-quorum',
+  'no-database',
+  'diverged',
+  'certificate-expiry',
+  'member-down',
+  'member-stalled',
+  'member-isolated',
+  'peer-disconnected',
+  'member-unstarted',
+  'quota',
+  'slow-disk',
+  'slow-member',
+  'slow-peer',
+  'leader-flapping',
+  'large-reads',
+  'watch-leak',
+  'slow-watchers',
+  'lease-leak',
+  'no-compaction',
+  'fragmented',
+  'unsafe-version',
+  'version-skew',
+  'even-voters',
+] as const;
+
+export type CheckId = (typeof CHECK_IDS)[number];
+
+/** Worst first. An `info` finding affects neither the cluster's health nor the exit code of `doctor`. */
+export const SEVERITIES = ['critical', 'warning', 'info'] as const;
+
+export type Severity = (typeof SEVERITIES)[number];
+
+/** English text, and the reference with which the renderer translates it. */
+export interface Phrase {
+  text: string;
+  ref: MessageRef;
+}
+
+/** A measured value next to the limit that it crossed. */
+export interface Evidence {
+  measured: number;
+  threshold: number;
+  unit: 'ms' | 'percent' | 'bytesPerSecond' | 'days' | 'count';
+  /** States both values in a sentence. */
+  summary: Phrase;
+}
+
+/** What the app can do about a finding. `start` and `resume` apply to the finding's member. */
+export type FindingAction =
+  | 'start'
+  | 'resume'
+  | 'openLogs'
+  | 'openStorage'
+  | 'openLeases'
+  | 'removeMember'
+  | 'compareData';
+
+export interface NextStep {
+  advice: Phrase;
+  action: FindingAction | null;
+  /** A program and its arguments. `etcdctl` lacks the connection flags, which the client adds. */
+  command: string[] | null;
+}
+
+export interface Finding {
+  id: CheckId;
+  severity: Severity;
+  /** The member's name, or its ID in hex if it has none; null for the cluster. */
+  member: string | null;
+  /** For a finding about links: the members at their other ends. */
+  peers?: string[];
+  /** Names the problem in a few words, without the member. */
+  title: Phrase;
+  evidence: Evidence;
+  consequence: Phrase;
+  nextStep: NextStep;
+  /** The findings that this one explains. */
+  symptoms: Finding[];
+}
+
+/** What a check could not examine. */
+export interface Gap {
+  /** null for the whole cluster. */
+  member: string | null;
+  reason: Phrase;
+  /** What would close the gap: a metrics address in the connection, or a comparison of hashes. */
+  needs?: 'metrics' | 'hash';
+}
+
+export interface Check {
+  id: CheckId;
+  /** A check that passed or failed may still have gaps, such as a member that is not routable. */
+  result: 'passed' | 'failed' | 'skipped';
+  gaps: Gap[];
+}
+
+export interface Diagnosis {
+  /** The causes, worst first. */
+  findings: Finding[];
+  /** Omits the checks that do not apply to this kind of cluster. */
+  checks: Check[];
+  /** Some checks need more samples, which are being collected. */
+  isSampling: boolean;
+}
+
+export const NO_DIAGNOSIS: Diagnosis = { findings: [], checks: [], isSampling: false };
+
+/** The part of a finding that does not change from one sample to the next. */
+export type FindingSummary = Pick<Finding, 'id' | 'severity' | 'member' | 'title'>;
+
+/** Returns whether a finding keeps the cluster from being healthy. */
+export function isProblem({ severity }: Pick<Finding, 'severity'>): boolean {
+  return severity !== 'info';
+}
+
+/** Returns the number of checks that passed or failed. */
+export function countChecksRun({ checks }: Diagnosis): number {
+  return checks.filter(({ result }) => result !== 'skipped').length;
+}
+
+/** Returns the findings and all their symptoms. */
+export function withSymptoms(findings: readonly Finding[]): Finding[] {
+  return findings.flatMap((finding) => [finding, ...withSymptoms(finding.symptoms)]);
+}

@@ -1,0 +1,232 @@
+import type { Disposable } from '../../../base/disposable.ts';
+import { parseEndpoint } from '../../../remote/endpoint.ts';
+import { type Assessment, diagnose } from '../rules/diagnose.ts';
+import { compareRevisions } from '../rules/diverged.ts';
+import { FLAPPING_PERIOD_MS } from '../rules/leader-flapping.ts';
+import type { ClusterSnapshot, Comparison, Observations } from '../rules/observations.ts';
+import { ComparisonRecord } from './comparison-record.ts';
+import { Sample, type SampleSources } from './sample.ts';
+
+/** The time between rounds. A round costs a member three small requests, and at times a scrape. */
+const INTERVAL_MS = { examining: 250, sampling: 600, shown: 5_000, background: 15_000 } as const;
+/** A scrape costs etcd several milliseconds of CPU time, so it is not part of every round. */
+const SCRAPE_EVERY_MS = { examining: 500, changed: 1_000, usual: 4_500 } as const;
+/** After a change, the metrics are read more often for this long. */
+const CHANGED_FOR_MS = 6_000;
+/** After a longer gap between rounds, the earlier observations say nothing about the present. */
+const MAX_GAP_MS = 45_000;
+/** Stretches the intervals in turn, so that the probes do not keep step with a periodic stall. */
+const STRETCHES = [1, 0.7, 1.25, 0.85, 1.15, 0.6, 1.4] as const;
+
+export interface CollectorOptions extends SampleSources {
+  /** Returns the state from the regular polls. */
+  snapshot: () => ClusterSnapshot;
+  /** Returns whether the cluster is being polled, and its members are known. */
+  isReady: () => boolean;
+  /** Returns whether a view shows the cluster; null if nothing follows it, which stops the rounds. */
+  isShown: () => boolean | null;
+  /** Stores a divergence. */
+  comparisonFile: string | undefined;
+  onChange: () => void;
+}
+
+/** Collects the observations for the diagnosis while a cluster is polled, more often while a result is pending. */
+export class Collector implements Disposable {
+  readonly #options: CollectorOptions;
+  readonly #comparisons: ComparisonRecord;
+  #sample: Sample;
+  /** The additional metrics addresses of each running examination. */
+  readonly #examinations = new Set<{ metricsEndpoints: readonly string[] }>();
+  /** By member name. */
+  readonly #reaches = new Map<string, { reach: string; sinceMs: number }>();
+  #fingerprint = '';
+  #leadership: string | null = null;
+  #changedAtMs = Number.NEGATIVE_INFINITY;
+  #startedAtMs = 0;
+  #roundAtMs = Number.NEGATIVE_INFINITY;
+  #rounds = 0;
+  #isSampling = false;
+  #wasExamined = false;
+  #cancelTimer: (() => void) | null = null;
+
+  constructor(options: CollectorOptions) {
+    this.#options = options;
+    this.#comparisons = new ComparisonRecord(options.comparisonFile);
+    this.#sample = new Sample(options, options.onChange);
+  }
+
+  observations(cluster: ClusterSnapshot): Observations {
+    const { clock, wallClockMs } = this.#options;
+    const [sample, metricsUrls] = [this.#sample, this.#metricsUrls()];
+    const responding = cluster.members.filter(
+      ({ reach }) => reach === 'answers' || reach === 'refuses',
+    );
+    const isExamined =
+      this.#rounds > 0 && responding.every((member) => sample.hasExamined(member, metricsUrls));
+    return {
+      ...cluster,
+      nowMs: clock.nowMs(),
+      unixMs: wallClockMs(),
+      hasAutoCompaction: cluster.hasAutoCompaction || sample.hasAutoCompaction,
+      members: cluster.members.map((member) => ({
+        ...sample.of(member, metricsUrls),
+        reachSinceMs: this.#reaches.get(member.name)?.sinceMs ?? 0,
+      })),
+      examined: isExamined ? 'all' : this.#wasExamined ? 'some' : 'none',
+      observedSinceMs: this.#rounds > 0 ? this.#startedAtMs : clock.nowMs(),
+      electionsAtMs: sample.electionsAtMs,
+      replication: sample.replication,
+      leases: sample.leases,
+      comparison: this.#comparisons.of(cluster.clusterId),
+      comparisonError: this.#comparisons.error,
+    };
+  }
+
+  /** Takes the latest polls into account, starts a round if they show a change, and returns the diagnosis. */
+  update(cluster: ClusterSnapshot): Assessment {
+    if (cluster.availability === 'stopped' && this.#rounds > 0) this.reset();
+    if (this.#options.isReady()) this.#noteChanges(cluster);
+    this.#recordConflict(cluster);
+    const seen = this.observations(cluster);
+    const assessment = diagnose(seen);
+    this.#wasExamined ||= seen.examined === 'all' && cluster.availability === 'served';
+    const startsSampling = assessment.diagnosis.isSampling && !this.#isSampling;
+    this.#isSampling = assessment.diagnosis.isSampling;
+    if (startsSampling && this.#cancelTimer !== null) this.#schedule();
+    return assessment;
+  }
+
+  /** Call it when a follower arrives or leaves. */
+  followersChanged(): void {
+    if (this.#options.isShown() === null) {
+      this.#stop();
+      // The next follower causes a round.
+      this.#fingerprint = '';
+    } else if (this.#rounds > 0 && this.#options.clock.nowMs() - this.#roundAtMs > MAX_GAP_MS) {
+      this.reset();
+    } else if (this.#cancelTimer !== null) this.#schedule();
+  }
+
+  /** Speeds up the rounds until the result is disposed of. */
+  examining(metricsEndpoints: readonly string[] = []): Disposable {
+    const examination = { metricsEndpoints };
+    this.#examinations.add(examination);
+    return { dispose: () => void this.#examinations.delete(examination) };
+  }
+
+  /** Resolves when every member has been probed after this call. */
+  freshRound(isThorough: boolean): Promise<void> {
+    return this.#round(true, isThorough);
+  }
+
+  /** Records the result of a comparison of hashes, or why there is none. */
+  async recordComparison(result: Comparison | string): Promise<void> {
+    if (typeof result === 'string') this.#comparisons.error = result;
+    else await this.#comparisons.record(result, this.#options.snapshot().members);
+    this.#options.onChange();
+  }
+
+  /** Discards the observations. Call it when the connection or the cluster behind it has changed. */
+  reset(): void {
+    this.dispose();
+    this.#sample = new Sample(this.#options, this.#options.onChange);
+    this.#reaches.clear();
+    this.#comparisons.error = null;
+    this.#fingerprint = '';
+    this.#leadership = null;
+    this.#rounds = 0;
+    this.#wasExamined = false;
+  }
+
+  dispose(): void {
+    this.#stop();
+    this.#sample.dispose();
+  }
+
+  #noteChanges(cluster: ClusterSnapshot): void {
+    const nowMs = this.#options.clock.nowMs();
+    for (const { name, reach } of cluster.members) {
+      const known = this.#reaches.get(name);
+      if (known?.reach === reach) continue;
+      this.#reaches.set(name, { reach, sinceMs: known ? nowMs : 0 });
+    }
+    this.#noteElection(cluster, nowMs);
+    const fingerprint = JSON.stringify([
+      cluster.availability,
+      cluster.members.map(({ url, reach, process, status }) => [
+        url,
+        reach,
+        process,
+        status?.leaderId,
+      ]),
+    ]);
+    if (fingerprint === this.#fingerprint) return;
+    this.#fingerprint = fingerprint;
+    this.#changedAtMs = nowMs;
+    void this.#round(true, false);
+  }
+
+  #noteElection({ members, leader }: ClusterSnapshot, nowMs: number): void {
+    const terms = members.flatMap(({ isFollowing, status }) => (isFollowing && status?.term) || []);
+    if (leader === null || terms.length === 0) return;
+    const leadership = String(Math.max(...terms));
+    const { electionsAtMs } = this.#sample;
+    if (this.#leadership !== null && leadership !== this.#leadership) electionsAtMs.push(nowMs);
+    if (nowMs - (electionsAtMs[0] ?? nowMs) > FLAPPING_PERIOD_MS) electionsAtMs.shift();
+    this.#leadership = leadership;
+  }
+
+  /** A conflict is visible only while few writes arrive, so it is recorded like a difference of hashes. */
+  #recordConflict(cluster: ClusterSnapshot): void {
+    const seen = this.observations(cluster);
+    const conflict = compareRevisions(seen);
+    if (conflict === null) return;
+    const known = seen.comparison?.isEqual === false ? seen.comparison.minorityIds : null;
+    const isNew = known === null || conflict.minorityIds.some((id) => !known.includes(id));
+    // If it cannot be saved, the finding still lasts until the app exits.
+    if (isNew) this.#comparisons.record(conflict, cluster.members).catch(() => {});
+  }
+
+  async #round(isFresh: boolean, isThorough: boolean): Promise<void> {
+    const cluster = this.#options.snapshot();
+    const nowMs = this.#options.clock.nowMs();
+    if (!this.#options.isReady() || cluster.availability === 'stopped') {
+      this.#stop();
+      this.#fingerprint = '';
+      return;
+    }
+    if (this.#rounds > 0 && nowMs - this.#roundAtMs > MAX_GAP_MS) this.reset();
+    if (this.#rounds === 0) this.#startedAtMs = nowMs;
+    this.#roundAtMs = nowMs;
+    this.#rounds += 1;
+    this.#schedule();
+    const isChanged = nowMs - this.#changedAtMs < CHANGED_FOR_MS;
+    const pace = this.#examinations.size > 0 ? 'examining' : isChanged ? 'changed' : 'usual';
+    const scrapeEveryMs = isFresh ? 0 : SCRAPE_EVERY_MS[pace];
+    const metricsUrls = this.#metricsUrls();
+    await this.#sample.round(cluster, { scrapeEveryMs, metricsUrls, isFresh, isThorough });
+  }
+
+  #schedule(): void {
+    this.#stop();
+    const { clock, isShown } = this.#options;
+    const shown = isShown();
+    if (shown === null) return;
+    const usual = shown ? 'shown' : 'background';
+    const pace = this.#examinations.size > 0 ? 'examining' : this.#isSampling ? 'sampling' : usual;
+    const stretch = pace === usual ? 1 : (STRETCHES[this.#rounds % STRETCHES.length] ?? 1);
+    const delayMs = Math.max(0, this.#roundAtMs + stretch * INTERVAL_MS[pace] - clock.nowMs());
+    this.#cancelTimer = clock.setTimer(delayMs, () => void this.#round(false, false));
+  }
+
+  #stop(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+  }
+
+  #metricsUrls(): string[] {
+    const examined = [...this.#examinations].flatMap(({ metricsEndpoints }) => metricsEndpoints);
+    const all = [...this.#options.access.metricsEndpoints, ...examined];
+    return [...new Set(all.map((text) => parseEndpoint(text).url))];
+  }
+}

@@ -1,0 +1,214 @@
+import { setMaxListeners } from 'node:events';
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/disposable.ts';
+import { remoteMessage } from '../../../messages/remote.ts';
+import type { Access } from '../../../remote/access.ts';
+import type { EtcdConnection } from '../../../remote/connection.ts';
+import { parseEndpoint } from '../../../remote/endpoint.ts';
+import { readText } from '../../shared/prometheus-text.ts';
+import { CERTIFICATE_DAYS, DAY_MS } from '../rules/configuration.ts';
+import type {
+  Certificate,
+  ClusterSnapshot,
+  LeaseCount,
+  MemberObservations,
+  MemberSnapshot,
+  Replication,
+} from '../rules/observations.ts';
+import { readCertificates } from './certificates.ts';
+import { parseDebugVars } from './debug-vars.ts';
+import { countLeases } from './lease-count.ts';
+import { ProbeHistory } from './probe-history.ts';
+import { ScrapeHistory } from './scrape-history.ts';
+
+const HTTP_TIMEOUT_MS = 4_000;
+/** For what changes rarely: certificates and flags. */
+const RARE_MS = 10 * 60_000;
+/** For the leases, and for certificates that are about to expire or could not be read. */
+const OCCASIONAL_MS = 60_000;
+/** Counting the leases gets at most this share of the time. */
+const COUNT_SHARE = 0.002;
+const MAX_REPLICATION_SAMPLES = 40;
+
+export interface SampleSources {
+  /** Has a connection to every member's address. */
+  toMembers: Pick<EtcdConnection, 'status' | 'rangeAt'>;
+  toCluster: Pick<EtcdConnection, 'leases' | 'range'>;
+  access: Access;
+  clock: Clock;
+  wallClockMs: () => number;
+}
+
+export interface RoundPlan {
+  /** The minimum time between two scrapes of an address. */
+  scrapeEveryMs: number;
+  metricsUrls: readonly string[];
+  /** A request that is already in flight is not enough, unless it times out. */
+  isFresh: boolean;
+  /** Also repeats the readings that are otherwise taken only every few minutes. */
+  isThorough: boolean;
+}
+
+/** The observations of one uninterrupted period, and the requests that add to them. Collector decides when. */
+export class Sample implements Disposable {
+  readonly electionsAtMs: number[] = [];
+  replication: Replication[] = [];
+  leases: LeaseCount | null = null;
+  hasAutoCompaction = false;
+  readonly #sources: SampleSources;
+  readonly #onChange: () => void;
+  readonly #abort = new AbortController();
+  readonly #probes: ProbeHistory;
+  readonly #scrapes: ScrapeHistory;
+  /** By URL. */
+  readonly #certificates = new Map<string, Certificate[] | null>();
+  /** By task. Each resolves with false if it failed. */
+  readonly #inFlight = new Map<string, Promise<boolean>>();
+  readonly #dueAtMs = new Map<string, number>();
+
+  constructor(sources: SampleSources, onChange: () => void) {
+    const { toMembers, clock } = sources;
+    this.#sources = sources;
+    this.#onChange = onChange;
+    // Each request in flight listens to the signal.
+    setMaxListeners(0, this.#abort.signal);
+    this.#probes = new ProbeHistory(toMembers, clock);
+    const ownReads = (id: string) => this.#probes.readsOf(id);
+    this.#scrapes = new ScrapeHistory({ clock, get: (url) => this.#get(url), ownReads });
+  }
+
+  of(
+    member: MemberSnapshot,
+    metricsUrls: readonly string[],
+  ): Omit<MemberObservations, 'reachSinceMs'> {
+    const read = tlsUrlsOf(member).flatMap((url) => this.#certificates.get(url) ?? []);
+    return {
+      ...member,
+      ...this.#scrapes.of(member, metricsUrls),
+      probes: this.#probes.of(member),
+      certificates: read.length === 0 ? null : read,
+    };
+  }
+
+  /** Returns whether every request that can show a problem at first sight has finished for this member. */
+  hasExamined({ url }: MemberSnapshot, metricsUrls: readonly string[]): boolean {
+    const isScraped = [url, ...metricsUrls].every((one) => this.#scrapes.hasTried(one));
+    const hasDates = !parseEndpoint(url).secure || this.#certificates.has(url);
+    return this.#probes.hasTried(url) && isScraped && hasDates;
+  }
+
+  /** Sends the requests that are due. They are independent, so a member that hangs delays no other. */
+  async round(cluster: ClusterSnapshot, plan: RoundPlan): Promise<void> {
+    const { signal } = this.#abort;
+    const running = cluster.members.filter(
+      ({ process }) => process === null || process === 'running',
+    );
+    const routable = running.filter(({ url, reach }) => url !== '' && reach !== 'unseen');
+    const scraped = [...new Set([...routable.map(({ url }) => url), ...plan.metricsUrls])];
+    const often = (task: string, work: () => Promise<boolean>) =>
+      this.#run(task, plan.isFresh, work);
+    const rarely = (task: string, work: () => Promise<number>) => this.#runIfDue(task, plan, work);
+    const leader = routable.find(({ name }) => name === cluster.leader);
+    const isPartlySeen = cluster.members.some(({ reach }) => reach === 'unseen');
+    const witness = leader ?? routable.find(({ reach }) => reach !== 'silent');
+    await Promise.all([
+      ...routable.map((member) =>
+        often(`probe ${member.url}`, () => this.#probes.probe(member, signal)),
+      ),
+      ...scraped
+        .filter((url) => this.#scrapes.isDue(url, plan.scrapeEveryMs))
+        .map((url) => often(`scrape ${url}`, () => this.#scrapes.scrape(url))),
+      ...running.flatMap(tlsUrlsOf).map((url) => rarely(`tls ${url}`, () => this.#readDates(url))),
+      isPartlySeen && often('replication', () => this.#readReplication(leader)),
+      witness && !cluster.isLocal && rarely('flags', () => this.#readFlags(witness)),
+      cluster.availability === 'served' && rarely('leases', () => this.#countLeases()),
+    ]);
+  }
+
+  dispose(): void {
+    this.#abort.abort();
+  }
+
+  async #run(task: string, isFresh: boolean, work: () => Promise<boolean>): Promise<void> {
+    const earlier = this.#inFlight.get(task);
+    if (earlier !== undefined && (!(await earlier) || !isFresh)) return;
+    if (this.#abort.signal.aborted) return;
+    const finish = (isOk: boolean): boolean => {
+      this.#inFlight.delete(task);
+      if (!this.#abort.signal.aborted) this.#onChange();
+      return isOk;
+    };
+    // A failed reading leaves a gap, which the rules report.
+    const current = this.#inFlight.get(task) ?? work().then(finish, () => finish(false));
+    this.#inFlight.set(task, current);
+    await current;
+  }
+
+  /** `work` resolves with the time until it is due again. */
+  async #runIfDue(task: string, plan: RoundPlan, work: () => Promise<number>): Promise<void> {
+    const { clock } = this.#sources;
+    if (!plan.isThorough && clock.nowMs() < (this.#dueAtMs.get(task) ?? 0)) return;
+    await this.#run(task, false, async () => {
+      const afterMs = await work().catch(() => OCCASIONAL_MS);
+      this.#dueAtMs.set(task, clock.nowMs() + afterMs);
+      return true;
+    });
+  }
+
+  async #readDates(url: string): Promise<number> {
+    const { access, wallClockMs } = this.#sources;
+    const found = await readCertificates(url, access, this.#abort.signal).catch(() => null);
+    this.#certificates.set(url, found);
+    // A member that was not listening yet is tried again in the next round.
+    if (!found?.some(({ role }) => role === 'server'))
+      return this.#probes.hasTried(url) ? 0 : OCCASIONAL_MS;
+    const soonUnixMs = wallClockMs() + CERTIFICATE_DAYS * DAY_MS;
+    return found.some(({ expiresUnixMs }) => expiresUnixMs < soonUnixMs) ? OCCASIONAL_MS : RARE_MS;
+  }
+
+  async #readReplication(leader: MemberSnapshot | undefined): Promise<boolean> {
+    const atMs = this.#sources.clock.nowMs();
+    const vars =
+      leader &&
+      (await this.#get(`${leader.url}/debug/vars`)
+        .then(parseDebugVars)
+        .catch(() => null));
+    const sample = vars?.replication;
+    const all = sample ? [...this.replication, { ...sample, atMs }] : [];
+    this.replication = all.slice(-MAX_REPLICATION_SAMPLES);
+    return all.length > 0;
+  }
+
+  async #readFlags({ url }: MemberSnapshot): Promise<number> {
+    this.hasAutoCompaction = parseDebugVars(await this.#get(`${url}/debug/vars`)).hasAutoCompaction;
+    return RARE_MS;
+  }
+
+  async #countLeases(): Promise<number> {
+    const { toCluster, clock } = this.#sources;
+    const startedAtMs = clock.nowMs();
+    this.leases = await countLeases(toCluster, this.#abort.signal).catch(() => null);
+    return Math.min(RARE_MS, Math.max(OCCASIONAL_MS, (clock.nowMs() - startedAtMs) / COUNT_SHARE));
+  }
+
+  async #get(url: string): Promise<string> {
+    const { access, clock } = this.#sources;
+    const request = new AbortController();
+    const abort = () => request.abort();
+    const cancel = clock.setTimer(HTTP_TIMEOUT_MS * access.timeoutFactor, abort);
+    this.#abort.signal.addEventListener('abort', abort);
+    try {
+      return await readText(url, access, request.signal);
+    } catch (error) {
+      throw request.signal.aborted ? new Error(String(remoteMessage('timedOut'))) : error;
+    } finally {
+      cancel();
+      this.#abort.signal.removeEventListener('abort', abort);
+    }
+  }
+}
+
+/** A member whose certificate has expired has never responded, so it has only the addresses that it advertises. */
+function tlsUrlsOf({ url, advertisedUrls }: MemberSnapshot): string[] {
+  return (url === '' ? advertisedUrls : [url]).filter((one) => parseEndpoint(one).secure);
+}

@@ -1,0 +1,166 @@
+/** Rules about the cluster as a whole serving requests, and about members that are missing. */
+import type { Message } from '../../../base/message.ts';
+import type { FindingAction } from '../../../contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { hasLeader, isRunning, leaderOf, notExamined, quorumSize, votersOf } from './members.ts';
+import type { MemberObservations, Observations } from './observations.ts';
+import { hasQuorum, isWorking, linksTo } from './progress.ts';
+import { failed, PASSED, type Rule, skipped, suspect, type Verdict } from './verdict.ts';
+
+type Member = MemberObservations;
+
+export const noQuorum: Rule = (seen) => {
+  if (seen.isOnDatabase) return [];
+  if (hasQuorum(seen)) return [PASSED];
+  if (seen.availability === 'interrupted') return [suspect(null)];
+  const voters = votersOf(seen);
+  const running = voters.filter(isRunning);
+  const threshold = quorumSize(seen);
+  const isLeaderless = running.some((member) => hasLeader(member) === false);
+  if (seen.availability === 'unreachable' && !isLeaderless) {
+    return [skipped(null, diagnosisMessage('gap.unreachable'))];
+  }
+  // The members that are visible from here may have stalled while the others serve.
+  const possible = voters.filter((member) => isWorking(seen, member) !== false);
+  if (!isLeaderless && (possible.length >= threshold || !seen.hasMemberList)) {
+    return [skipped(null, diagnosisMessage('gap.quorum'))];
+  }
+  const counts = { running: running.length, voters: voters.length, quorum: threshold };
+  const isPartlySeen = !seen.hasMemberList || voters.some(({ reach }) => reach === 'unseen');
+  const summary = isPartlySeen
+    ? diagnosisMessage('evidence.leaderlessHere', { names: namesOf(running) })
+    : diagnosisMessage(
+        running.length < threshold ? 'evidence.tooFew' : 'evidence.noMajority',
+        counts,
+      );
+  return [
+    failed('no-quorum', {
+      severity: 'critical',
+      member: null,
+      measured: running.length < threshold ? running.length : possible.length,
+      threshold,
+      unit: 'count',
+      summary,
+      command: ['etcdctl', 'endpoint', 'status', '--cluster', '-w', 'table'],
+    }),
+  ];
+};
+
+export const noDatabase: Rule = (seen) => {
+  if (!seen.isOnDatabase) return [];
+  const lost = (member: string | null, measured: number): Verdict =>
+    failed('no-database', {
+      severity: member === null ? 'critical' : 'warning',
+      member,
+      measured,
+      threshold: 1,
+      unit: 'count',
+      summary: diagnosisMessage(
+        member === null ? 'evidence.noDatabase' : 'evidence.nodeNoDatabase',
+      ),
+      action: seen.isLocal ? 'openLogs' : null,
+    });
+  if (seen.availability === 'noDatabase') return [lost(null, 0)];
+  if (seen.availability === 'interrupted') return [suspect(null)];
+  if (seen.availability !== 'served') return [skipped(null, diagnosisMessage('gap.unreachable'))];
+  const cutOff = seen.members.filter((member) => hasLeader(member) === false);
+  return cutOff.length === 0 ? [PASSED] : cutOff.map(({ name }) => lost(name, 0));
+};
+
+export const memberDown: Rule = (seen) => {
+  // Without any response, the route from this machine is as likely at fault as the members.
+  if (!seen.isLocal && !seen.members.some(isRunning)) {
+    return [skipped(null, diagnosisMessage('gap.unreachable'))];
+  }
+  const verdicts = seen.members.map((member) => {
+    if (isRunning(member)) return PASSED;
+    if (member.isUnstarted) return notExamined(member);
+    return member.reach === 'unseen' ? downForPeers(seen, member) : downForApp(seen, member);
+  });
+  const unlisted = skipped(null, diagnosisMessage('gap.memberList'));
+  return seen.hasMemberList ? verdicts : [...verdicts, unlisted];
+};
+
+function downForApp(seen: Observations, member: Member): Verdict {
+  const { name, process, error } = member;
+  if (member.isDefragmenting) return skipped(name, diagnosisMessage('gap.defragmenting'));
+  if (process === 'starting' || process === 'stopping') return suspect(name);
+  if (process === 'paused')
+    return down(seen, member, diagnosisMessage('evidence.paused'), 'resume');
+  if (process === 'stopped')
+    return down(seen, member, diagnosisMessage('evidence.stopped'), 'start');
+  if (process === 'crashed' || process === 'backoff') {
+    return down(seen, member, diagnosisMessage('evidence.crashed'), 'openLogs');
+  }
+  // A probe waits longer than a poll, which tells a slow member from a dead one.
+  if (error === null || member.probes.at(-1)?.hasResponded !== false) return suspect(name);
+  const links = linksTo(seen, member);
+  const isOnlyForApp = !member.isSlow && links.length > 0 && links.every(({ isUp }) => isUp);
+  const summary = diagnosisMessage(isOnlyForApp ? 'evidence.silentForApp' : 'evidence.silent', {
+    error,
+  });
+  return down(seen, member, summary, process === null ? null : 'openLogs');
+}
+
+function downForPeers(seen: Observations, member: Member): Verdict {
+  const links = linksTo(seen, member);
+  if (links.length === 0) return notExamined(member);
+  if (links.some(({ isUp }) => isUp)) return PASSED;
+  if (!links.every(({ isConfirmedDown }) => isConfirmedDown)) return suspect(member.name);
+  // The leader is alive if the members that report it as disconnected still name it.
+  if (member === leaderOf(seen)) return suspect(member.name);
+  const names = namesOf(links.map(({ from }) => from));
+  return down(seen, member, diagnosisMessage('evidence.downForPeers', { names }), null);
+}
+
+function down(
+  seen: Observations,
+  member: Member,
+  summary: Message,
+  action: FindingAction | null,
+): Verdict {
+  const parts = {
+    severity: 'warning',
+    member: member.name,
+    measured: 0,
+    threshold: 1,
+    unit: 'count',
+    summary,
+    action,
+  } as const;
+  const consequence = diagnosisMessage(
+    member.isLearner || seen.isOnDatabase ? 'consequence.nonVoterDown' : 'consequence.member-down',
+  );
+  if (action !== null) {
+    const advice = diagnosisMessage(action === 'openLogs' ? 'advice.readLog' : 'advice.bringBack');
+    return failed('member-down', { ...parts, consequence, advice });
+  }
+  const command = ['etcdctl', 'endpoint', 'health', '--cluster'];
+  return failed('member-down', { ...parts, consequence, command });
+}
+
+export const memberUnstarted: Rule = (seen) => {
+  if (seen.isOnDatabase) return [];
+  if (!seen.hasMemberList) return [skipped(null, diagnosisMessage('gap.memberList'))];
+  const unstarted = seen.members.filter(({ isUnstarted }) => isUnstarted);
+  if (unstarted.length === 0) return [PASSED];
+  return unstarted.map(({ name, id, isLearner }) =>
+    failed('member-unstarted', {
+      severity: 'warning',
+      member: name,
+      measured: unstarted.length,
+      threshold: 0,
+      unit: 'count',
+      summary: diagnosisMessage('evidence.unstarted'),
+      consequence: diagnosisMessage(
+        isLearner ? 'consequence.learnerUnstarted' : 'consequence.member-unstarted',
+      ),
+      action: 'removeMember',
+      command: ['etcdctl', 'member', 'remove', id ?? name],
+    }),
+  );
+};
+
+export function namesOf(members: readonly Member[]): string {
+  return members.map(({ name }) => name).join(', ');
+}

@@ -1,0 +1,68 @@
+/** Moves each symptom below the finding that explains it, so that a cause is reported once. */
+import type { CheckId, Finding } from '../../../contract/diagnosis/findings.ts';
+import type { Observations } from './observations.ts';
+
+/**
+ * Which findings of the symptom's kind a cause explains.
+ * - own: those of the same member, or about a link to it.
+ * - leader: those too, and all others if the cause is at the member that they take for the leader.
+ * - any: all of them.
+ */
+type Scope = 'own' | 'leader' | 'any';
+
+/** The possible causes of each symptom, the most likely first. The relation has no cycles. */
+const CAUSES: Partial<Record<CheckId, Partial<Record<CheckId, Scope>>>> = {
+  'member-down': { 'certificate-expiry': 'own' },
+  'member-isolated': { 'slow-disk': 'own', 'slow-member': 'own' },
+  'peer-disconnected': { 'member-down': 'own', 'member-isolated': 'own' },
+  'member-stalled': {
+    'no-database': 'any',
+    'member-down': 'leader',
+    'peer-disconnected': 'own',
+    'slow-disk': 'leader',
+    'slow-member': 'leader',
+    'slow-peer': 'leader',
+  },
+  'slow-member': { 'slow-disk': 'own', 'large-reads': 'own' },
+  'slow-peer': {
+    'peer-disconnected': 'own',
+    'slow-disk': 'leader',
+    'slow-member': 'leader',
+    'large-reads': 'leader',
+  },
+  'leader-flapping': { 'slow-disk': 'any', 'slow-member': 'any', 'slow-peer': 'any' },
+};
+
+export function groupByCause(seen: Observations, findings: readonly Finding[]): Finding[] {
+  const causes = new Map(findings.map((finding) => [finding, causeOf(seen, finding, findings)]));
+  const withSymptoms = (cause: Finding): Finding => {
+    const symptoms = findings.filter((one) => causes.get(one) === cause).map(withSymptoms);
+    // A cause is as severe as its worst symptom.
+    const isCritical = symptoms.some(({ severity }) => severity === 'critical');
+    return { ...cause, symptoms, severity: isCritical ? 'critical' : cause.severity };
+  };
+  return findings.filter((finding) => causes.get(finding) === undefined).map(withSymptoms);
+}
+
+function causeOf(
+  seen: Observations,
+  symptom: Finding,
+  findings: readonly Finding[],
+): Finding | undefined {
+  const leaderId = seen.members.find(({ name }) => name === symptom.member)?.status?.leaderId;
+  const leader = seen.members.find(({ id }) => id !== null && id === leaderId)?.name ?? seen.leader;
+  const isOwn = ({ member }: Finding) =>
+    member !== null && (member === symptom.member || symptom.peers?.includes(member) === true);
+  const explains = (cause: Finding, scope: Scope | undefined): boolean => {
+    // A certificate that is still valid breaks nothing.
+    if (cause.id === 'certificate-expiry' && cause.severity !== 'critical') return false;
+    if (scope === 'leader') return isOwn(cause) || cause.member === leader;
+    return scope === 'any' || isOwn(cause);
+  };
+  for (const [id, scope] of Object.entries(CAUSES[symptom.id] ?? {})) {
+    const candidates = findings.filter((cause) => cause.id === id && explains(cause, scope));
+    const cause = candidates.find(({ member }) => member === symptom.member) ?? candidates[0];
+    if (cause !== undefined) return cause;
+  }
+  return undefined;
+}

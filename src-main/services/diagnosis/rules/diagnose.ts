@@ -1,0 +1,121 @@
+/** Applies all rules to a cluster's observations. This is the only place that decides whether a cluster is healthy. */
+import type { ClusterHealth } from '../../../contract/clusters/summary.ts';
+import {
+  CHECK_IDS,
+  type Check,
+  type CheckId,
+  type Diagnosis,
+  type Finding,
+  isProblem,
+  SEVERITIES,
+} from '../../../contract/diagnosis/findings.ts';
+import { memberDown, memberUnstarted, noDatabase, noQuorum } from './availability.ts';
+import { groupByCause } from './causes.ts';
+import { largeReads, leaseLeak, slowWatchers, watchLeak } from './clients.ts';
+import { certificateExpiry, evenVoters, unsafeVersion, versionSkew } from './configuration.ts';
+import { diverged } from './diverged.ts';
+import { leaderFlapping } from './leader-flapping.ts';
+import { stateOf } from './members.ts';
+import type { Observations } from './observations.ts';
+import { cutFrom, hasQuorum, isWorking } from './progress.ts';
+import { memberIsolated, memberStalled, peerDisconnected } from './replication.ts';
+import { slowDisk } from './slow-disk.ts';
+import { slowMember } from './slow-member.ts';
+import { slowPeer } from './slow-peer.ts';
+import { fragmented, noCompaction, quota } from './storage.ts';
+import { type Rule, sampling, type Verdict } from './verdict.ts';
+
+const RULES: Record<CheckId, Rule> = {
+  'no-quorum': noQuorum,
+  'no-database': noDatabase,
+  diverged,
+  'certificate-expiry': certificateExpiry,
+  'member-down': memberDown,
+  'member-stalled': memberStalled,
+  'member-isolated': memberIsolated,
+  'peer-disconnected': peerDisconnected,
+  'member-unstarted': memberUnstarted,
+  quota,
+  'slow-disk': slowDisk,
+  'slow-member': slowMember,
+  'slow-peer': slowPeer,
+  'leader-flapping': leaderFlapping,
+  'large-reads': largeReads,
+  'watch-leak': watchLeak,
+  'slow-watchers': slowWatchers,
+  'lease-leak': leaseLeak,
+  'no-compaction': noCompaction,
+  fragmented,
+  'unsafe-version': unsafeVersion,
+  'version-skew': versionSkew,
+  'even-voters': evenVoters,
+};
+
+export interface Assessment {
+  health: ClusterHealth;
+  diagnosis: Diagnosis;
+  /** The samples so far suggest a problem that more samples will confirm or rule out. */
+  isSuspect: boolean;
+  /** One more sample will show whether a member makes progress. */
+  isProgressPending: boolean;
+  /** In the order of the observed members. */
+  members: MemberAssessment[];
+}
+
+export interface MemberAssessment {
+  isWorking: boolean | null;
+  cutFrom: string[];
+  quotaBytes: number | null;
+}
+
+export function diagnose(seen: Observations): Assessment {
+  const verdicts = new Map(CHECK_IDS.map((id) => [id, verdictsOf(id, seen)]));
+  const all = [...verdicts.values()].flat();
+  const found = all.flatMap(({ finding }) => finding ?? []);
+  const rank = ({ severity }: Finding) => SEVERITIES.indexOf(severity);
+  const findings = groupByCause(seen, found).sort((a, b) => rank(a) - rank(b));
+  const checks = [...verdicts].flatMap(([id, some]) =>
+    some.length > 0 ? [checkOf(id, some)] : [],
+  );
+  const members = seen.members.map((member) => ({
+    isWorking: isWorking(seen, member),
+    cutFrom: cutFrom(seen, member).map(({ name }) => name),
+    quotaBytes: seen.isOnDatabase ? null : (stateOf(member)?.quotaBytes ?? null),
+  }));
+  return {
+    health: healthOf(seen, findings, members),
+    diagnosis: { findings, checks, isSampling: all.some(({ waits }) => waits !== undefined) },
+    isSuspect: seen.availability === 'starting' || all.some(({ waits }) => waits === 'suspect'),
+    isProgressPending:
+      seen.examined !== 'all' ||
+      verdicts.get('member-stalled')?.some(({ waits }) => waits === 'sampling') === true,
+    members,
+  };
+}
+
+function verdictsOf(id: CheckId, seen: Observations): Verdict[] {
+  if (seen.availability === 'stopped') return [];
+  const verdicts = RULES[id](seen);
+  return seen.availability === 'starting' && verdicts.length > 0 ? [sampling(null)] : verdicts;
+}
+
+function checkOf(id: CheckId, verdicts: readonly Verdict[]): Check {
+  const gaps = verdicts.flatMap(({ gap }) => gap ?? []);
+  if (verdicts.some(({ finding }) => finding !== undefined)) return { id, result: 'failed', gaps };
+  return { id, result: gaps.length < verdicts.length ? 'passed' : 'skipped', gaps };
+}
+
+function healthOf(
+  seen: Observations,
+  findings: readonly Finding[],
+  members: readonly MemberAssessment[],
+): ClusterHealth {
+  const { availability } = seen;
+  if (findings.some(({ id }) => id === 'no-quorum')) return 'noQuorum';
+  if (availability === 'interrupted') return 'degraded';
+  if (availability === 'noQuorum' && hasQuorum(seen)) return 'degraded';
+  if (availability !== 'served') return availability;
+  const isImpaired = members.some((member) => member.isWorking === false);
+  if (isImpaired || findings.some(isProblem)) return 'degraded';
+  return seen.examined === 'all' ? 'healthy' : seen.examined === 'none' ? 'starting' : 'degraded';
+}

@@ -1,0 +1,210 @@
+/**
+ * Everything that the rules know about a cluster. It is plain data, so that tests can replay recordings. Times that end
+ * in `AtMs` or `SinceMs` are on the app's monotonic clock, and IDs are in hex.
+ */
+import type { MemberReach, NodeProcessState } from '../../../contract/overview/overview.ts';
+
+/** Whether the cluster serves this app's connection. It says nothing about individual members. */
+export type Availability =
+  | 'served'
+  /** Requests have failed for less time than an election may take. */
+  | 'interrupted'
+  | 'noQuorum'
+  | 'noDatabase'
+  | 'unreachable'
+  | 'stopped'
+  | 'starting';
+
+export interface Observations extends ClusterSnapshot {
+  nowMs: number;
+  /** The same moment as `nowMs`. */
+  unixMs: number;
+  members: MemberObservations[];
+  /** none: the first probes have not finished. some: a member that has appeared since has not been probed yet. */
+  examined: 'none' | 'some' | 'all';
+  /** When the app started to collect these observations. */
+  observedSinceMs: number;
+  /** When the app saw a new leader or term, oldest first. */
+  electionsAtMs: number[];
+  /** The leader's view of its followers, oldest first. It is read only for members that are not routable. */
+  replication: Replication[];
+  /** null until they have been counted. */
+  leases: LeaseCount | null;
+  /** The last conclusive comparison of the members' data. */
+  comparison: Comparison | null;
+  /** Why the last attempt to compare hashes had no result. */
+  comparisonError: string | null;
+}
+
+/** The part of the observations that comes from the regular Status polls. */
+export interface ClusterSnapshot {
+  availability: Availability;
+  isLocal: boolean;
+  isOnDatabase: boolean;
+  /** False behind a gRPC proxy, and while MemberList fails. */
+  hasMemberList: boolean;
+  hasAutoCompaction: boolean;
+  clusterId: string | null;
+  /** The leader's name. */
+  leader: string | null;
+  alarms: Alarm[];
+  /** Set if the database will reach its quota within an hour at its current rate. */
+  fullInMinutes: number | null;
+  members: MemberSnapshot[];
+}
+
+export interface Alarm {
+  type: 'NOSPACE' | 'CORRUPT';
+  /** "0" if etcd does not name the member. */
+  memberId: string;
+}
+
+export interface MemberSnapshot {
+  name: string;
+  id: string | null;
+  isLearner: boolean;
+  /** The member was added, but has never joined. */
+  isUnstarted: boolean;
+  reach: MemberReach;
+  /** The address at which the member responds or should respond; empty if there is none. */
+  url: string;
+  advertisedUrls: string[];
+  /** Why the last Status request failed. */
+  error: string | null;
+  /** The last Status request timed out, so the member may only be slow. */
+  isSlow: boolean;
+  /** This app is defragmenting the member. */
+  isDefragmenting: boolean;
+  /** Local nodes only. */
+  process: NodeProcessState | null;
+  /** Whether the member follows the current leader; null without a Status response. */
+  isFollowing: boolean | null;
+  status: MemberState | null;
+}
+
+export interface MemberState {
+  leaderId: string | null;
+  /** null if the state comes from the metrics. */
+  term: number | null;
+  revision: number;
+  dbSizeBytes: number;
+  dbSizeInUseBytes: number;
+  quotaBytes: number | null;
+  version: string;
+}
+
+export interface MemberObservations extends MemberSnapshot {
+  /** When `reach` last changed; 0 if it has not. */
+  reachSinceMs: number;
+  /** Oldest first, for about the last minute. */
+  probes: Probe[];
+  /** Oldest first, all of the same process. */
+  scrapes: Scrape[];
+  /** Why the last attempt to read the metrics failed. */
+  metricsError: string | null;
+  /** The certificates of a new connection to the member; null without TLS, or if the handshake failed. */
+  certificates: Certificate[] | null;
+}
+
+/** A Status request, a linearizable read and another Status request, sent to one member in sequence. */
+export interface Probe {
+  startedAtMs: number;
+  endedAtMs: number;
+  /** The durations of the two Status requests, or null for one that failed or may have included a connection set-up. */
+  statusMs: [before: number | null, after: number | null];
+  /** The member responded to the first Status request, even if it denied it. */
+  hasResponded: boolean;
+  /** `other` covers a missing leader, an election and a learner, which serves no linearizable reads. */
+  read: 'served' | 'timeout' | 'other';
+  readMs: number;
+  /** From the last Status response; null if there was none. */
+  position: Position | null;
+  /** The time for which the app's own event loop lagged. Each duration may include all of it. */
+  lagMs: number;
+}
+
+export interface Position {
+  memberId: string;
+  leaderId: string | null;
+  term: number;
+  commitIndex: number;
+  appliedIndex: number;
+  revision: number;
+}
+
+/** The totals of a histogram. */
+export interface Durations {
+  count: number;
+  totalMs: number;
+}
+
+export interface DiskDurations extends Durations {
+  /** The number of operations that took more than about half the limit for the mean. */
+  slowCount: number;
+}
+
+/** One reading of /metrics. Counters run from the start of the process, and null means that a metric is missing. */
+export interface Scrape {
+  atMs: number;
+  processStartUnixMs: number | null;
+  hasLeader: boolean;
+  /** For a member that denies Status to this user. */
+  state: Omit<MemberState, 'leaderId' | 'term'> | null;
+  quotaBytes: number | null;
+  walSyncs: DiskDurations | null;
+  commits: DiskDurations | null;
+  /** By the peer's ID. */
+  roundTrips: Record<string, Durations>;
+  connectedPeers: string[];
+  leaderChanges: number | null;
+  compactRevision: number | null;
+  compactions: number | null;
+  lastCompactionUnixMs: number | null;
+  keys: number | null;
+  watchers: number | null;
+  slowWatchers: number | null;
+  /** Granted minus revoked. It misses the leases from before the start of the process. */
+  leases: number | null;
+  requests: number | null;
+  errors: number | null;
+  /** Range requests, without the probes of the diagnosis. */
+  ranges: number | null;
+  sentBytes: number | null;
+  receivedBytes: number | null;
+  /** An estimate of the part of `sentBytes` that was snapshots. */
+  snapshotBytes: number;
+  watchEvents: number;
+  puts: number;
+  putBytes: number;
+}
+
+export interface Certificate {
+  role: 'server' | 'authority' | 'client';
+  subject: string;
+  expiresUnixMs: number;
+}
+
+export interface Replication {
+  atMs: number;
+  commitIndex: number;
+  /** The last index that each member has stored, by ID. */
+  matchIndexes: Record<string, number>;
+}
+
+export interface LeaseCount {
+  leases: number;
+  /** Counted only if there are many leases; null otherwise, and without permission. */
+  keys: number | null;
+}
+
+export interface Comparison {
+  unixMs: number;
+  clusterId: string;
+  /** `revisions`: members were at different revisions after the same entries. */
+  method: 'hashes' | 'revisions';
+  isEqual: boolean;
+  revision: number;
+  memberIds: string[];
+  /** The members that differ from the majority; empty if there is no majority. */
+  minorityIds: string[];
+}

@@ -1,0 +1,161 @@
+/** Rules about members that respond, but do not take part in the cluster. */
+import type { Message } from '../../../base/message.ts';
+import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { namesOf } from './availability.ts';
+import {
+  hasLeader,
+  isRunning,
+  notExamined,
+  scrapesOf,
+  trailing,
+  withoutMetrics,
+} from './members.ts';
+import type { MemberObservations, Observations } from './observations.ts';
+import { backlogOf, cutFrom, hasQuorum, isWorking, linksBetween, linksTo } from './progress.ts';
+import {
+  failed,
+  formatCount,
+  PASSED,
+  type Rule,
+  sampling,
+  skipped,
+  suspect,
+  type Verdict,
+} from './verdict.ts';
+
+type Member = MemberObservations;
+
+/** A member that has just started or has just seen an election recovers within this time. */
+const RECOVERY_MS = 2_000;
+
+export const memberIsolated: Rule = (seen) => {
+  if (seen.isOnDatabase) return [];
+  return seen.members.map((member) => {
+    const { name } = member;
+    const knowsLeader = hasLeader(member);
+    if (knowsLeader === null) return notExamined(member);
+    if (knowsLeader) return PASSED;
+    if (!hasQuorum(seen)) return skipped(name, diagnosisMessage('gap.noQuorum'));
+    const probes = trailing(
+      member.probes,
+      ({ hasResponded, read, position }) =>
+        hasResponded && read !== 'served' && !position?.leaderId,
+    );
+    const forMs = (probes.at(-1)?.endedAtMs ?? 0) - (probes[0]?.endedAtMs ?? 0);
+    if (forMs < RECOVERY_MS) return suspect(name);
+    return failed('member-isolated', {
+      severity: member.isLearner ? 'warning' : 'critical',
+      member: name,
+      peers: cutFrom(seen, member).map((peer) => peer.name),
+      measured: forMs,
+      threshold: RECOVERY_MS,
+      unit: 'ms',
+      summary: diagnosisMessage('evidence.isolated'),
+      command: ['etcdctl', 'member', 'list', '-w', 'table'],
+    });
+  });
+};
+
+export const memberStalled: Rule = (seen) =>
+  seen.members.map((member) => {
+    const { name } = member;
+    if (member.isDefragmenting) return skipped(name, diagnosisMessage('gap.defragmenting'));
+    if (member.reach === 'unseen' && !member.isUnstarted) return stalledInLog(seen, member);
+    if (!isRunning(member)) return notExamined(member);
+    if (hasLeader(member) === false) return skipped(name, diagnosisMessage('gap.noLeader'));
+    return member.isLearner ? stalledInLog(seen, member) : stalledInReads(seen, member);
+  });
+
+function stalledInReads(seen: Observations, member: Member): Verdict {
+  const { name, probes } = member;
+  const newest = probes.at(-1);
+  if (newest === undefined) return sampling(name);
+  if (newest.read === 'served') return PASSED;
+  const timeouts = trailing(probes, ({ read }) => read === 'timeout');
+  // One timeout can be an election, unless another member served reads throughout it.
+  const isAlone = seen.members.some((other) => {
+    const during = other.probes.filter(
+      ({ startedAtMs, endedAtMs }) =>
+        endedAtMs >= newest.startedAtMs && startedAtMs <= newest.endedAtMs,
+    );
+    const isSameTerm = during.every(({ position }) => position?.term === during[0]?.position?.term);
+    return during.length > 0 && isSameTerm && during.every(({ read }) => read === 'served');
+  });
+  if (timeouts.length < (isAlone ? 1 : 2)) return suspect(name);
+  const committed = seen.members.map((one) => one.probes.at(-1)?.position?.commitIndex ?? 0);
+  const behind = newest.position ? Math.max(...committed) - newest.position.appliedIndex : 0;
+  const seconds = Math.round(newest.readMs / 1_000);
+  const summary =
+    behind > 0
+      ? diagnosisMessage('evidence.stalledBehind', { seconds, entries: formatCount(behind) })
+      : diagnosisMessage('evidence.stalled', { seconds });
+  const forMs = newest.endedAtMs - (timeouts[0]?.startedAtMs ?? 0);
+  return stalled(seen, member, forMs, summary);
+}
+
+/** Judges a learner, which serves no linearizable reads, or a member that only the leader reports on. */
+function stalledInLog(seen: Observations, member: Member): Verdict {
+  const backlog = backlogOf(seen, member);
+  if (backlog === null) {
+    if (isWorking(seen, member) === true) return PASSED;
+    const isReported = seen.replication.at(-1)?.matchIndexes[member.id ?? ''] !== undefined;
+    const isConnected = linksTo(seen, member).some(({ isUp }) => isUp);
+    return isReported && isConnected ? sampling(member.name) : notExamined(member);
+  }
+  if (backlog.forMs < RECOVERY_MS) return suspect(member.name);
+  const entries = formatCount(backlog.entries);
+  return stalled(seen, member, backlog.forMs, diagnosisMessage('evidence.backlog', { entries }));
+}
+
+function stalled(seen: Observations, member: Member, forMs: number, summary: Message): Verdict {
+  return failed('member-stalled', {
+    severity: member.isLearner ? 'warning' : 'critical',
+    member: member.name,
+    measured: forMs,
+    threshold: RECOVERY_MS,
+    unit: 'ms',
+    summary,
+    action: seen.isLocal ? 'openLogs' : null,
+    command: seen.isLocal ? null : ['iostat', '-x', '1'],
+  });
+}
+
+export const peerDisconnected: Rule = (seen) => {
+  if (seen.isOnDatabase || (seen.hasMemberList && seen.members.length < 2)) return [];
+  if (!seen.hasMemberList) return [skipped(null, diagnosisMessage('gap.memberList'))];
+  const cuts = new Map(seen.members.map((member) => [member, confirmedCuts(seen, member)]));
+  const reported = new Set<Member>();
+  // A link is reported once, for the end that has lost more links or that makes no progress.
+  const weight = (member: Member) =>
+    (cuts.get(member)?.length ?? 0) + Number(isWorking(seen, member) === false) / 2;
+  return seen.members
+    .toSorted((a, b) => weight(b) - weight(a))
+    .map((member) => {
+      reported.add(member);
+      const all = cuts.get(member) ?? [];
+      const peers = all.filter((peer) => !reported.has(peer));
+      if (peers.length > 0) return disconnected(member, peers);
+      if (scrapesOf(member).length === 0 || !isRunning(member)) return withoutMetrics(member);
+      const isNew = cutFrom(seen, member).length > all.length;
+      return isNew ? suspect(member.name) : PASSED;
+    });
+};
+
+function confirmedCuts(seen: Observations, member: Member): Member[] {
+  return cutFrom(seen, member).filter((peer) =>
+    linksBetween(seen, member, peer).some(({ isConfirmedDown }) => isConfirmedDown),
+  );
+}
+
+function disconnected(member: Member, peers: readonly Member[]): Verdict {
+  return failed('peer-disconnected', {
+    severity: 'warning',
+    member: member.name,
+    peers: peers.map(({ name }) => name),
+    measured: peers.length,
+    threshold: 0,
+    unit: 'count',
+    summary: diagnosisMessage('evidence.disconnected', { names: namesOf(peers) }),
+    command: ['etcdctl', 'member', 'list', '-w', 'table'],
+  });
+}

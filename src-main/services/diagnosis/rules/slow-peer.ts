@@ -1,0 +1,163 @@
+/**
+ * Finds slow links between members in two ways. The members' own round trips name the link, but etcd samples them only
+ * every 30 seconds and they miss lost packets. Linearizable reads show both, but only on links to the leader.
+ */
+import type { Message } from '../../../base/message.ts';
+import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { namesOf } from './availability.ts';
+import { covering, isRunning, leaderOf, scrapesOf, spanMs } from './members.ts';
+import type { MemberObservations, Observations, Scrape } from './observations.ts';
+import { isWorking } from './progress.ts';
+import {
+  confirming,
+  isAppOverloaded,
+  MIN_PROBES,
+  maxLeaderRoundTripMs,
+  reachedBy,
+  readDelaysMs,
+  statusDelaysMs,
+  unusableTimings,
+} from './timings.ts';
+import { failed, formatCount, PASSED, type Rule, skipped, type Verdict } from './verdict.ts';
+
+type Member = MemberObservations;
+
+const LIMIT_MS = 150;
+/** etcd has added a sample within this time. */
+const SAMPLED_WITHIN_MS = 40_000;
+/** Lost packets delay only some of the reads. The smaller share counts only if another member has none of them. */
+const SHARE = 0.25;
+const RARE_SHARE = 0.1;
+const MIN_SLOW_READS = 3;
+/** Above this rate a read also waits for the writes before it. */
+const BUSY_ENTRIES_PER_SECOND = 50;
+
+interface SlowLink {
+  from: Member;
+  to: Member;
+  ms: number;
+}
+
+export const slowPeer: Rule = (seen) => {
+  if (seen.isOnDatabase || (seen.hasMemberList && seen.members.length < 2)) return [];
+  const links = isAppOverloaded(seen) ? [] : slowLinks(seen);
+  if (links.length > 0) return [ofLinks(seen, links)];
+  const verdicts = new Map(seen.members.map((member) => [member, ofReads(seen, member)]));
+  const leader = leaderOf(seen);
+  const ofLeader = leader && verdicts.get(leader);
+  // Every read passes through the leader, so its slow links explain those of the followers.
+  return ofLeader?.finding === undefined ? [...verdicts.values()] : [ofLeader];
+};
+
+function slowLinks(seen: Observations): SlowLink[] {
+  const mayWork = (member: Member) => isWorking(seen, member) !== false;
+  const links = seen.members.flatMap((from) =>
+    seen.members.flatMap((to) => {
+      const isMeasured = isRunning(from) && mayWork(from) && mayWork(to);
+      const ms = isMeasured ? roundTripMs(scrapesOf(from), to.id ?? '') : null;
+      return ms !== null && ms > LIMIT_MS ? [{ from, to, ms }] : [];
+    }),
+  );
+  // A pause or an earlier fault stays in the mean. A fast read through a link shows that this is the case.
+  const leader = leaderOf(seen);
+  const outdated = new Set(
+    links.flatMap(({ from, to }) => {
+      const follower = from === leader ? to : to === leader ? from : undefined;
+      return follower && maxLeaderRoundTripMs(follower) < LIMIT_MS ? [follower] : [];
+    }),
+  );
+  return links.filter(({ from, to }) => !outdated.has(from) && !outdated.has(to));
+}
+
+/** Returns the mean of the newest samples or, if the app has seen none arrive yet, of all samples. */
+export function roundTripMs(scrapes: readonly Scrape[], peerId: string): number | null {
+  const totals = covering(scrapes, SAMPLED_WITHIN_MS).map(({ roundTrips }) => roundTrips[peerId]);
+  const newest = totals.at(-1);
+  if (newest === undefined || newest.count === 0) return null;
+  const before = totals.findLast((total) => total !== undefined && total.count < newest.count);
+  if (before === undefined && spanMs(scrapes) >= SAMPLED_WITHIN_MS) return null;
+  return (newest.totalMs - (before?.totalMs ?? 0)) / (newest.count - (before?.count ?? 0));
+}
+
+/** Blames the member that is at one end of every slow link, or the cluster if there is none. */
+function ofLinks(seen: Observations, links: readonly SlowLink[]): Verdict {
+  const ends = [...new Set([...links.map(({ to }) => to), ...links.map(({ from }) => from)])];
+  const common = ends.filter((end) => links.every(({ from, to }) => from === end || to === end));
+  const member = common.find((end) => end !== leaderOf(seen)) ?? common[0];
+  const peers = ends.filter((end) => end !== member);
+  const measured = Math.max(...links.map(({ ms }) => ms));
+  const params = { names: namesOf(peers), ms: formatCount(measured), threshold: LIMIT_MS };
+  const summary = diagnosisMessage(member ? 'evidence.roundTrip' : 'evidence.roundTrips', params);
+  return slow(member?.name ?? null, peers, measured, summary);
+}
+
+function ofReads(seen: Observations, member: Member): Verdict {
+  const { name } = member;
+  if (member.isLearner) return skipped(name, diagnosisMessage('gap.learner'));
+  const delaysMs = readDelaysMs(member);
+  const unusable = unusableTimings(seen, member);
+  if (unusable?.waits !== undefined && delaysMs.some((ms) => ms > LIMIT_MS)) {
+    return { ...unusable, waits: 'suspect' };
+  }
+  if (unusable !== undefined) return unusable;
+  if (delaysMs.length < MIN_PROBES) return skipped(name, diagnosisMessage('gap.noReads'));
+  const slowMs = delaysMs.filter((ms) => ms > LIMIT_MS);
+  const share = isBusy(member) || !hasSteadyPeer(seen) ? SHARE : RARE_SHARE;
+  if (slowMs.length < Math.max(MIN_SLOW_READS, share * delaysMs.length)) {
+    const wasJustSlow = delaysMs.slice(-MIN_PROBES).some((ms) => ms > LIMIT_MS);
+    return wasJustSlow ? { waits: 'suspect' } : PASSED;
+  }
+  if (reachedBy(share, statusDelaysMs(member)) > LIMIT_MS / 2) {
+    return skipped(name, diagnosisMessage('gap.unevenStatus'));
+  }
+  if (isBusy(member) && !isSlowerThanOthers(seen, member)) {
+    return skipped(name, diagnosisMessage('gap.busy'));
+  }
+  const measured = reachedBy(0.5, slowMs);
+  const counts = { n: slowMs.length, total: delaysMs.length };
+  const params = { ...counts, ms: formatCount(measured), threshold: LIMIT_MS };
+  const verdict = slow(name, [], measured, diagnosisMessage('evidence.slowReads', params));
+  return confirming(verdict, delaysMs, LIMIT_MS);
+}
+
+/** Returns whether some member's reads are all fast, which rules out a cause that the members share. */
+function hasSteadyPeer({ members }: Observations): boolean {
+  return members
+    .map(readDelaysMs)
+    .some((delaysMs) => delaysMs.length >= MIN_PROBES && Math.max(...delaysMs) < LIMIT_MS / 2);
+}
+
+function isBusy({ probes }: Member): boolean {
+  const known = probes.filter(({ position }) => position !== null);
+  const [first, last] = [known[0], known.at(-1)];
+  if (!first?.position || !last?.position) return true;
+  const entries = last.position.commitIndex - first.position.commitIndex;
+  return 1_000 * entries > BUSY_ENTRIES_PER_SECOND * (last.endedAtMs - first.endedAtMs);
+}
+
+/** Under load, a link is slow only if the member's typical read is far slower than the slow reads of another member. */
+function isSlowerThanOthers({ members }: Observations, member: Member): boolean {
+  const typicalMs = reachedBy(0.5, readDelaysMs(member));
+  return members.some((other) => {
+    const delaysMs = readDelaysMs(other);
+    return delaysMs.length >= MIN_PROBES && typicalMs > LIMIT_MS + 2 * reachedBy(SHARE, delaysMs);
+  });
+}
+
+function slow(
+  member: string | null,
+  peers: readonly Member[],
+  measured: number,
+  summary: Message,
+): Verdict {
+  return failed('slow-peer', {
+    severity: 'warning',
+    member,
+    peers: peers.map(({ name }) => name),
+    measured,
+    threshold: LIMIT_MS,
+    unit: 'ms',
+    summary,
+    command: ['etcdctl', 'member', 'list', '-w', 'table'],
+  });
+}

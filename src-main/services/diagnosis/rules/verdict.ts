@@ -1,0 +1,86 @@
+/** What a rule returns, and functions that build it. */
+import type { Message } from '../../../base/message.ts';
+import type {
+  CheckId,
+  Evidence,
+  Finding,
+  FindingAction,
+  Gap,
+  Phrase,
+  Severity,
+} from '../../../contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import type { Observations } from './observations.ts';
+
+/** The result of one check for one member, or for the cluster. With neither a finding nor a gap, the check passed. */
+export interface Verdict {
+  finding?: Finding;
+  gap?: Gap;
+  /** `sampling`: there are too few samples. `suspect`: the samples so far suggest that the result will change. */
+  waits?: 'sampling' | 'suspect';
+}
+
+/** Returns no verdicts if the check does not apply to this cluster. */
+export type Rule = (seen: Observations) => Verdict[];
+
+export const PASSED: Verdict = {};
+
+export interface FindingParts {
+  severity: Severity;
+  member: string | null;
+  peers?: string[];
+  measured: number;
+  threshold: number;
+  unit: Evidence['unit'];
+  summary: Message;
+  /** These three default to the messages of the check. */
+  title?: Message;
+  consequence?: Message;
+  advice?: Message;
+  action?: FindingAction | null;
+  command?: string[] | null;
+}
+
+export function failed(id: CheckId, parts: FindingParts): Verdict {
+  const { severity, member, peers, measured, threshold, unit } = parts;
+  const finding: Finding = {
+    id,
+    severity,
+    member,
+    title: phrase(parts.title ?? diagnosisMessage(`title.${id}`)),
+    evidence: { measured: Math.round(measured), threshold, unit, summary: phrase(parts.summary) },
+    consequence: phrase(parts.consequence ?? diagnosisMessage(`consequence.${id}`)),
+    nextStep: {
+      advice: phrase(parts.advice ?? diagnosisMessage(`advice.${id}`)),
+      action: parts.action ?? null,
+      command: parts.command ?? null,
+    },
+    symptoms: [],
+  };
+  if (peers !== undefined) finding.peers = peers;
+  return { finding };
+}
+
+export function skipped(member: string | null, reason: Message, needs?: Gap['needs']): Verdict {
+  const gap: Gap = { member, reason: phrase(reason) };
+  if (needs !== undefined) gap.needs = needs;
+  return { gap };
+}
+
+export function sampling(member: string | null): Verdict {
+  return { ...skipped(member, diagnosisMessage('gap.sampling')), waits: 'sampling' };
+}
+
+export function suspect(member: string | null): Verdict {
+  return { ...skipped(member, diagnosisMessage('gap.unconfirmed')), waits: 'suspect' };
+}
+
+function phrase({ text, ref }: Message): Phrase {
+  return { text, ref };
+}
+
+const INTEGERS = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
+
+export function formatCount(value: number): string {
+  return INTEGERS.format(value);
+}

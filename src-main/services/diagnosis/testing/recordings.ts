@@ -1,0 +1,38 @@
+/** Observations of real etcd clusters. `RECORD_INCIDENTS=1 npx vitest run test/incidents` writes them again. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { Finding } from '../../../contract/diagnosis/findings.ts';
+import type { Observations } from '../rules/observations.ts';
+
+const FOLDER = join(import.meta.dirname, 'recordings');
+const SUFFIX = '.json.gz';
+
+export interface Recording {
+  /** What the test did to the cluster, in the form of `causesOf`. */
+  causes: string[];
+  observations: Observations;
+}
+
+/** Returns "id" or "id member" for each finding, sorted. */
+export function causesOf(findings: readonly Pick<Finding, 'id' | 'member'>[]): string[] {
+  return findings.map(({ id, member }) => (member === null ? id : `${id} ${member}`)).sort();
+}
+
+export function recordingNames(): string[] {
+  return readdirSync(FOLDER).map((file) => file.slice(0, -SUFFIX.length));
+}
+
+export function readRecording(name: string): Recording {
+  return JSON.parse(gunzipSync(readFileSync(pathOf(name))).toString());
+}
+
+export function writeRecording(name: string, recording: Recording): void {
+  const rounded = (_: string, value: unknown) =>
+    typeof value === 'number' ? Math.round(10 * value) / 10 : value;
+  writeFileSync(pathOf(name), gzipSync(JSON.stringify(recording, rounded), { level: 9 }));
+}
+
+function pathOf(name: string): string {
+  return join(FOLDER, name.toLowerCase().replace(/[^a-z0-9.]+/g, '-') + SUFFIX);
+}

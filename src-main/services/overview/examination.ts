@@ -1,0 +1,64 @@
+/** Collects fresh evidence on request: for a guard, for `clusters status` and for `doctor`. */
+import { type Clock, settlesWithin, sleep } from '../../base/clock.ts';
+import type { Depth } from '../../contract/diagnosis/diagnosis.ts';
+import type { Collector } from '../diagnosis/collect/collector.ts';
+import { type Assessment, diagnose } from '../diagnosis/rules/diagnose.ts';
+import type { Observations } from '../diagnosis/rules/observations.ts';
+import type { MemberSampler } from './member-sampler.ts';
+
+const POLL_MS = 50;
+/** Two scrapes this far apart show whether the disk is slow now. */
+const STATUS_SAMPLE_MS = 600;
+const FULL_SAMPLE_MS = 10_000;
+/** The time limit of each depth, which covers the timeouts of a member that hangs. */
+const LIMITS_MS: Record<Depth, number> = { progress: 12_000, status: 12_000, full: 60_000 };
+/** How long the progress of a member that is not routable may take to show in the leader's reports. */
+const PROGRESS_MS = 5_000;
+
+export interface ExaminationPlan {
+  depth: Depth;
+  withinMs?: number;
+  signal?: AbortSignal;
+  /** Used in addition to the connection's own. */
+  metricsEndpoints?: readonly string[] | undefined;
+  /** Runs after a full sample, because hashing would distort it. It gets the time that is left. */
+  compare?: (leftMs: number) => Promise<void>;
+}
+
+interface Subject {
+  sampler: MemberSampler;
+  collector: Collector;
+  clock: Clock;
+  isSurveyed(): boolean;
+  isDisposed(): boolean;
+  observations(): Observations;
+}
+
+/** Resolves when the evidence is complete or the time is up. The caller must follow the cluster meanwhile. */
+export async function examine(subject: Subject, plan: ExaminationPlan): Promise<void> {
+  const { sampler, collector, clock, observations } = subject;
+  const { depth, withinMs = Number.POSITIVE_INFINITY, signal } = plan;
+  const startedAtMs = clock.nowMs();
+  const leftMs = () => startedAtMs + Math.min(withinMs, LIMITS_MS[depth]) - clock.nowMs();
+  const waitWhile = async (holds: (assessment: Assessment) => boolean): Promise<void> => {
+    while (leftMs() > 0 && !subject.isDisposed() && holds(diagnose(observations()))) {
+      signal?.throwIfAborted();
+      await sleep(POLL_MS, clock);
+    }
+  };
+  const isOver = ({ health }: Assessment) => health === 'stopped' || health === 'unreachable';
+  const isYoung = () => clock.nowMs() - observations().observedSinceMs < STATUS_SAMPLE_MS;
+
+  await waitWhile(() => !subject.isSurveyed());
+  if (depth === 'status') await waitWhile((assessment) => isYoung() && !isOver(assessment));
+  const fresh = Promise.all([sampler.survey(), collector.freshRound(depth !== 'progress')]);
+  await settlesWithin(leftMs(), fresh, clock);
+  const pendingUntilMs = clock.nowMs() + PROGRESS_MS;
+  await waitWhile((now) => now.isProgressPending && !isOver(now) && clock.nowMs() < pendingUntilMs);
+  if (depth === 'progress') return;
+  if (depth === 'full') {
+    await waitWhile((now) => clock.nowMs() - startedAtMs < FULL_SAMPLE_MS && !isOver(now));
+    await plan.compare?.(leftMs());
+  }
+  await waitWhile(({ isSuspect }) => isSuspect);
+}

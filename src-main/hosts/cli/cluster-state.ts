@@ -8,6 +8,7 @@ import { shownName } from '../../contract/escapes.ts';
 import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
 import { isServed } from '../../contract/overview/served.ts';
 import type { ContractClient } from '../control/client.ts';
+import { checksText, diagnosisJson, findingsText } from './diagnosis-report.ts';
 import { environmentLines, shellQuote } from './environment.ts';
 import { table } from './table.ts';
 
@@ -63,6 +64,16 @@ export function overviewOf(client: ContractClient, clusterId: string): Promise<C
   return overviewWhere(client, clusterId, RESPONSE_TIMEOUT_MS, hasResponded);
 }
 
+/** Returns the overview after a short examination, so that its health is a verdict and not a passing state. */
+export function examined(
+  client: ContractClient,
+  cluster: ClusterSummary,
+): Promise<ClusterOverview> {
+  const { id: clusterId, health } = cluster;
+  if (!can(cluster, 'maintenance') || health === 'stopped') return overviewOf(client, clusterId);
+  return client.call('diagnosis.run', { clusterId, depth: 'status' });
+}
+
 /** Returns what the app knows now, without waiting for the nodes. */
 export function currentOverview(client: ContractClient, id: string): Promise<ClusterOverview> {
   return overviewWhere(client, id, 0, () => true);
@@ -75,14 +86,18 @@ export function runningEndpoints({ cluster, nodes }: ClusterOverview): string[] 
 }
 
 /** `name` is how a hint refers to the cluster. */
-export function waitForLeader(
+export async function waitForLeader(
   client: ContractClient,
   clusterId: string,
   name: string,
 ): Promise<ClusterOverview> {
   const waitFor: WaitForOverview = (holds, withinMs) =>
     overviewWhere(client, clusterId, withinMs, holds);
-  return leaderBy(waitFor, `raftdeck clusters status ${shellQuote(name)} shows its nodes`);
+  const led = await leaderBy(
+    waitFor,
+    `raftdeck clusters status ${shellQuote(name)} shows its nodes`,
+  );
+  return hasVerdict(led) ? led : waitFor(hasVerdict, RESPONSE_TIMEOUT_MS);
 }
 
 /** Resolves with the first overview that satisfies `holds`, or with the latest one after the timeout. */
@@ -143,8 +158,12 @@ function isUp({ nodes }: ClusterOverview): boolean {
   return nodes.every(({ process, term }) => !process?.pid || term !== null);
 }
 
+function hasVerdict({ cluster }: ClusterOverview): boolean {
+  return cluster.health === 'healthy' || cluster.findings !== undefined;
+}
+
 function hasResponded({ cluster, nodes }: ClusterOverview): boolean {
-  if (!can(cluster, 'processes')) return cluster.health !== 'starting';
+  if (cluster.health === 'starting') return false;
   return nodes.every(
     ({ process, term, error }) => !process?.pid || term !== null || error !== null,
   );
@@ -172,10 +191,17 @@ export function listTable(overviews: readonly ClusterOverview[]): string {
   ]);
 }
 
-export function statusJson(overview: ClusterOverview) {
+export function statusJson(overview: ClusterOverview, again: string) {
   const { term, revision, nodes } = overview;
   const { certificates } = overview.cluster;
-  return { ...listJson([overview])[0], certificates, term, revision, nodes: nodes.map(nodeJson) };
+  const status = {
+    ...listJson([overview])[0],
+    certificates,
+    term,
+    revision,
+    nodes: nodes.map(nodeJson),
+  };
+  return { ...status, ...diagnosisJson(overview, again) };
 }
 
 function nodeJson({ name, role, process, clientUrl, peerUrl, version, error }: NodeView) {
@@ -183,7 +209,7 @@ function nodeJson({ name, role, process, clientUrl, peerUrl, version, error }: N
   return { name, role, state, pid, clientUrl, peerUrl, version, error, lastExit };
 }
 
-export function statusTable(overview: ClusterOverview): string {
+export function statusTable(overview: ClusterOverview, again: string): string {
   const { cluster, nodes, leader, term } = overview;
   const environment = environmentLines(runningEndpoints(overview), cluster.certificates);
   const isUnknown = cluster.isLeaderUnknown || ['healthy', 'unreachable'].includes(cluster.health);
@@ -196,13 +222,20 @@ export function statusTable(overview: ClusterOverview): string {
     node.process?.state ?? '-',
     String(node.process?.pid ?? '-'),
     node.clientUrl,
-    node.process?.pid ? '' : (node.process?.lastExit ?? '').split('\n', 1).join(''),
+    noteOf(node),
   ]);
+  const checks = overview.diagnosis.checks.length === 0 ? '' : `; ${checksText(overview)}`;
   return [
-    `${title(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}\n\n`,
+    `${title(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}${checks}\n\n`,
     table([['NODE', 'ROLE', 'PROCESS', 'PID', 'CLIENTS', ''], ...rows], '  '),
-    cluster.upCount === 0 ? '' : `\n${environment.join('\n')}\n`,
+    findingsText(overview, again),
+    cluster.upCount === 0 || !can(cluster, 'processes') ? '' : `\n${environment.join('\n')}\n`,
   ].join('');
+}
+
+function noteOf({ process, reach, isWorking }: NodeView): string {
+  if (process !== null && !process.pid) return (process.lastExit ?? '').split('\n', 1).join('');
+  return reach === 'answers' && isWorking === false ? 'makes no progress' : '';
 }
 
 function healthText({ health, isLeaderUnknown }: ClusterSummary): string {

@@ -6,6 +6,8 @@ import type { ContractErrorCode } from '../../contract/errors.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { ContractClient } from '../control/client.ts';
 import {
+  examined,
+  findCluster,
   findLocal,
   listJson,
   listTable,
@@ -33,7 +35,7 @@ export async function listClusters(options: ListOptions, output: Output): Promis
   const overviews = await withDataFolder(options, async (client) => {
     const clusters = await client.call('clusters.list', {});
     const shown = clusters.filter(({ kind }) => options.all || kind === 'local');
-    return Promise.all(shown.map(({ id }) => overviewOf(client, id)));
+    return Promise.all(shown.map((cluster) => examined(client, cluster)));
   });
   if (options.json) output.out(jsonLine(listJson(overviews)));
   else if (overviews.length > 0) output.out(listTable(overviews));
@@ -59,16 +61,46 @@ export function printStatus(
   overview: ClusterOverview,
   options: CommonOptions,
   output: Output,
+  again = ` --cluster ${shellQuote(overview.cluster.id)}`,
 ): void {
-  output.out(options.json ? jsonLine(statusJson(overview)) : statusTable(overview));
+  output.out(options.json ? jsonLine(statusJson(overview, again)) : statusTable(overview, again));
 }
 
-export function showStatus(
-  cluster: string,
-  options: CommonOptions,
+export interface StatusOptions extends CommonOptions, CredentialFlags {
+  endpoints?: string;
+}
+
+export async function showStatus(
+  cluster: string | undefined,
+  options: StatusOptions,
   output: Output,
 ): Promise<number> {
-  return onCluster(cluster, options, output, overviewOf);
+  if ((cluster === undefined) === (options.endpoints === undefined)) {
+    const hint = 'for example: raftdeck clusters status dev';
+    throw new UsageError('give either the name of a cluster or --endpoints', hint);
+  }
+  const statusOf = async (client: ContractClient, wanted: string) =>
+    examined(client, findCluster(await client.call('clusters.list', {}), wanted));
+  const hasOwnAccess = [
+    options.user,
+    options.cert,
+    options.cacert,
+    options.insecureSkipTlsVerify,
+  ].some(Boolean);
+  if (cluster !== undefined && !hasOwnAccess) {
+    printStatus(
+      await withDataFolder(options, (client) => statusOf(client, cluster)),
+      options,
+      output,
+    );
+    return EXIT_OK;
+  }
+  const { withCluster } = await import('./keys/cluster.ts');
+  const flags = cluster === undefined ? options : { ...options, cluster };
+  await withCluster(flags, output, async ({ client, clusterId, again }) =>
+    printStatus(await statusOf(client, clusterId), options, output, again),
+  );
+  return EXIT_OK;
 }
 
 export interface StartOptions extends CommonOptions {

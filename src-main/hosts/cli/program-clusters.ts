@@ -10,6 +10,7 @@ import type {
   RemoveOptions,
   SnapshotOptions,
   StartOptions,
+  StatusOptions,
 } from './clusters.ts';
 import {
   addCredentials,
@@ -17,6 +18,7 @@ import {
   DATA_DIR_HELP,
   folder,
   integer,
+  nonEmpty,
   TLS_HELP,
 } from './options.ts';
 import type { Output } from './output.ts';
@@ -74,10 +76,11 @@ export function addClusters(
     .action(async (options: ListOptions) => {
       report(await (await load()).listClusters(options, output));
     });
-  common(clusters.command('status'))
-    .description('show the nodes of a cluster')
-    .argument('<cluster>', CLUSTER_HELP)
-    .action(async (cluster: string, options: CommonOptions) => {
+  addCredentials(common(clusters.command('status')))
+    .description('show the nodes and the findings of a cluster')
+    .argument('[cluster]', 'id or name of a local or remote cluster')
+    .option('--endpoints <list>', 'comma-separated addresses of any etcd', nonEmpty)
+    .action(async (cluster: string | undefined, options: StatusOptions) => {
       report(await (await load()).showStatus(cluster, options, output));
     });
   common(clusters.command('start'))

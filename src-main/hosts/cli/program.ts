@@ -5,6 +5,7 @@ import { DATA_DIR_HELP, folder, integer } from './options.ts';
 import type { Output } from './output.ts';
 import { addBackup } from './program-backup.ts';
 import { addClusters, addNodes } from './program-clusters.ts';
+import { addDoctor } from './program-doctor.ts';
 import { addOpen } from './program-open.ts';
 import { addRun } from './program-run.ts';
 import { StrictCommand } from './strict-command.ts';
@@ -21,6 +22,7 @@ Examples:
   raftdeck node --name n1           run one node with etcd's flags
   raftdeck clusters                 list the local clusters
   raftdeck keys list /app/          list keys in a local or remote cluster
+  raftdeck doctor --cluster prod    find out what is wrong with a cluster
   raftdeck backup --to DIR          save a verified snapshot, for cron
 
 Exit codes: 0 success, 1 failure, 2 invalid usage.`;
@@ -79,6 +81,7 @@ export function buildProgram(
   addClusters(program, output, report, isNoCommand(args[1]));
   addNodes(program, output, report);
   addKeys(program, output, report);
+  addDoctor(program, output, report);
   addBackup(program, output, report);
   // `run` handles this command before the parser is built. It is listed here only for the help.
   program
@@ -174,6 +177,7 @@ const COMMANDS = [
   'clusters',
   'nodes',
   'keys',
+  'doctor',
   'backup',
 ];
 

@@ -110,7 +110,9 @@ test('names a slow disk, plots it, and gives no advice for a lost quorum', {
   await expect
     .poll(() => afterWrite(page.getByTestId('plot-walSyncMs')), patiently)
     .toMatch(/3\d\d ms, others/);
-  await expect(page.getByTestId('plots-member')).toHaveValue(node);
+  await expect(page.getByTestId('plots-members').getByRole('button', { pressed: true })).toHaveText(
+    node,
+  );
   await expect(page.getByTestId('quorum-help')).toHaveCount(0);
   await screenshots(page, 'overview-slow-disk');
 });

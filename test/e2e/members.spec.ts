@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
+import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
@@ -114,6 +115,38 @@ test('a change that would lose quorum needs explicit confirmation', inFull, asyn
   await page.getByTestId('member-insist').click();
   await expect(page.getByTestId('member-submit')).toBeEnabled();
 });
+
+test(
+  'a change that relies on an unverified member needs explicit confirmation',
+  inFull,
+  async ({ page }) => {
+    test.skip(!hasEtcd, 'etcd is not installed');
+    // Only one follower is reachable, as through a forwarded port.
+    const nowhere = await freePorts(3);
+    const advertise = (i: number): string => `http://127.0.0.1:${nowhere[i]}`;
+    const etcd = await TestCluster.start({ engine: 'etcd', count: 3, advertise });
+    try {
+      const leader = await etcd.leader();
+      const [reachable, hidden] = etcd.others(leader) as [TestMember, TestMember];
+      await addRemote(page, reachable.address);
+      await expect(page.getByTestId('member-add')).toBeEnabled();
+      await act(page, leader.name, /Remove/);
+      await expect(page.getByTestId('member-refusal')).toContainText(
+        `the progress of ${hidden.name} is unknown`,
+      );
+      await expect(page.getByTestId('member-submit')).toBeDisabled();
+      await screenshots(page, 'members-unverified');
+      await page.getByTestId('member-insist').click();
+      await submit(page);
+      await expect
+        .poll(() => Object.keys(members(reachable.address)).sort())
+        .toEqual([reachable.name, hidden.name].sort());
+      await expect(row(page, leader.name)).toHaveCount(0);
+    } finally {
+      await etcd.dispose();
+    }
+  },
+);
 
 test.describe('a remote etcd of three members', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');

@@ -7,6 +7,7 @@ import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { linkFaults } from './link-faults.ts';
 import { overviewMessages } from './messages.ts';
 import { isLagging, isStuck, isUp, lagOf } from './overview-model.ts';
+import { shortNames } from './short-names.ts';
 import TopologyLink, { type DrawnLink, type LinkEnd } from './TopologyLink.svelte';
 
 const { overview }: { overview: ClusterOverview } = $props();
@@ -18,8 +19,8 @@ const WIDTH = 224;
 const HEIGHT = 224;
 const CENTRE = { x: 112, y: 112 };
 
-/** Longer names are truncated at the start, because member names usually differ at the end. */
-const MAX_NAME_CHARS = 9;
+/** The names of a crowded ring stand beside their nodes, where there is less space. */
+const MAX_NAME_CHARS = { crowded: 6, usual: 10 } as const;
 
 /** Position and size of the database icon in the centre. */
 const HUB = { ...CENTRE, scale: 2, gap: 25 };
@@ -27,6 +28,12 @@ const HUB = { ...CENTRE, scale: 2, gap: 25 };
 const isOnDatabase = $derived(can(overview.cluster, 'database'));
 const isReached = $derived(isServed(overview));
 const isCrowded = $derived(overview.nodes.length > 3);
+const names = $derived(
+  shortNames(
+    overview.nodes.map(({ name }) => name),
+    MAX_NAME_CHARS[isCrowded ? 'crowded' : 'usual'],
+  ),
+);
 const radius = $derived(isCrowded ? 15 : 20);
 const isStopped = $derived(overview.cluster.health === 'stopped');
 const places = $derived.by(() => {
@@ -112,7 +119,7 @@ function labelOf(node: NodeView, ux: number, uy: number) {
   const isSide = isCrowded && Math.abs(ux) > 0.35;
   if (isSide) {
     const anchor = ux > 0 ? ('start' as const) : ('end' as const);
-    const x = Math.sign(ux) * (radius + 6);
+    const x = Math.sign(ux) * (radius + 4);
     return { anchor, x, nameY: 4, noteY: 17 };
   }
   const hasNote = showsNote(node);
@@ -127,15 +134,23 @@ function labelOf(node: NodeView, ux: number, uy: number) {
   return { anchor: 'middle' as const, x: 0, nameY: radius + 15, noteY: radius + 28 };
 }
 
-/** A leader, and any node in a crowded ring, gets a caption only if it is impaired. */
+/** A leader gets a note only if it is impaired. A crowded ring has no space for notes, and uses its caption. */
 function showsNote(node: NodeView): boolean {
-  return isImpaired(node) || (!isCrowded && node.role !== 'leader' && node.role !== 'serving');
+  return !isCrowded && (isImpaired(node) || (node.role !== 'leader' && node.role !== 'serving'));
 }
 
-function shortName(name: string): string {
-  const chars = [...name];
-  return chars.length <= MAX_NAME_CHARS ? name : `…${chars.slice(1 - MAX_NAME_CHARS).join('')}`;
-}
+const captions = $derived.by(() => {
+  const nodes = overview.nodes
+    .filter(isImpaired)
+    .map((node) => `${names.get(node.name)} ${note(node)}`);
+  const slowLinks = links
+    .filter(({ labels }) => labels.length > 0)
+    .map(({ description }) => description);
+  return [
+    ...(isCrowded ? [...nodes, ...slowLinks] : []),
+    ...(app.faults.length > 0 ? [w('ringInjected')] : []),
+  ];
+});
 
 function note(node: NodeView): string {
   if (node.process?.state === 'paused') return w('ringPaused');
@@ -171,7 +186,7 @@ const label = $derived.by(() => {
 
 <figure class="ring" data-testid="topology">
   <svg viewBox="0 0 {WIDTH} {HEIGHT}" role="img" aria-label={label}>
-    {#each links as link, index (index)}<TopologyLink {link} />{/each}
+    {#each links as link, index (index)}<TopologyLink {link} isLabelled={!isCrowded} />{/each}
     {#if isOnDatabase}
       <g class={['hub', { silent: !isReached && !isStopped }]} data-testid="ring-database">
         <title>{isReached ? w('ringDatabase') : w('ringDatabaseSilent')}</title>
@@ -192,7 +207,7 @@ const label = $derived.by(() => {
           <path class="half" d="M0 {5 - radius}a{radius - 5} {radius - 5} 0 0 0 0 {2 * (radius - 5)}z" />
         {/if}
         {#if !isOnDatabase}<text class="term" y="4">{node.term ?? '–'}</text>{/if}
-        <text class="name" x={at.x} y={at.nameY} text-anchor={at.anchor}>{shortName(node.name)}</text>
+        <text class="name" x={at.x} y={at.nameY} text-anchor={at.anchor}>{names.get(node.name)}</text>
         {#if showsNote(node)}
           <text
             class="note"
@@ -204,7 +219,9 @@ const label = $derived.by(() => {
       </g>
     {/each}
   </svg>
-  {#if app.faults.length > 0}<figcaption class="xs t-warn">{w('ringInjected')}</figcaption>{/if}
+  {#if captions.length > 0}
+    <figcaption class="xs t-warn">{#each captions as caption, index (index)}<p>{caption}</p>{/each}</figcaption>
+  {/if}
 </figure>
 
 <style>
@@ -220,9 +237,12 @@ const label = $derived.by(() => {
     width: 100%;
     max-width: 224px;
     height: 224px;
+    overflow: visible;
   }
   figcaption {
-    padding-bottom: var(--s-2);
+    padding: 0 var(--s-2) var(--s-2);
+    text-align: center;
+    overflow-wrap: anywhere;
   }
   .hub path {
     fill: var(--bg-0);

@@ -19,12 +19,13 @@ export interface DrawnLink {
 </script>
 
 <script lang="ts">
-const { link }: { link: DrawnLink } = $props();
+const { link, isLabelled }: { link: DrawnLink; isLabelled: boolean } = $props();
 
 const { from, to, kind, labels, description } = $derived(link);
 const length = $derived(Math.hypot(to.x - from.x, to.y - from.y));
 const degrees = $derived((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
 const end = $derived(length - to.gap);
+const middle = $derived({ x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 });
 const isCut = $derived(kind === 'cut' || kind === 'oneWay');
 </script>
 
@@ -33,13 +34,13 @@ const isCut = $derived(kind === 'cut' || kind === 'oneWay');
   <g transform="translate({from.x} {from.y}) rotate({degrees})">
     <path class="line" d="M{from.gap} 0H{end}" />
     {#if kind === 'live' || kind === 'oneWay'}<path d="M{end - 7} -4l7 4l-7 4" />{/if}
-    {#if isCut}
-      <circle cx={length / 2} r="6" />
-      <path class="cross" d="M{length / 2 - 3.5} -3.5l7 7m0 -7l-7 7" />
-    {/if}
   </g>
-  {#each isCut ? [] : labels as label, i (label)}
-    <text x={(from.x + to.x) / 2} y={(from.y + to.y) / 2 + 10 + 12 * i - 6 * labels.length}>{label}</text>
+  {#if isCut}
+    <circle cx={middle.x} cy={middle.y} r="6" />
+    <path class="cross" d="M{middle.x - 3.5} {middle.y - 3.5}l7 7m0 -7l-7 7" />
+  {/if}
+  {#each isCut || !isLabelled ? [] : labels as label, i (label)}
+    <text x={middle.x} y={middle.y + 10 + 12 * i - 6 * labels.length}>{label}</text>
   {/each}
 </g>
 

@@ -170,10 +170,10 @@ $effect(() =>
           context={{ app, cluster, actions, checkRun, members, canChangeMembers: refusal === null }}
         />
       {/if}
+      <MembersSection {cluster} {overview} {actions} model={members} {refusal} />
       {#if needsRecovery}
         <QuorumHelp {cluster} {overview} {actions} onforce={() => (forcing = overview)} />
       {/if}
-      <MembersSection {cluster} {overview} {actions} model={members} {refusal} />
       <div class="history">
         {#if !isStopped && !isUnreachable}<PlotsSection {overview} {client} />{/if}
         <div class="timeline">

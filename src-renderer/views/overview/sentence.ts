@@ -56,14 +56,16 @@ export function checksRunText(diagnosis: Diagnosis, w: OverviewLookup): string {
 
 function worstCause(context: SentenceContext): Sentence | null {
   const { cluster, overview, w } = context;
-  const [worst, ...others] = groupFindings(overview.diagnosis.findings.filter(isProblem));
+  const problems = overview.diagnosis.findings.filter(isProblem);
+  const [worst] = groupFindings(problems);
   if (worst === undefined) return null;
   const title = phraseText(worst.title);
   const lead =
     worst.members.length === 0
       ? w('leadFinding', { title })
       : w('leadFindingOn', { title, names: namesOf(worst.members, w) });
-  const more = others.length === 0 ? '' : w('moreProblems', { n: others.length });
+  const others = problems.length - worst.findings.length;
+  const more = others === 0 ? '' : w('moreProblems', { n: others });
   const tone = worst.severity === 'critical' || cluster.health !== 'degraded' ? 'danger' : 'warn';
   const state = cluster.health === 'unreachable' ? w('leadUnreachable') : service(context);
   return { tone, lead, rest: joinSentences(more, state) };
@@ -142,8 +144,8 @@ function visibility({ cluster, overview: { nodes }, w }: SentenceContext): strin
   return hasUnseen && up > 0 ? w('summarySeen', { up, n: nodes.length }) : '';
 }
 
-function tolerance({ voting }: ClusterOverview, w: OverviewLookup): string {
+function tolerance({ voting, nodes }: ClusterOverview, w: OverviewLookup): string {
   if (voting.unseen > 0 || voting.spare < 0) return '';
-  if (voting.voters === 1) return w('sparesSingle');
+  if (nodes.length === 1) return w('sparesSingle');
   return voting.spare > 0 ? w('spares', { n: voting.spare }) : w('sparesNone');
 }

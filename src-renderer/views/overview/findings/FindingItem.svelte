@@ -30,7 +30,9 @@ const evidence = $derived(evidenceOf(group));
   <div class="cause">
     <h3>
       <span class="strong">{phraseText(group.title)}</span>
-      <span data-testid="finding-members">{group.members.join(', ')}</span>
+      {#if evidence.length === 1}
+        <span data-testid="finding-members">{group.members.join(', ')}</span>
+      {/if}
     </h3>
     {#each evidence as line (line.phrase.text)}
       <MembersLine {line} isNamed={evidence.length > 1} />

@@ -56,7 +56,7 @@ const detail = $derived.by(() => {
 <div class="name" role="rowheader">
   <RoleMark role={node.role} label="" muted={isStopped || isStuck(node)} />
   <div class="grow">
-    <div class="med ell" title={node.name}>{node.name}</div>
+    <div class="wraps med">{node.name}</div>
     {#if memberId !== null && memberId !== node.name}
       <div class="second mono ell" title={memberId}>{memberId}</div>
     {/if}
@@ -125,6 +125,11 @@ const detail = $derived.by(() => {
   /* The copy button is higher than its line, and its focus ring must not be clipped. */
   div:has(> .address) {
     overflow: visible;
+  }
+  /* Names often differ only at their end. */
+  .wraps {
+    white-space: normal;
+    overflow-wrap: anywhere;
   }
   .second {
     font-size: var(--text-xs);

@@ -145,16 +145,16 @@ function bringBack({ currentTarget }: MouseEvent, action: NodeAction, name: stri
     container: members / inline-size;
   }
   .tbl {
-    --name: minmax(152px, 1.3fr);
-    --address: minmax(140px, 1.6fr);
+    --name: minmax(156px, 1.5fr);
+    --address: minmax(148px, 1.5fr);
     --state: minmax(100px, 1.3fr);
-    grid-template-columns: var(--name) 68px var(--address) auto auto auto var(--state) auto;
+    grid-template-columns: var(--name) auto var(--address) auto auto auto var(--state) auto;
     grid-template-rows: 28px;
     grid-auto-rows: auto;
     align-content: stretch;
   }
   .tbl.shared {
-    grid-template-columns: var(--name) 88px var(--address) auto var(--state) auto;
+    grid-template-columns: var(--name) auto var(--address) auto var(--state) auto;
   }
   .tr {
     column-gap: var(--s-3);
@@ -181,13 +181,13 @@ function bringBack({ currentTarget }: MouseEvent, action: NodeAction, name: stri
   }
   @container members (min-width: 1100px) {
     .tr {
-      column-gap: var(--s-8);
+      column-gap: var(--s-12);
     }
   }
   /* The state also reports a lag that matters. */
   @container members (max-width: 810px) {
     .tbl {
-      grid-template-columns: var(--name) 68px var(--address) auto auto var(--state) auto;
+      grid-template-columns: var(--name) auto var(--address) auto auto var(--state) auto;
     }
     .tr > :global(.lag) {
       display: none;

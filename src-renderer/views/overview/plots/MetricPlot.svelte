@@ -32,6 +32,7 @@ const lines = $derived(
   })),
 );
 const note = $derived.by(() => {
+  if (series.every((one) => one.points.length === 0)) return '';
   const latest = (list: readonly MemberSeries[]): number[] =>
     list.flatMap((one) => latestOf(one, id, toMs) ?? []);
   const [[current], rest] = [latest(own), latest(others)];

@@ -2,13 +2,14 @@
 import type { MemberSeries } from '../../../../src-main/contract/diagnosis/diagnosis.ts';
 import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
 import { type ContractClient, errorText } from '../../../api/client.ts';
-import Select from '../../../components/Select.svelte';
+import Button from '../../../components/Button.svelte';
 import { useMessages, useT } from '../../../lib/context.ts';
 import { formatClock } from '../../../lib/format.ts';
 import AddMetricsButton from '../findings/AddMetricsButton.svelte';
 import { byPhrase, gapsNeeding } from '../findings/groups.ts';
 import MembersLine from '../findings/MembersLine.svelte';
 import { poll } from '../poll.ts';
+import { shortNames } from '../short-names.ts';
 import MetricPlot from './MetricPlot.svelte';
 import { plotsMessages } from './messages.ts';
 import { memberToHighlight, metricsOf } from './metrics.ts';
@@ -23,6 +24,7 @@ const { overview, client }: Props = $props();
 const t = useT();
 const w = useMessages(plotsMessages);
 
+const MAX_NAME_CHARS = 16;
 const POLL_MS = 5_000;
 /** The minimum span of the x axis, so that a new line grows in from the right. */
 const MIN_SPAN_MS = 60_000;
@@ -34,13 +36,15 @@ let failure = $state<string | null>(null);
 let chosen = $state<string | null>(null);
 
 const members = $derived(series.map(({ member }) => member));
+const labels = $derived(shortNames(members, MAX_NAME_CHARS));
 const highlighted = $derived(
   chosen !== null && members.includes(chosen) ? chosen : memberToHighlight(overview, members),
 );
 const gaps = $derived(
   byPhrase(gapsNeeding(overview.diagnosis.checks, 'metrics'), ({ reason }) => reason),
 );
-const hasNoMetrics = $derived(readAtMs !== null && series.length === 0);
+const isStarting = $derived(overview.cluster.health === 'starting');
+const hasNoMetrics = $derived(readAtMs !== null && series.length === 0 && !isStarting);
 const times = $derived(series.flatMap(({ points }) => points.map(({ atMs }) => atMs)));
 const toMs = $derived(Math.max(readAtMs ?? overview.atMs, ...times));
 const fromMs = $derived(Math.min(toMs - MIN_SPAN_MS, ...times));
@@ -55,7 +59,11 @@ async function read(): Promise<void> {
   readAtMs = overview.atMs;
 }
 
-$effect(() => poll(read, POLL_MS));
+// The first metrics arrive with the first checks, so the end of those triggers a read.
+$effect(() => {
+  void isStarting;
+  return poll(read, POLL_MS);
+});
 </script>
 
 <section aria-labelledby="plots-title" data-testid="plots">
@@ -67,18 +75,12 @@ $effect(() => poll(read, POLL_MS));
       </span>
     {/if}
     {#if members.length > 1}
-      <div class="acts sm faint">
-        <i class="key own"></i>
-        <Select
-          value={highlighted}
-          label={w('highlight')}
-          hideLabel
-          size="sm"
-          options={members.map((member) => ({ value: member, label: member }))}
-          testid="plots-member"
-          onchange={(member) => (chosen = member)}
-        />
-        <i class="key"></i>{w('otherMembers')}
+      <div class="legend" role="group" aria-label={w('highlight')} data-testid="plots-members">
+        {#each members as member (member)}
+          <Button variant="quiet" size="sm" pressed={member === highlighted} title={member} label={member} onclick={() => (chosen = member)}>
+            <i class="key" class:own={member === highlighted}></i>{labels.get(member)}
+          </Button>
+        {/each}
       </div>
     {/if}
   </div>
@@ -113,16 +115,15 @@ $effect(() => poll(read, POLL_MS));
   .section-head {
     flex-wrap: wrap;
   }
-  .acts {
-    white-space: nowrap;
-  }
-  .acts :global(select) {
-    max-width: 220px;
-    color: var(--fg-1);
+  .legend {
+    display: flex;
+    flex-wrap: wrap;
+    align-self: center;
+    gap: var(--s-1);
+    margin-left: auto;
   }
   .key {
-    width: 16px;
-    margin-left: var(--s-2);
+    width: 12px;
     border-top: 1px solid var(--plot-2);
   }
   .key.own {

@@ -3,7 +3,6 @@ import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
 const en = {
   title: 'Metrics',
   highlight: 'Highlighted member',
-  otherMembers: 'other members',
   walSyncMs: 'Log sync time',
   commitMs: 'Commit time',
   peerRoundTripMs: 'Peer round trip',
@@ -28,7 +27,6 @@ const en = {
 const zh: Translation<typeof en> = {
   title: '指标',
   highlight: '突出显示的成员',
-  otherMembers: '其他成员',
   walSyncMs: '日志同步耗时',
   commitMs: '提交耗时',
   peerRoundTripMs: '成员间往返时间',

@@ -31,6 +31,19 @@ const endpoints = z
     'a ZooKeeper or Consul address must be the only endpoint',
   );
 
+/** Addresses that serve /metrics, as etcd's --listen-metrics-urls names them. */
+export const metricsEndpoints = z
+  .array(
+    z
+      .string()
+      .trim()
+      .refine(
+        (text) => readAddress(text) !== null,
+        'expected host:port, optionally with http:// or https://',
+      ),
+  )
+  .max(MAX_ENDPOINTS);
+
 const pem = z.string().max(MAX_PEM_CHARS);
 const pemInput = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('file'), path: z.string().trim().min(1).max(4_096) }).strict(),
@@ -110,6 +123,8 @@ const access = {
     .optional(),
   /** The request timeout. Other timeouts are scaled in proportion. Defaults to 5. */
   timeoutSeconds: z.number().int().min(1).max(MAX_TIMEOUT_SECONDS).optional(),
+  /** For members whose client port serves no metrics. They are reached through `via`, and https:// uses `tls`. */
+  metricsEndpoints: metricsEndpoints.optional(),
 };
 
 export const PROFILE_CALLS = {
@@ -135,7 +150,10 @@ export const PROFILE_CALLS = {
     output: gives<ProfileView>(),
     effect: 'app',
   },
-  /** Replaces the entire profile. Stored secrets that it no longer uses are deleted. */
+  /**
+   * Replaces the entire profile. Stored secrets that it no longer uses are deleted. Without `metricsEndpoints`, the
+   * saved ones stay as long as the connection leads to the same members.
+   */
   'profiles.edit': {
     input: inCluster({ name: clusterName, ...access }),
     output: gives<ClusterSummary>(),
@@ -173,6 +191,7 @@ export interface ProfileView {
   /** null for the default. */
   keepAliveSeconds: number | null;
   timeoutSeconds: number | null;
+  metricsEndpoints: string[];
   /** The file that stores passwords and pasted certificates. */
   secretsFile: string;
 }

@@ -57,6 +57,18 @@ test('a member is found by its name or address, and never taken for another', ()
   expect(at('10.244.0.7')).toBeUndefined();
 });
 
+test('the name of a node leads to the etcd on its host network', () => {
+  const pods = ['control-1', 'control-2'].map((nodeName, i) => {
+    const { metadata, spec } = kubeadmEtcd();
+    const pod = {
+      metadata: { ...metadata, name: `etcd-${nodeName}` },
+      spec: { ...spec, nodeName },
+    };
+    return running(pod, `192.0.2.${i}`);
+  });
+  expect(podAt('control-2', pods)?.metadata.name).toBe('etcd-control-2');
+});
+
 test('root has the password that the chart made', () => {
   const login = { user: 'root', password: { name: 'orders-etcd', key: 'etcd-root-password' } };
   const pod = chartEtcd('shop', 'orders');

@@ -1,10 +1,14 @@
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { inFull } from '../../../test/support/full.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { until } from '../../base/testing/wait.ts';
 import type { KubeEtcd, KubeRefusal } from '../../contract/clusters/kubernetes.ts';
+import { readMetrics } from '../../services/shared/prometheus-text.ts';
 import { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 import { Authority } from '../testing/certificates.ts';
@@ -82,6 +86,24 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
       },
     };
   }
+
+  it('serves its metrics on another port of the pod', async () => {
+    const server = createServer((_, response) => response.end('etcd_server_has_leader 1\n'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port: metricsPort } = server.address() as AddressInfo;
+    kubernetes.kubelet.ports.set('kube-system/etcd-control-1:2381', metricsPort);
+    const { namespace, labels } = await find('controlPlane');
+    const tunnel = new KubernetesTunnel({ kind: 'kubernetes', ...place(), namespace, labels });
+    const access = new Access({ tunnel });
+    onTestFinished(() => {
+      access.dispose();
+      server.close().closeAllConnections();
+    });
+    for (const host of [NODE_ADDRESS, '127.0.0.1']) {
+      const metrics = await readMetrics(`http://${host}:2381`, access);
+      expect(metrics?.value('etcd_server_has_leader'), host).toBe(1);
+    }
+  });
 
   it('is found and read, and found again when its pod was replaced', async () => {
     const cluster = await find('controlPlane');

@@ -124,12 +124,15 @@ export class MemberPods implements Tunnel {
   }
 }
 
-/** Returns the pod that a cluster-internal host name or IP address refers to, or null if that pod is gone. */
+/** Returns the pod that a host name, node name or IP address refers to, or null if that pod is gone. */
 export function podAt(host: string, pods: readonly Pod[]): Pod | null {
   const [name, subdomain] = host.split('.');
   const own = pods.find(
     ({ metadata, spec, status }) =>
-      status.podIP === host || metadata.name === host || (spec.hostname ?? metadata.name) === name,
+      status.podIP === host ||
+      metadata.name === host ||
+      (spec.hostname ?? metadata.name) === name ||
+      (spec.hostNetwork && spec.nodeName === host),
   );
   if (own !== undefined) return own;
   // Any ready pod can serve a Service name or an address that all members share.

@@ -6,10 +6,13 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
+import type { Via } from '../../contract/clusters/profiles.ts';
+import { Access } from '../../remote/access.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
 import { SshTunnel } from '../../remote/ssh/ssh-tunnel.ts';
 import { httpProxy } from '../../remote/testing/proxies.ts';
 import { hasSshd, startSshd, type TestSshd } from '../../remote/testing/sshd.ts';
+import { readMetrics } from '../shared/prometheus-text.ts';
 import { testEndpoints } from './endpoint-test.ts';
 import { accessSettings, withoutPassword } from './profile-access.ts';
 
@@ -39,6 +42,28 @@ it.each(['50%off', 'x%41', 'a@b:c/ü'])(
   },
 );
 
+/** Returns whether the member reports a leader at a metrics address behind a tunnel. */
+async function scrapeLeader(via: Via, address: string): Promise<number | null | undefined> {
+  const ssh = new Ssh();
+  const input = { endpoints: ['etcd.inside:2379'], via, metricsEndpoints: [address] };
+  const access = new Access(accessSettings(input, {}, ssh));
+  try {
+    const metrics = await readMetrics(access.metricsEndpoints[0] as string, access);
+    return metrics?.value('etcd_server_has_leader');
+  } finally {
+    access.dispose();
+    await ssh.dispose();
+  }
+}
+
+it('reads a metrics address through a proxy', async () => {
+  const proxy = await httpProxy(
+    new Map([['etcd.inside:2381', Number(node.address.split(':')[1])]]),
+  );
+  const scrape = scrapeLeader({ kind: 'proxy', url: proxy.url }, 'etcd.inside:2381/metrics');
+  expect(await scrape.finally(() => proxy.close())).toBe(1);
+});
+
 describe.skipIf(!hasSshd)('through SSH', inFull, () => {
   let sshd: TestSshd;
   let closed = '';
@@ -67,6 +92,12 @@ describe.skipIf(!hasSshd)('through SSH', inFull, () => {
   }
 
   const portOf = (endpoint: string) => endpoint.split(':').at(-1);
+
+  it('reads a metrics address on the loopback interface of the SSH host', async () => {
+    configure('');
+    expect(await scrapeLeader({ kind: 'ssh', host: 'bastion' }, node.address)).toBe(1);
+    expect(await scrapeLeader({ kind: 'ssh', host: 'restricted' }, node.address)).toBeUndefined();
+  });
 
   it('reports a closed port, with and without TLS', async () => {
     configure('LogLevel QUIET');

@@ -3,6 +3,7 @@ import type { AccessInput, PemInput, Via } from '../../contract/clusters/profile
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import type { AccessSettings } from '../../remote/access.ts';
+import { parseEndpoint } from '../../remote/endpoint.ts';
 import { KubernetesTunnel } from '../../remote/kubernetes/kubernetes-tunnel.ts';
 import { ProxyTunnel } from '../../remote/proxy-tunnel.ts';
 import type { Ssh } from '../../remote/ssh/ssh.ts';
@@ -21,8 +22,11 @@ export function accessSettings(
   ssh: Ssh,
   onMissing: () => PemSource = rejectMissing,
 ): AccessSettings {
-  const { tls, user, via, keepAliveSeconds, timeoutSeconds } = input;
+  const { tls, user, via, keepAliveSeconds, timeoutSeconds, metricsEndpoints = [] } = input;
   const settings: AccessSettings = {};
+  if (metricsEndpoints.length > 0) {
+    settings.metricsEndpoints = [...new Set(metricsEndpoints.map((one) => parseEndpoint(one).url))];
+  }
   if (keepAliveSeconds !== undefined) settings.keepAliveMs = 1_000 * keepAliveSeconds;
   if (timeoutSeconds !== undefined) settings.timeoutMs = 1_000 * timeoutSeconds;
   const tunnel = via === undefined ? undefined : tunnelOf(via, kept, ssh);

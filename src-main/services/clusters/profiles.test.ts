@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { RemoteProfiles } from './profiles.ts';
 import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
@@ -32,4 +32,29 @@ it('remember where Kubernetes has a password, even if no password is kept', asyn
   } finally {
     await rm(dir, { recursive: true, force: true });
   }
+});
+
+it('store, export and import metrics addresses, and keep them for a client that omits them', async () => {
+  const dir = await mkdtemp(join(tmpdir(), 'raftdeck-profiles-'));
+  onTestFinished(() => rm(dir, { recursive: true, force: true }));
+  const open = () => RemoteProfiles.open(dir, silentLogger, { keepsSecrets: false });
+  const input = { name: 'k3s', endpoints: ['a:2379'] };
+  const typed = ['a:2381', 'http://a:2381/metrics', 'https://b:2382'];
+  const metricsEndpoints = ['http://a:2381', 'https://b:2382'];
+  const { id } = await (await open()).add({ ...input, metricsEndpoints: typed });
+
+  const profiles = await open();
+  expect(profiles.settings(id)).toEqual({ metricsEndpoints });
+  const imported = profilesFromFile(profilesAsFile(profiles.list()), new Set());
+  expect(imported.profiles).toMatchObject([{ metricsEndpoints }]);
+  await profiles.edit(id, { ...input, name: 'renamed' });
+  expect(profiles.view(id)).toMatchObject({ name: 'renamed', metricsEndpoints });
+  expect(await profiles.edit(id, { ...input, metricsEndpoints: [] })).not.toHaveProperty(
+    'metricsEndpoints',
+  );
+
+  // Behind another route, the same addresses would be ports that the user never gave.
+  await profiles.edit(id, { ...input, metricsEndpoints });
+  await profiles.edit(id, { ...input, via: { kind: 'ssh', host: 'other' } });
+  expect(profiles.view(id).metricsEndpoints).toEqual([]);
 });

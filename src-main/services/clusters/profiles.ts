@@ -60,6 +60,7 @@ const remotesSchema = z.object({
         .optional(),
       keepAliveSeconds: z.number().positive().optional(),
       timeoutSeconds: z.number().positive().optional(),
+      metricsEndpoints: z.array(z.string()).max(32).optional(),
     }),
   ),
 });
@@ -83,6 +84,18 @@ function fileOf(dataDir: string, logger: Logger, name = REMOTES_FILE): JsonFile<
 
 function isStore({ endpoints }: RemoteProfile): boolean {
   return endpoints.some(productOf);
+}
+
+/** Returns the distinct addresses in their canonical form. */
+function urlsOf(endpoints: readonly string[]): string[] {
+  const urlOf = (text: string) => (productOf(text) ? parseStoreAddress : parseEndpoint)(text).url;
+  return [...new Set(endpoints.map(urlOf))];
+}
+
+/** With the same route and one of the same addresses, the user still means the same cluster. */
+export function isSameTarget(profile: RemoteProfile, { endpoints, via }: AccessInput): boolean {
+  const isSameRoute = isDeepStrictEqual(via && withoutPassword(via).open, profile.via);
+  return isSameRoute && urlsOf(endpoints).some((url) => profile.endpoints.includes(url));
 }
 
 /** Stores the connection settings of remote clusters in the data folder, and their secrets separately. */
@@ -134,8 +147,10 @@ export class RemoteProfiles {
 
   /** Throws NotFound, InvalidArgument, DataDir. */
   edit(id: string, input: ProfileInput): Promise<RemoteProfile> {
-    this.get(id);
-    return this.#put(id, input);
+    const before = this.get(id);
+    // Clients of earlier releases do not know the metrics addresses, and must not erase them.
+    const saved = isSameTarget(before, input) ? before.metricsEndpoints : undefined;
+    return this.#put(id, { ...input, metricsEndpoints: input.metricsEndpoints ?? saved });
   }
 
   async rename(id: string, name: string): Promise<void> {
@@ -206,7 +221,8 @@ export class RemoteProfiles {
 
   /** Returns the profile without its secrets, for the UI. */
   view(id: string): ProfileView {
-    const { name, endpoints, tls, user, via, keepAliveSeconds, timeoutSeconds } = this.get(id);
+    const profile = this.get(id);
+    const { name, endpoints, tls, user, via, keepAliveSeconds, timeoutSeconds } = profile;
     const { serverName = null, skipVerify } = tls ?? {};
     // Copied commands quote these paths, and a shell does not expand a quoted `~`.
     const [ca = null, cert = null, key = null] = [tls?.ca, tls?.cert, tls?.key].map((part) =>
@@ -215,7 +231,8 @@ export class RemoteProfiles {
     const { passphrase, password } = this.#storedSecrets(id);
     const hasPassphrase = passphrase !== undefined;
     return {
-      ...{ name, endpoints },
+      name,
+      endpoints,
       tls:
         skipVerify === undefined ? null : { ca, cert, key, hasPassphrase, serverName, skipVerify },
       user: user ?? null,
@@ -223,6 +240,7 @@ export class RemoteProfiles {
       via: via ?? null,
       keepAliveSeconds: keepAliveSeconds ?? null,
       timeoutSeconds: timeoutSeconds ?? null,
+      metricsEndpoints: profile.metricsEndpoints ?? [],
       secretsFile: this.secrets.path,
     };
   }
@@ -237,21 +255,16 @@ export class RemoteProfiles {
 
   async #put(id: string, input: ProfileInput): Promise<RemoteProfile> {
     const kept = this.#storedSecrets(id);
-    const { tls, user } = accessSettings(input, kept, this.#ssh);
+    const { tls, user, metricsEndpoints } = accessSettings(input, kept, this.#ssh);
     const { keepAliveSeconds, timeoutSeconds } = input;
     const profile: RemoteProfile = {
       id,
       name: input.name,
-      endpoints: [
-        ...new Set(
-          input.endpoints.map(
-            (text) => (productOf(text) ? parseStoreAddress : parseEndpoint)(text).url,
-          ),
-        ),
-      ],
+      endpoints: urlsOf(input.endpoints),
       ...(keepAliveSeconds === undefined ? {} : { keepAliveSeconds }),
       ...(timeoutSeconds === undefined ? {} : { timeoutSeconds }),
     };
+    if (metricsEndpoints !== undefined) profile.metricsEndpoints = [...metricsEndpoints];
     const secrets: Secrets = {};
     if (tls !== undefined) {
       const { serverName, skipVerify, passphrase } = tls;

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type {
   EndpointTest,
@@ -17,7 +16,7 @@ import { type ClusterContext, operationsDir, removeCluster } from './cluster-con
 import type { ClusterIds } from './cluster-ids.ts';
 import type { Connection } from './cluster-set.ts';
 import { clusterIdToSave, testEndpoints } from './endpoint-test.ts';
-import type { RemoteProfile } from './profiles.ts';
+import { isSameTarget, type RemoteProfile } from './profiles.ts';
 import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
 import { StoreConnection } from './store-connection.ts';
 
@@ -66,11 +65,10 @@ export class RemoteClusters {
       throw failure('InvalidArgument', storesMessage('otherProduct'), hint);
     }
     const etcdId = await clusterIdToSave(input, profiles.settingsOf(input, clusterId));
-    const { endpoints, via } = await profiles.edit(clusterId, profile);
-    // With the same route and one of the same addresses, the user still means the same cluster.
-    const isSameTarget =
-      isDeepStrictEqual(via, before.via) && endpoints.some((url) => before.endpoints.includes(url));
-    if (!isSameTarget || input.etcdClusterId !== undefined) this.#clusterIds.set(clusterId, etcdId);
+    const { endpoints } = await profiles.edit(clusterId, profile);
+    if (!isSameTarget(before, profile) || input.etcdClusterId !== undefined) {
+      this.#clusterIds.set(clusterId, etcdId);
+    }
     cluster.replaceConnection(
       endpoints,
       profiles.settings(clusterId),

@@ -36,7 +36,7 @@ function dismiss(): void {
     {errorText(ContractCallError.from(cluster.wrongCluster))}
     {#snippet action()}
       {#if cluster.kind === 'remote'}
-        <Button size="sm" onclick={() => app.router.go({ kind: 'connect', clusterId: cluster.id })}>{w('edit')}</Button>
+        <Button size="sm" onclick={() => app.editConnection(cluster.id)}>{w('edit')}</Button>
       {/if}
     {/snippet}
   </Notice>

@@ -72,7 +72,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
             id: 'profile',
             label: i18n.messages(connectMessages)('edit'),
             icon: 'edit' as const,
-            run: () => app.router.go({ kind: 'connect', clusterId: cluster.id }),
+            run: () => app.editConnection(cluster.id),
           },
         ]
       : []),

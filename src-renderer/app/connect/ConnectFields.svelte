@@ -8,9 +8,17 @@ import { useMessages, useT } from '../../lib/context.ts';
 import ConnectCertificates from './ConnectCertificates.svelte';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import KubernetesFields from './KubernetesFields.svelte';
+import MetricsField from './MetricsField.svelte';
 import { connectMessages } from './messages.ts';
 
-const { form, sshHosts }: { form: ConnectForm; sshHosts: readonly string[] } = $props();
+interface Props {
+  form: ConnectForm;
+  sshHosts: readonly string[];
+  /** The field to reveal and focus. */
+  field: 'metrics' | null;
+}
+
+const { form, sshHosts, field }: Props = $props();
 const t = useT();
 const w = useMessages(connectMessages);
 
@@ -24,6 +32,13 @@ const addressError = $derived.by(() => {
 });
 const tunnelKinds = ['direct', 'ssh', 'proxy', 'kubernetes'] as const;
 const changes = ['free', 'guarded', 'readOnly'] as const;
+
+let isMoreOpen = $state(false);
+// The section never closes automatically, because the user may have emptied a field to type another value.
+$effect.pre(() => {
+  const hasValue = [fields.timeout, fields.keepAlive, fields.metrics].some((text) => text !== '');
+  if (hasValue || field !== null) isMoreOpen = true;
+});
 </script>
 
 <div>
@@ -127,7 +142,7 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
     />
   {/if}
 </div>
-<details open={fields.timeout !== '' || fields.keepAlive !== ''}>
+<details bind:open={isMoreOpen}>
   <summary>{w('more')}</summary>
   <div class="two">
     <TextField
@@ -147,6 +162,7 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
       />
     {/if}
   </div>
+  {#if fields.product === undefined}<MetricsField {form} isRequested={field === 'metrics'} />{/if}
 </details>
 
 <style>

@@ -31,6 +31,7 @@ const form = untrack(() => new ConnectForm(app.client, () => app.clusters.list, 
 
 let pasted = $state('');
 let sshHosts = $state.raw<readonly string[]>([]);
+let field = $state<'metrics' | null>(null);
 let found = $state.raw<Pasted | null>(null);
 let first: HTMLTextAreaElement | undefined = $state();
 let result: HTMLElement | undefined = $state();
@@ -97,8 +98,11 @@ onMount(() => {
 });
 
 async function load(id: string): Promise<void> {
+  const requested = app.takeField();
   try {
     form.load(await app.client.call('profiles.get', { clusterId: id }));
+    // The saved settings add fields, so the position of this one is known only now.
+    field = requested;
   } catch (error) {
     form.failure = errorText(error);
   }
@@ -155,7 +159,7 @@ async function save(force = false): Promise<void> {
           </Notice>
         {/if}
       {/if}
-      <ConnectFields {form} {sshHosts} />
+      <ConnectFields {form} {sshHosts} {field} />
     </div>
     <div class="result" bind:this={result}>
       <TryResult {form} />

@@ -4,6 +4,7 @@ import { ContractCallError } from '../../api/client.ts';
 import { FakeClient, summary } from '../../testing/fake-client.ts';
 import { addressProblem } from './addresses.ts';
 import { ConnectForm } from './connect-form.svelte.ts';
+import { metricsProblem, suggestedMetrics } from './metrics-addresses.ts';
 
 const result = (problem: EndpointTest['problem'] = null): EndpointTest => ({
   ...{ endpoint: 'a', ok: problem === null, version: '3.5.9', latencyMs: 1 },
@@ -155,7 +156,10 @@ describe('a connection', () => {
         ...{ ca: { kind: 'file', path: '/ca' }, cert: { kind: 'kept' }, key: { kind: 'kept' } },
         ...{ hasPassphrase: true, serverName: null, skipVerify: false },
       },
-      ...{ keepAliveSeconds: null, timeoutSeconds: 20, secretsFile: '/s' },
+      keepAliveSeconds: null,
+      timeoutSeconds: 20,
+      metricsEndpoints: [],
+      secretsFile: '/s',
     });
     void connect.runTest();
     expect(fake.lastCall('clusters.testEndpoints').input).toEqual({
@@ -178,11 +182,46 @@ describe('a connection', () => {
     const { fields } = form('r-9').form;
     fields.load({
       ...{ name: 'kv', endpoints: ['consul://a:1'], user: 'token', hasPassword: true, via: null },
-      ...{ tls: null, keepAliveSeconds: null, timeoutSeconds: null, secretsFile: '/s' },
+      tls: null,
+      keepAliveSeconds: null,
+      timeoutSeconds: null,
+      metricsEndpoints: [],
+      secretsFile: '/s',
     });
     expect(fields.input().user).toEqual({ name: 'token' });
     fields.login.removeSaved();
     expect(fields.input().user).toBeUndefined();
+  });
+});
+
+describe('metrics addresses', () => {
+  it('are optional, need a port, and may end in /metrics', () => {
+    for (const text of [' ', 'a:2381, https://[::1]:2382/metrics', 'http://a:2381/metrics/']) {
+      expect(metricsProblem(text), text).toBeNull();
+    }
+    for (const address of ['a', 'http://a/metrics', '::1', 'a:2381/health', 'consul://a:8500']) {
+      expect(metricsProblem(address)).toEqual({ key: 'errMetrics', address });
+    }
+    expect(metricsProblem('a:99999')?.key).toBe('errPort');
+  });
+
+  it('are suggested for each host, or for the loopback interface of the SSH host', () => {
+    const members = 'https://10.0.0.1:2379, 10.0.0.1:12379, b';
+    expect(suggestedMetrics(members, 'kubernetes')).toEqual(['10.0.0.1:2381', 'b:2381']);
+    expect(suggestedMetrics(members, 'ssh')).toEqual(['127.0.0.1:2381']);
+  });
+
+  it('are saved only if the user entered them, and removed with an empty list', () => {
+    const sent = (metrics: string, clusterId?: string) => {
+      const { fake, form: connect } = form(clusterId);
+      connect.fields.addresses = 'a';
+      connect.fields.metrics = metrics;
+      void connect.save(true);
+      return fake.lastCall(clusterId === undefined ? 'clusters.addRemote' : 'profiles.edit').input;
+    };
+    expect(sent('')).not.toHaveProperty('metricsEndpoints');
+    expect(sent('a:2381')).toMatchObject({ metricsEndpoints: ['a:2381'] });
+    expect(sent('', 'r-9')).toMatchObject({ metricsEndpoints: [] });
   });
 });
 

@@ -14,6 +14,7 @@ import {
 } from '../../lib/limits.ts';
 import { addressProblem, isLoopback, splitAddresses } from './addresses.ts';
 import { LoginFields } from './login-fields.svelte.ts';
+import { metricsProblem } from './metrics-addresses.ts';
 import { PEM_PARTS, TlsFields, withSuggestion } from './tls-fields.svelte.ts';
 import { TunnelFields } from './tunnel-fields.svelte.ts';
 
@@ -26,6 +27,7 @@ export class ConnectionFields {
   /** In seconds, like `keepAlive`. Empty uses the default. */
   timeout = $state('');
   keepAlive = $state('');
+  metrics = $state('');
   readonly tunnel: TunnelFields;
   readonly tls = new TlsFields();
   readonly product = $derived(productOf(this.addresses));
@@ -34,6 +36,9 @@ export class ConnectionFields {
   credentialsLoaded: Promise<void> | null = null;
 
   readonly addressProblem = $derived(addressProblem(this.addresses));
+  readonly metricsProblem = $derived(
+    this.product === undefined ? metricsProblem(this.metrics) : null,
+  );
   readonly timeoutProblem = $derived(!isSeconds(this.timeout, 1, MAX_TIMEOUT_SECONDS));
   readonly keepAliveProblem = $derived(
     !isSeconds(this.keepAlive, MIN_KEEP_ALIVE_SECONDS, MAX_KEEP_ALIVE_SECONDS),
@@ -46,11 +51,17 @@ export class ConnectionFields {
   get isInvalid(): boolean {
     return (
       this.addressProblem !== null ||
+      this.metricsProblem !== null ||
       this.tunnel.isInvalid ||
       this.tls.serverNameProblem ||
       this.timeoutProblem ||
       this.keepAliveProblem
     );
+  }
+
+  /** Not part of `input`, because the connection test does not use them. */
+  get metricsEndpoints(): string[] {
+    return this.product === undefined ? splitAddresses(this.metrics) : [];
   }
 
   /** True if the password would cross a network unencrypted. */
@@ -92,6 +103,7 @@ export class ConnectionFields {
     this.login.load(view);
     this.timeout = String(view.timeoutSeconds ?? '');
     this.keepAlive = String(view.keepAliveSeconds ?? '');
+    this.metrics = view.metricsEndpoints.join(', ');
   }
 
   input(): AccessInput {

@@ -180,6 +180,7 @@ export async function mergedAccess(
     via: profile.via ?? undefined,
     keepAliveSeconds: profile.keepAliveSeconds ?? undefined,
     timeoutSeconds: profile.timeoutSeconds ?? undefined,
+    metricsEndpoints: profile.metricsEndpoints,
   };
 }
 

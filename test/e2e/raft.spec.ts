@@ -141,7 +141,7 @@ test('link and disk faults can be healed individually', {
   const active = page.getByTestId('faults-active');
   const faults = [
     ['cutBoth', `${a}–${b} link cut`],
-    ['delay', `${a} and ${b}: 100 ms delay`],
+    ['delay', `${a} and ${b}: 200 ms delay`],
     ['loss', `${a} and ${b}: 100 per 1,000 dropped`],
     ['slowDisk', `${a}: 200 ms sync delay`],
   ] as const;
@@ -311,6 +311,7 @@ test.describe('a remote etcd of three members', inFull, () => {
     const lane = page.getByTestId(`lane-${leader}`);
     await expect(lane.locator('.unknown')).not.toHaveCount(0);
     await expect(lane.locator('.down')).toHaveCount(0);
+    await expect(page.getByTestId(`metrics-${next}`)).toContainText(`${leader} disconnected`);
     await screenshots(page, 'raft-remote-lost');
   });
 });

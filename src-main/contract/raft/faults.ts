@@ -52,7 +52,10 @@ export const FAULT_CALLS = {
   },
   /** Clears all injected faults and resumes paused members. */
   'faults.heal': {
-    input: inCluster({}),
+    input: inCluster({
+      /** Also starts the nodes that are not running. */
+      startNodes: z.boolean().default(true),
+    }),
     output: gives<Record<string, never>>(),
     // Healing must also work on a read-only or guarded cluster.
     effect: 'app',

@@ -34,6 +34,11 @@ export interface FaultsView {
   endsAtMs: number | null;
 }
 
+export interface NodeFaults {
+  node: string;
+  faults: FaultsView;
+}
+
 export interface RaftMemberView {
   name: string;
   memberId: string | null;
@@ -85,8 +90,10 @@ export interface RaftMetricsView {
   slowApplies: number | null;
   /** The mean WAL fsync time over the last few seconds. */
   walSyncMs: number | null;
-  /** The mean round-trip time to each other member over the last few seconds. */
+  /** The mean round-trip time to each connected member over the last few seconds. */
   roundTrips: { name: string; ms: number }[];
+  /** The names of the members to which it has no connection. */
+  disconnected: string[];
 }
 
 /** An event of one member. Raft events come from the member; process and reachability events from the app. */
@@ -150,5 +157,12 @@ export const RAFT_STREAMS = {
     input: inCluster({}),
     output: gives<RaftView>(),
     effect: 'read',
+  },
+  /** Sends the nodes that have injected link or disk faults: immediately, and whenever that changes. */
+  'faults.follow': {
+    input: inCluster({}),
+    output: gives<NodeFaults[]>(),
+    effect: 'read',
+    needs: 'faults',
   },
 } as const satisfies Calls;

@@ -19,12 +19,19 @@ export function raftHandlers(
     calls: {
       'faults.set': (input) => done(cluster(input).raft.setFaults(input)),
       'faults.trigger': (input) => cluster(input).raft.trigger(input),
-      'faults.heal': (input) => done(cluster(input).raft.healAll()),
+      'faults.heal': (input) => {
+        const { raft } = cluster(input);
+        return done(input.startNodes ? raft.healAll() : raft.heal());
+      },
     },
     streams: {
       'raft.follow': {
         mode: 'latest',
         open: (input, sink) => cluster(input).raft.follow(sink),
+      },
+      'faults.follow': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).raft.faults.follow(sink),
       },
       'consistency.follow': {
         mode: 'latest',

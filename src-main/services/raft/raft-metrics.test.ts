@@ -70,3 +70,23 @@ it('takes no figures of the member that a gateway leads to next', async () => {
   expect(await read('b2', 9)).toBe(2);
   expect(await read('a1', 3)).toBe(3);
 });
+
+it('reports a member as disconnected instead of with a round trip of 0', async () => {
+  const metrics = new RaftMetrics(new Access(), { nowMs: () => nowMs, setTimer: () => () => {} });
+  const read = async (trips: number, active?: number, names = new Map([['b', 'n2']])) => {
+    const peers = `etcd_network_active_peers{Local="a1",Remote="b"} ${active}`;
+    answer = `${text(1, 1, trips, 0.008)}\n${active === undefined ? '' : peers}`;
+    nowMs += 5_000;
+    await metrics.read('a', 'a1', url);
+    const { roundTrips, disconnected } = metrics.of('a', names) ?? {};
+    return [roundTrips?.length, disconnected];
+  };
+  expect(await read(4, 1)).toEqual([1, []]);
+  // The connection is lost before the next probe fails.
+  expect(await read(4, 0)).toEqual([0, ['n2']]);
+  expect(await read(5)).toEqual([0, ['n2']]);
+  // The connection is back, but the last probe still failed.
+  expect(await read(6, 1)).toEqual([0, []]);
+  // The member was removed.
+  expect(await read(6, 0, new Map())).toEqual([0, []]);
+});

@@ -8,6 +8,7 @@ const READ_EVERY_MS = 5_000;
 const MS_PER_S = 1_000;
 const WAL_SYNC = 'etcd_disk_wal_fsync_duration_seconds';
 const ROUND_TRIP = 'etcd_network_peer_round_trip_time_seconds';
+const ACTIVE_PEERS = 'etcd_network_active_peers';
 
 interface Reading {
   readAtMs: number;
@@ -53,6 +54,9 @@ export class RaftMetrics {
   of(member: string, names: Names): RaftMetricsView | null {
     const { metrics = null, walSyncMs: syncMs = null, roundTrips: trips } = this.#last(member);
     if (metrics === null) return null;
+    const active = metrics.by(ACTIVE_PEERS, 'Remote');
+    // etcd records a failed probe as a round trip of 0. It keeps the metrics of removed members.
+    const isCut = (id: string) => (active.get(id) ?? trips?.get(id)) === 0;
     return {
       leaderChanges: metrics.value('etcd_server_leader_changes_seen_total'),
       pendingProposals: metrics.value('etcd_server_proposals_pending'),
@@ -60,8 +64,10 @@ export class RaftMetrics {
       slowApplies: metrics.value('etcd_server_slow_apply_total'),
       walSyncMs: syncMs,
       roundTrips: [...(trips ?? [])]
+        .filter(([id, ms]) => ms > 0 && !isCut(id))
         .map(([id, ms]) => ({ name: names.get(id) ?? id, ms }))
         .sort((a, b) => a.name.localeCompare(b.name)),
+      disconnected: [...names].flatMap(([id, name]) => (isCut(id) ? [name] : [])).sort(),
     };
   }
 

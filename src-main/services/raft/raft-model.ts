@@ -53,6 +53,12 @@ const DISK_ERRORS: Readonly<Record<DiskError, FaultsView['disk']['error']>> = {
   [DiskError.BROKEN]: 'broken',
 };
 
+export function namesOf(nodes: readonly NodeView[]): Names {
+  return new Map(
+    nodes.flatMap(({ memberId, name }) => (memberId === null ? [] : [[memberId, name]])),
+  );
+}
+
 /** Returns null for the id 0, which means no member. */
 function nameOf(id: bigint, names: Names): string | null {
   if (id === 0n) return null;

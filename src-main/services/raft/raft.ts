@@ -17,16 +17,10 @@ import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
 import { type FailureTarget, triggerFailure } from './failures.ts';
+import { InjectedFaults } from './injected-faults.ts';
 import { observedEvents, withDurations } from './observed-events.ts';
 import { RaftMetrics } from './raft-metrics.ts';
-import {
-  eventOf,
-  faultSetOf,
-  faultsOf,
-  inspectedMember,
-  memberOf,
-  type Names,
-} from './raft-model.ts';
+import { eventOf, faultSetOf, faultsOf, inspectedMember, memberOf, namesOf } from './raft-model.ts';
 
 const POLL_MS = 500;
 /** A round waits only this long, so that a hung member does not delay the others. */
@@ -56,6 +50,7 @@ interface MemberReport {
 
 /** Polls the Raft state of a cluster's members, and injects faults into them. */
 export class RaftInspector implements Disposable {
+  readonly faults: InjectedFaults;
   readonly #monitor: ClusterMonitor;
   readonly #supervisor: ClusterSupervisor | null;
   readonly #clock: Clock;
@@ -88,6 +83,13 @@ export class RaftInspector implements Disposable {
       access,
     });
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
+    this.faults = new InjectedFaults({
+      nodes: () => this.#monitor.overview().nodes,
+      onNodes: (listener) => this.#monitor.follow(listener, 'background'),
+      read: (name) => this.#connection.faults(this.#urlOf(name), FAULTS_LIMITS),
+      clock,
+      wallClockMs: options.wallClockMs,
+    });
   }
 
   /** Reconnects after the credentials or the route have changed. */
@@ -128,12 +130,11 @@ export class RaftInspector implements Disposable {
       return id;
     };
     const sets = input.nodes.map(({ node, links, disk }) => ({
+      node,
       url: this.#urlOf(node),
       faults: faultSetOf({ links, disk }, input.durationMs ?? 0, idOf),
     }));
-    await allOf(
-      sets.map(({ url, faults }) => this.#connection.setFaults(url, faults, FAULTS_LIMITS)),
-    );
+    await allOf(sets.map(({ node, url, faults }) => this.#replaceFaults(node, url, faults)));
     this.#poller.runSoon();
   }
 
@@ -160,6 +161,7 @@ export class RaftInspector implements Disposable {
     return triggerFailure(target, input.failure, input).finally(() => this.#poller.runSoon());
   }
 
+  /** Clears all injected faults and resumes the paused nodes. */
   async heal(): Promise<void> {
     for (const { name, process } of this.#monitor.overview().nodes) {
       if (process?.state === 'paused') this.#supervisor?.resumeNode(name);
@@ -167,7 +169,7 @@ export class RaftInspector implements Disposable {
     // Heal every member, because its faults may never have been polled.
     const none = FaultSet.create();
     const heal = ({ name }: NodeView) =>
-      this.#connection.setFaults(this.#urlOf(name), none, FAULTS_LIMITS).catch((error: unknown) => {
+      this.#replaceFaults(name, this.#urlOf(name), none).catch((error: unknown) => {
         // A member without fault injection has nothing to heal, and faults end with the process.
         const hasNoLab = error instanceof RemoteError && error.code === 'Unsupported';
         if (hasNoLab || this.#isDown(name)) return;
@@ -187,8 +189,13 @@ export class RaftInspector implements Disposable {
 
   dispose(): void {
     this.#poller.dispose();
+    this.faults.dispose();
     this.#monitorInterest?.dispose();
     this.#connection.dispose();
+  }
+
+  async #replaceFaults(name: string, url: string, faults: FaultSet): Promise<void> {
+    this.faults.note(name, await this.#connection.setFaults(url, faults, FAULTS_LIMITS));
   }
 
   #urlOf(name: string): string {
@@ -313,12 +320,6 @@ function emptyReport(): MemberReport {
     ...{ raft: null, faults: null, lastEvent: 0, startMs: 0 },
     ...{ isPolling: false, reportsSinceMs: null, notBeforeMs: Number.NEGATIVE_INFINITY },
   };
-}
-
-function namesOf(nodes: readonly NodeView[]): Names {
-  return new Map(
-    nodes.flatMap(({ memberId, name }) => (memberId === null ? [] : [[memberId, name]])),
-  );
 }
 
 /** Waits for all promises to settle, then throws the first failure. */

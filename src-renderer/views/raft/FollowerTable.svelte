@@ -61,7 +61,7 @@ function behind({ match }: FollowerView): number | null {
           </span>
           <span role="cell" class="num">{formatInteger(follower.inflight)}</span>
           <span role="cell" class="num">
-            {follower.roundTripMs === null ? '' : formatLatency(follower.roundTripMs)}
+            {follower.roundTripMs === null || !follower.recentActive ? '–' : formatLatency(follower.roundTripMs)}
           </span>
           <span role="cell" class="ell">
             {#if !follower.recentActive}

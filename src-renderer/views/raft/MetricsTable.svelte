@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
+import type { RaftMetricsView, RaftView } from '../../../src-main/contract/raft/raft.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatInteger, formatLatency } from '../../lib/format.ts';
 import { raftMessages } from './messages.ts';
@@ -11,6 +11,14 @@ const rows = $derived(
   view.members.flatMap(({ name, metrics }) => (metrics === null ? [] : [{ name, metrics }])),
 );
 const formatCount = (value: number | null) => (value === null ? '' : formatInteger(value));
+
+/** Lists the disconnected members first, so that a narrow column does not hide them. */
+function tripsText({ disconnected, roundTrips }: RaftMetricsView): string {
+  return [
+    ...disconnected.map((name) => w('disconnected', { name })),
+    ...roundTrips.map(({ name, ms }) => `${name} ${formatLatency(ms)}`),
+  ].join(', ');
+}
 </script>
 
 <section aria-labelledby="metrics-title" data-testid="raft-metrics">
@@ -38,8 +46,8 @@ const formatCount = (value: number | null) => (value === null ? '' : formatInteg
         <span role="cell" class="num">{formatCount(metrics.failedProposals)}</span>
         <span role="cell" class="num">{formatCount(metrics.slowApplies)}</span>
         <span role="cell" class="num">{formatCount(metrics.leaderChanges)}</span>
-        <span role="cell" class="ell">
-          {metrics.roundTrips.map((trip) => `${trip.name} ${formatLatency(trip.ms)}`).join(', ')}
+        <span role="cell" class="ell" class:t-warn={metrics.disconnected.length > 0} title={tripsText(metrics)}>
+          {tripsText(metrics)}
         </span>
       </div>
     {/each}

@@ -43,7 +43,7 @@ export function isProcessKind(kind: FaultKind): kind is ProcessKind {
 
 /** Returns the default and maximum amount, or null if this fault has no amount. */
 export function amountOf(kind: FaultKind): { start: number; max: number } | null {
-  if (kind === 'delay') return { start: 100, max: 60_000 };
+  if (kind === 'delay') return { start: 200, max: 60_000 };
   if (kind === 'loss') return { start: 100, max: 1_000 };
   if (kind === 'slowDisk') return { start: 200, max: 60_000 };
   return null;
@@ -146,7 +146,9 @@ export interface ActiveFault {
   endsAtMs: number | null;
 }
 
-export function activeFaults({ members }: Pick<RaftView, 'members'>): ActiveFault[] {
+export type FaultedMember = Pick<RaftMemberView, 'name' | 'faults' | 'process'>;
+
+export function activeFaults({ members }: { members: readonly FaultedMember[] }): ActiveFault[] {
   const found = new Map<string, ActiveFault>();
   const add = (fault: Omit<ActiveFault, 'id'>) => {
     const ends =

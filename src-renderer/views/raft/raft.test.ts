@@ -10,7 +10,14 @@ import { fill } from '../../lib/i18n/catalogue.ts';
 import { activeFaults, type FaultRequest, planOf, planWithout } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
-import { consequences, eventText, type RaftTranslate, sentenceOf, stateOf } from './status-text.ts';
+import {
+  consequences,
+  eventText,
+  faultTexts,
+  type RaftTranslate,
+  sentenceOf,
+  stateOf,
+} from './status-text.ts';
 import { lanesOf, spanOf } from './timeline.ts';
 
 const w = ((key: keyof typeof raftMessages.en, params?: Record<string, string | number>) =>
@@ -157,6 +164,19 @@ test('a cut that both ends have is told once, everything else where it is', () =
     'slowDisk n3',
     'fullDisk n3',
   ]);
+});
+
+test('counts an isolated member as one fault, and a stopped one as none', () => {
+  const cutFrom = (...peers: string[]): Partial<RaftMemberView> => ({
+    faults: {
+      ...none,
+      links: peers.map((peer) => ({ ...link, peer, cutOutgoing: true, cutIncoming: true })),
+    },
+  });
+  const [n1, n2] = [member('n1', cutFrom('n2', 'n3')), member('n2', cutFrom('n1'))];
+  expect(faultTexts([n1, n2, member('n3', cutFrom('n1'))], w)).toEqual(['n1 isolated']);
+  const others = [member('n3', { process: 'paused' }), member('n4', { process: 'stopped' })];
+  expect(faultTexts([member('n1'), n2, ...others], w)).toEqual(['n2–n1 link cut', 'n3 paused']);
 });
 
 test('one fault ends, and the others stay', () => {

@@ -6,7 +6,13 @@ import type {
 } from '../../../src-main/contract/raft/raft.ts';
 import { formatGap, type Language } from '../../lib/format.ts';
 import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
-import { type ActiveFault, activeFaults, type FaultRequest, reachableAfter } from './fault-plan.ts';
+import {
+  type ActiveFault,
+  activeFaults,
+  type FaultedMember,
+  type FaultRequest,
+  reachableAfter,
+} from './fault-plan.ts';
 import type { raftMessages } from './messages.ts';
 
 export type RaftTranslate = MessageLookup<(typeof raftMessages)['en']>;
@@ -233,4 +239,22 @@ export function activeText({ kind, node, peer, amount }: ActiveFault, w: RaftTra
     down: 'actDown',
   } as const;
   return w(labels[kind], { node, peer, ms: amount, amount });
+}
+
+/**
+ * Describes the faults of the running members, one text for each. The cut links of an isolated member count as one
+ * fault, because they were injected as one.
+ */
+export function faultTexts(members: readonly FaultedMember[], w: RaftTranslate): string[] {
+  const faults = activeFaults({ members }).filter(({ kind }) => kind !== 'down');
+  const cuts = (name: string) =>
+    faults.filter(({ kind, node, peer }) => kind === 'cutBoth' && [node, peer].includes(name));
+  const isolated = members
+    .map(({ name }) => name)
+    .filter((name) => members.length > 2 && cuts(name).length === members.length - 1);
+  const covered = new Set(isolated.flatMap(cuts));
+  return [
+    ...isolated.map((node) => w('actIsolated', { node })),
+    ...faults.filter((fault) => !covered.has(fault)).map((fault) => activeText(fault, w)),
+  ];
 }

@@ -84,9 +84,10 @@ $effect(() => {
   const named = cluster === null ? [] : [clusterLabel(cluster, app.i18n)];
   document.title = [...shown, ...named, 'Raftdeck'].join(' – ');
 });
-// The overview stream follows the route.
+// The overview and fault streams follow the route.
 $effect(() => {
   app.overview.follow(cluster?.id ?? null);
+  app.injected.follow(cluster);
 });
 // The home route redirects as soon as the cluster list has loaded.
 $effect(() => app.redirectFromHome());

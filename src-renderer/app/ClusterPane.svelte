@@ -16,9 +16,10 @@ setAppContext(untrack(() => pane));
 const { cluster, route } = $derived(pane);
 const view = $derived(viewOf(cluster, route.view));
 
-// The overview stream follows the pane's route.
+// The overview and fault streams follow the pane's route.
 $effect(() => {
   pane.overview.follow(cluster?.id ?? null);
+  pane.injected.follow(cluster);
 });
 </script>
 

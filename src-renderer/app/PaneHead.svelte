@@ -5,8 +5,8 @@ import IconButton from '../components/IconButton.svelte';
 import Select from '../components/Select.svelte';
 import UnverifiedTls from '../components/UnverifiedTls.svelte';
 import { clusterLabel } from '../lib/cluster-label.ts';
-import { useMessages, useT } from '../lib/context.ts';
-import { clusterTone, quotaTexts, upText } from '../lib/health.ts';
+import { useApp, useMessages, useT } from '../lib/context.ts';
+import { clusterTone, statusDetails } from '../lib/health.ts';
 import type { ViewName } from '../stores/router.svelte.ts';
 import { paneMessages } from './pane-messages.ts';
 import { SECTION_ICONS, sectionName, sectionsOf, viewOf } from './sections.ts';
@@ -22,6 +22,7 @@ interface Props {
 }
 
 const { clusters, cluster, view, onchoose, onclose }: Props = $props();
+const { i18n } = useApp();
 const t = useT();
 const w = useMessages(paneMessages);
 
@@ -68,7 +69,7 @@ function switchTo(clusterId: string): void {
     {/each}
   </nav>
   {#if tone === 'warn' || tone === 'danger'}
-    <span class={['flag', tone]} title={[...quotaTexts(cluster, t), upText(cluster, t)].join(', ')}>
+    <span class={['flag', tone]} title={statusDetails(cluster, i18n).join('\n')}>
       <Icon name="alert" size={14} />
     </span>
   {/if}

@@ -1,15 +1,23 @@
 <script lang="ts">
 import { MediaQuery } from 'svelte/reactivity';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import type { CheckId, FindingSummary } from '../../src-main/contract/diagnosis/findings.ts';
 import Icon from '../components/Icon.svelte';
 import { useT } from '../lib/context.ts';
 import { formatBytes, formatInteger } from '../lib/format.ts';
+import { findingsTone, findingTexts } from '../lib/health.ts';
 import { formatRoute, type ViewName } from '../stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import { SECTION_ICONS, sectionName, sectionsOf, viewOf } from './sections.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
+
+/** The findings that a view helps to resolve. The overview lists all of them. */
+const CHECKS: Partial<Record<ViewName, readonly CheckId[]>> = {
+  storage: ['diverged', 'quota', 'no-compaction', 'fragmented'],
+  leases: ['lease-leak'],
+};
 
 /** At 200% zoom there is space for the icons but not for the labels. */
 const isNarrow = new MediaQuery('max-width: 800px');
@@ -20,14 +28,18 @@ const sections = $derived(sectionsOf(cluster));
 const sizeBytes = $derived(
   Math.max(-1, ...(app.overview.current?.nodes ?? []).map((node) => node.dbSizeBytes ?? -1)),
 );
-const storageTone = $derived(
-  cluster.alarms.length > 0 ? 'alarm' : cluster.quotaWarning && 'warning',
-);
+
+function findingsOf(section: ViewName): FindingSummary[] {
+  const { findings = [] } = cluster;
+  return findings.filter(({ id }) => section === 'overview' || CHECKS[section]?.includes(id));
+}
 
 function count(section: ViewName): string {
   // The counts of a stopped or unreachable cluster are out of date.
   if (cluster.health === 'stopped' || cluster.health === 'unreachable') return '';
   switch (section) {
+    case 'overview':
+      return cluster.findings?.length ? formatInteger(cluster.findings.length) : '';
     case 'keys':
       return app.overview.keyCount === null ? '' : formatInteger(app.overview.keyCount);
     case 'leases':
@@ -35,8 +47,7 @@ function count(section: ViewName): string {
     case 'watch':
       return app.keptOf(cluster.id, 'watch')?.navCount ?? '';
     case 'storage':
-      if (cluster.alarms.length > 0)
-        return cluster.alarms.includes('NOSPACE') ? t('nav.full') : t('alarm.differs');
+      if (cluster.alarms.includes('NOSPACE')) return t('nav.full');
       if (cluster.quotaWarning !== undefined) return `${cluster.quotaWarning.percent}%`;
       return sizeBytes < 0 ? '' : formatBytes(sizeBytes);
     default:
@@ -48,6 +59,7 @@ function count(section: ViewName): string {
 {#snippet link(section: ViewName)}
   {@const name = t(sectionName(cluster, section))}
   {@const n = isNarrow.current ? '' : count(section)}
+  {@const findings = findingsOf(section)}
   <li>
     <a
       href={formatRoute({ kind: 'cluster', clusterId: cluster.id, view: section, params: {} })}
@@ -60,7 +72,7 @@ function count(section: ViewName): string {
       <Icon name={SECTION_ICONS[section]} size={16} />
       {#if !isNarrow.current}{name}{/if}
       {#if n !== ''}
-        <span class={['n', section === 'storage' && storageTone]}>{n}</span>
+        <span class={['n', findingsTone(findings)]} title={findingTexts({ findings }, app.i18n).join('\n') || undefined}>{n}</span>
       {/if}
     </a>
   </li>
@@ -116,11 +128,11 @@ function count(section: ViewName): string {
     font-weight: var(--weight-regular);
     color: var(--fg-3);
   }
-  .warning {
+  .warn {
     color: var(--warn);
     font-weight: var(--weight-medium);
   }
-  .alarm {
+  .danger {
     color: var(--danger);
     font-weight: var(--weight-medium);
   }

@@ -5,7 +5,8 @@ import { isServed } from '../../src-main/contract/overview/served.ts';
 import RoleMark from '../components/RoleMark.svelte';
 import { useT } from '../lib/context.ts';
 import { formatBytes, formatInteger, formatLatency } from '../lib/format.ts';
-import { outOfReachKey, startingKey } from '../lib/health.ts';
+import { findingsTone, findingTexts, outOfReachKey, startingKey } from '../lib/health.ts';
+import { formatRoute } from '../stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import NewVersion from './settings/NewVersion.svelte';
 
@@ -22,9 +23,13 @@ const isUnreachable = $derived(cluster?.health === 'unreachable');
 /** No member has responded yet, so a missing leader is not an error. */
 const isStarting = $derived(cluster?.health === 'starting' && !hasService);
 /** The user has no permission to see the leader, or the cluster is not responding. */
-const isLeaderUnknown = $derived(
-  (cluster?.health === 'healthy' || cluster?.isLeaderUnknown === true) && !hasService,
-);
+const isLeaderUnknown = $derived.by((): boolean => {
+  if (cluster === null || hasService) return false;
+  if (cluster.health === 'healthy' || cluster.isLeaderUnknown === true) return true;
+  // A degraded cluster either serves requests or is electing a leader.
+  return cluster.health === 'degraded' && overview?.noLeaderSinceMs === null;
+});
+const findings = $derived(cluster === null || isLost ? [] : findingTexts(cluster, app.i18n));
 const role = $derived.by(() => {
   if (isLost || isLeaderUnknown || isStopped || isStarting) return 'unknown';
   if (isUnreachable) return 'down';
@@ -67,6 +72,13 @@ const leader = $derived.by(() => {
       <span><i>{t('status.revision')}</i>{formatInteger(overview.revision)}</span>
     {/if}
     {#if sizeBytes >= 0}<span><i>{t('status.size')}</i>{formatBytes(sizeBytes)}</span>{/if}
+    {#if findings.length > 0}
+      <a
+        class="ell t-{findingsTone(cluster.findings)}"
+        href={formatRoute({ kind: 'cluster', clusterId: cluster.id, view: 'overview', params: {} })}
+        title={findings.join('\n')}
+        data-testid="status-findings">{findings.join(' · ')}</a>
+    {/if}
     {#if latencies.length > 0 && !isLost}
       <span class="right">
         <i>{t('status.latency')}</i>{formatLatency(Math.max(...latencies))}

@@ -5,20 +5,12 @@ import Menu from '../components/Menu.svelte';
 import { displayText } from '../lib/bytes.ts';
 import { clusterLabel } from '../lib/cluster-label.ts';
 import { useT } from '../lib/context.ts';
-import {
-  alarmText,
-  clusterTone,
-  kindText,
-  leaderlessKey,
-  outOfReachKey,
-  quotaTexts,
-  startingKey,
-  upText,
-} from '../lib/health.ts';
+import { clusterTone, kindText, statusDetails, statusText } from '../lib/health.ts';
 import type { AppState } from './app-state.svelte.ts';
 import CurrentUser from './CurrentUser.svelte';
 import ClusterBadges from './clusters/ClusterBadges.svelte';
 import { titleMenu } from './clusters/cluster-menu.ts';
+import FaultsIndicator from './FaultsIndicator.svelte';
 
 const { app, onjump }: { app: AppState; onjump: () => void } = $props();
 const t = useT();
@@ -31,25 +23,8 @@ const kind = $derived(cluster === null ? '' : kindText(cluster, t));
 /** The cluster's state is unknown while the main process is disconnected, so it gets no colour. */
 const isStale = $derived(app.connection.lostSinceMs !== null);
 const tone = $derived(cluster === null || isStale ? 'plain' : clusterTone(cluster));
-const statusText = $derived.by(() => {
-  if (cluster === null || isStale) return '';
-  if (cluster.alarms.length > 0)
-    return cluster.alarms.map((alarm) => alarmText(alarm, t)).join(', ');
-  switch (cluster.health) {
-    case 'noQuorum':
-      return t(leaderlessKey(cluster));
-    case 'noDatabase':
-      return t('cluster.noDatabase');
-    case 'stopped':
-      return t('cluster.stopped');
-    case 'starting':
-      return t(startingKey(cluster));
-    case 'unreachable':
-      return t(outOfReachKey(cluster));
-    default:
-      return [...quotaTexts(cluster, t), upText(cluster, t)].join(' · ');
-  }
-});
+const status = $derived(cluster === null || isStale ? '' : statusText(cluster, app.i18n));
+const details = $derived(cluster === null || isStale ? [] : statusDetails(cluster, app.i18n));
 
 // Closes the menu when the cluster changes, so that an action cannot hit the wrong cluster.
 $effect(() => {
@@ -117,8 +92,9 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
       data-health={cluster.health}
     >
       {#if tone === 'ok'}<Icon name="check" size={14} />{:else if tone !== 'plain'}<Icon name="alert" size={14} />{/if}
-      <span class="ell" title={statusText}>{statusText}</span>
+      <span class="ell" title={details.join('\n')}>{status}</span>
     </div>
+    {#if !isStale}{#key cluster.id}<FaultsIndicator {app} {cluster} />{/key}{/if}
   </div>
   {/if}
 </header>

@@ -3,16 +3,19 @@ import type { AppCommand, AppInfo } from '../../src-main/contract/app/app.ts';
 import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import type { SecretsState } from '../../src-main/contract/clusters/secrets.ts';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import type { NodeFaults } from '../../src-main/contract/raft/raft.ts';
 import { type ContractClient, errorText, isPortTaken } from '../api/client.ts';
 import { clusterLabel } from '../lib/cluster-label.ts';
 import { type Shell, shellOf } from '../lib/code/command.ts';
 import type { AppContext, FirstSteps, PaletteAction, RetainedState } from '../lib/context.ts';
+import { findingTexts, quorumOf } from '../lib/health.ts';
 import { I18n, resolveLanguage } from '../lib/i18n/i18n.svelte.ts';
 import { Shortcuts } from '../lib/keyboard.ts';
 import { Toasts } from '../lib/toasts.svelte.ts';
 import type { ViewParams } from '../lib/view.ts';
 import { ClustersStore } from '../stores/clusters.svelte.ts';
 import { ConnectionStore } from '../stores/connection.svelte.ts';
+import { FaultsStore } from '../stores/faults.svelte.ts';
 import { OverviewStore } from '../stores/overview.svelte.ts';
 import { isViewName, Router, type RouterHost, type ViewName } from '../stores/router.svelte.ts';
 import { SettingsStore } from '../stores/settings.svelte.ts';
@@ -60,6 +63,7 @@ export class AppState implements AppContext {
   readonly settings: SettingsStore;
   readonly clusters: ClustersStore;
   readonly overview: OverviewStore;
+  readonly injected: FaultsStore;
   readonly connection: ConnectionStore;
   readonly guard = new Guard();
   readonly panes: Panes;
@@ -70,6 +74,7 @@ export class AppState implements AppContext {
   readonly retryNow: (() => void) | null;
 
   #address = '';
+  #field: 'metrics' | null = null;
   #pendingAction: string | null = null;
 
   info = $state.raw<AppInfo | null>(null);
@@ -125,6 +130,7 @@ export class AppState implements AppContext {
     this.settings = new SettingsStore(client, host.localStorage);
     this.clusters = new ClustersStore(client);
     this.overview = new OverviewStore(client);
+    this.injected = new FaultsStore(client);
     this.connection = new ConnectionStore(client, () => Date.now());
     this.panes = new Panes(this, host.sessionStorage);
     this.snapshotOpener = new SnapshotOpener(client, ({ id }) => {
@@ -136,6 +142,7 @@ export class AppState implements AppContext {
       {
         title: ({ kind, cluster, node }) => {
           const name = clusterLabel(cluster, this.i18n);
+          if (kind === 'finding') return w('critical', { name });
           if (kind === 'crash') return w('crashed', { name, node });
           if (can(cluster, 'database')) return w('lostDatabase', { name });
           if (cluster.isLeaderUnknown) return w('notResponding', { name });
@@ -143,9 +150,13 @@ export class AppState implements AppContext {
         },
         body: ({ kind, cluster }) => {
           if (kind === 'crash') return w('crashedText');
+          if (kind === 'finding') return findingTexts(cluster, this.i18n).join('\n');
           if (can(cluster, 'database')) return w('lostDatabaseText');
           if (cluster.isLeaderUnknown) return w('notRespondingText');
+          // With a majority up, the cause is something else, such as a partition.
+          const hasMajority = cluster.upCount >= quorumOf(cluster.nodeCount);
           if (!can(cluster, 'processes')) return w('lostLeaderText');
+          if (hasMajority) return w('lostProgressText');
           return w('lostQuorumText', { up: cluster.upCount, n: cluster.nodeCount });
         },
       },
@@ -183,6 +194,10 @@ export class AppState implements AppContext {
    */
   get canPromptForLogin(): boolean {
     return this.secrets !== null && !this.needsSecretsPrompt && !this.isUnlocking;
+  }
+
+  get faults(): readonly NodeFaults[] {
+    return this.injected.list;
   }
 
   get rowPx(): number {
@@ -312,6 +327,18 @@ export class AppState implements AppContext {
     return text;
   }
 
+  editConnection(clusterId: string, field?: 'metrics'): void {
+    this.#field = field ?? null;
+    this.router.go({ kind: 'connect', clusterId });
+  }
+
+  /** Returns the field from `editConnection` and clears it. */
+  takeField(): 'metrics' | null {
+    const field = this.#field;
+    this.#field = null;
+    return field;
+  }
+
   /** Switches to another cluster and keeps the current view. */
   switchTo(clusterId: string): void {
     const { route } = this.router;
@@ -430,6 +457,7 @@ export class AppState implements AppContext {
     this.router.dispose();
     this.clusters.dispose();
     this.overview.dispose();
+    this.injected.dispose();
     this.connection.dispose();
   }
 }

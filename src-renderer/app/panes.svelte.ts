@@ -1,9 +1,11 @@
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import type { NodeFaults } from '../../src-main/contract/raft/raft.ts';
 import type { ContractClient } from '../api/client.ts';
 import type { AppContext, RetainedState } from '../lib/context.ts';
 import { Shortcuts } from '../lib/keyboard.ts';
 import type { ViewParams } from '../lib/view.ts';
 import type { ClustersStore } from '../stores/clusters.svelte.ts';
+import { FaultsStore } from '../stores/faults.svelte.ts';
 import { OverviewStore } from '../stores/overview.svelte.ts';
 import { formatRoute, isViewName, parseRoute, type Route } from '../stores/router.svelte.ts';
 import type { SettingsStore } from '../stores/settings.svelte.ts';
@@ -30,6 +32,7 @@ const STORAGE_KEY = 'raftdeck.panes';
 export class Pane implements AppContext {
   readonly id: number;
   readonly overview: OverviewStore;
+  readonly injected: FaultsStore;
   readonly shortcuts: Shortcuts;
   route = $state.raw<ClusterRoute>({
     kind: 'cluster',
@@ -49,7 +52,12 @@ export class Pane implements AppContext {
     this.#changed = changed;
     this.route = route;
     this.overview = new OverviewStore(app.client);
+    this.injected = new FaultsStore(app.client);
     this.shortcuts = new Shortcuts(app.isMac, () => app.settings.current.singleKeys);
+  }
+
+  get faults(): readonly NodeFaults[] {
+    return this.injected.list;
   }
 
   get info() {
@@ -94,6 +102,10 @@ export class Pane implements AppContext {
     this.#changed();
   }
 
+  editConnection(clusterId: string, field?: 'metrics'): void {
+    this.#app.editConnection(clusterId, field);
+  }
+
   openSnapshot(file?: File): void {
     this.#app.openSnapshot(file);
   }
@@ -123,6 +135,7 @@ export class Pane implements AppContext {
 
   dispose(): void {
     this.overview.dispose();
+    this.injected.dispose();
     this.#app.releaseKept((view) => view.endsWith(`@${this.id}`));
   }
 }

@@ -16,6 +16,21 @@ describe('trouble', () => {
     expect(troubleIn([crashed], [{ ...dev, lastCrash: { node: 'n2', atMs: 9 } }])).toHaveLength(1);
   });
 
+  it('is a new critical finding, but not a warning or the result of the first checks', () => {
+    const title = { text: 'Data diverged', ref: { id: 'test.title' } };
+    const found = (severity: 'critical' | 'warning'): ClusterSummary => ({
+      ...dev,
+      health: 'degraded',
+      findings: [{ id: 'diverged', severity, member: 'n2', title }],
+    });
+    expect(troubleIn([dev], [found('critical')])).toMatchObject([{ kind: 'finding' }]);
+    expect(troubleIn([found('warning')], [found('critical')])).toHaveLength(1);
+    expect(troubleIn([found('critical')], [found('critical')])).toEqual([]);
+    expect(troubleIn([dev], [found('warning')])).toEqual([]);
+    expect(troubleIn([{ ...dev, health: 'starting' }], [found('critical')])).toEqual([]);
+    expect(troubleIn([dev], [{ ...found('critical'), health: 'noQuorum' }])).toHaveLength(1);
+  });
+
   it('is not what was so when the page came, nor a cluster that was stopped', () => {
     expect(troubleIn([], [{ ...dev, health: 'noQuorum' }])).toEqual([]);
     expect(troubleIn([dev], [{ ...dev, health: 'stopped', upCount: 0 }])).toEqual([]);

@@ -2,8 +2,8 @@ import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts
 import { notificationPermission, notify } from '../lib/notifications.ts';
 
 export interface Trouble {
-  /** `quorum` covers every state that blocks writes, including an unavailable database. */
-  kind: 'quorum' | 'crash';
+  /** `quorum` includes an unavailable database. `finding` is any other new critical finding. */
+  kind: 'quorum' | 'crash' | 'finding';
   cluster: ClusterSummary;
   /** The node that crashed. Empty for other kinds. */
   node: string;
@@ -23,12 +23,26 @@ export function troubleIn(
     if (isStuck(cluster) && !isStuck(last)) {
       found.push({ kind: 'quorum', cluster, node: '' });
     }
+    if (hasNewCritical(last, cluster)) found.push({ kind: 'finding', cluster, node: '' });
     const crash = cluster.lastCrash;
     if (crash !== undefined && crash.atMs > (last.lastCrash?.atMs ?? 0)) {
       found.push({ kind: 'crash', cluster, node: crash.node });
     }
     return found;
   });
+}
+
+function hasNewCritical(last: ClusterSummary, now: ClusterSummary): boolean {
+  // The first checks report problems that already existed. A lost quorum has its own notification.
+  if (last.health === 'starting' || isStuck(last) || now.health !== 'degraded') return false;
+  const known = criticalFindings(last);
+  return criticalFindings(now).some((key) => !known.includes(key));
+}
+
+function criticalFindings({ findings = [] }: ClusterSummary): string[] {
+  return findings
+    .filter(({ severity }) => severity === 'critical')
+    .map(({ id, member }) => `${id} ${member}`);
 }
 
 function isStuck({ health }: ClusterSummary): boolean {

@@ -1,6 +1,7 @@
 import { createContext, getContext, setContext } from 'svelte';
 import type { AppInfo } from '../../src-main/contract/app/app.ts';
 import type { ClusterSummary, Reach } from '../../src-main/contract/clusters/summary.ts';
+import type { NodeFaults } from '../../src-main/contract/raft/raft.ts';
 import type { Shell } from './code/command.ts';
 import type { Messages, ParamsOf } from './i18n/catalogue.ts';
 import type { en } from './i18n/en.ts';
@@ -43,6 +44,8 @@ export interface FirstSteps {
 export interface AppContext {
   /** The cluster of the pane that the component is in. */
   readonly cluster: ClusterSummary | null;
+  /** The nodes of that cluster that have injected link or disk faults. */
+  readonly faults: readonly NodeFaults[];
   /** Null until the main process has responded. */
   readonly info: AppInfo | null;
   readonly i18n: I18n;
@@ -67,6 +70,8 @@ export interface AppContext {
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
   /** Opens the dialog that enables TLS and authentication for a local cluster. Side panes do not have it. */
   secureCluster?(): void;
+  /** Opens the settings of a remote connection, with the focus on `field` if it is given. */
+  editConnection(clusterId: string, field?: 'metrics'): void;
   /** Shows the dialog that opens a snapshot, and starts opening `file` if it is given. */
   openSnapshot(file?: File): void;
   closeSnapshot(clusterId: string): void;

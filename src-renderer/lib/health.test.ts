@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import type { FindingSummary } from '../../src-main/contract/diagnosis/findings.ts';
 import { summary } from '../testing/fake-client.ts';
-import { clusterTone, monograms, quorumOf } from './health.ts';
+import { clusterTone, monograms, quorumOf, statusDetails, statusText } from './health.ts';
+import { I18n } from './i18n/i18n.svelte.ts';
 
 it('stands for a cluster with two letters', () => {
   expect(monograms(['dev', 'prod-eu', 'raft lab', 'x', '集群一'])).toEqual([
@@ -26,10 +28,38 @@ it('needs a majority', () => {
   expect([1, 2, 3, 4, 5, 7].map(quorumOf)).toEqual([1, 2, 2, 3, 3, 4]);
 });
 
-it('an alarm is trouble even where the members are well', () => {
-  expect(clusterTone(summary({ alarms: ['NOSPACE'] }))).toBe('danger');
+const title = (text: string) => ({ text, ref: { id: 'test.title' } });
+const slow: FindingSummary = {
+  id: 'slow-disk',
+  severity: 'warning',
+  member: 'n2',
+  title: title('Slow disk'),
+};
+const full: FindingSummary = {
+  id: 'quota',
+  severity: 'critical',
+  member: null,
+  title: title('Database full'),
+};
+const english = new I18n('en');
+
+it('takes the tone of a cluster from its worst finding', () => {
   expect(clusterTone(summary())).toBe('ok');
-  const quotaWarning = { percent: 95, quotaBytes: 100, fullInMinutes: null };
-  expect(clusterTone(summary({ quotaWarning }))).toBe('warn');
-  expect(clusterTone(summary({ quotaWarning, health: 'noQuorum' }))).toBe('danger');
+  expect(clusterTone(summary({ health: 'degraded', findings: [slow] }))).toBe('warn');
+  expect(clusterTone(summary({ health: 'degraded', findings: [full, slow] }))).toBe('danger');
+  expect(clusterTone(summary({ health: 'noQuorum', findings: [slow] }))).toBe('danger');
+});
+
+it('shows a cluster as neither healthy nor troubled until its first checks finish', () => {
+  const checking = summary({ kind: 'remote', engine: null, health: 'starting' });
+  expect([clusterTone(checking), statusText(checking, english)]).toEqual(['plain', 'Checking']);
+});
+
+it('names the findings of a degraded cluster, and counts its members only if one is down', () => {
+  const degraded = summary({ health: 'degraded', findings: [full, slow] });
+  expect(statusText(degraded, english)).toBe('Database full');
+  expect(statusDetails(degraded, english)).toEqual(['Database full', 'n2: Slow disk']);
+  expect(statusDetails({ ...degraded, upCount: 1, unseenCount: 2 }, english)).toHaveLength(2);
+  expect(statusDetails({ ...degraded, upCount: 2 }, english)).toContain('2 of 3 up');
+  expect(statusText(summary({ health: 'degraded' }), english)).toBe('Degraded');
 });

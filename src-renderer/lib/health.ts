@@ -1,60 +1,87 @@
 import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import { PRODUCT_NAMES } from '../../src-main/contract/clusters/store-address.ts';
 import type { ClusterHealth, ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import { type FindingSummary, isProblem } from '../../src-main/contract/diagnosis/findings.ts';
 import { isUnreliable } from '../../src-main/contract/snapshots/info.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
+import { refInChinese } from './i18n/main-messages.ts';
 
 export type Tone = 'ok' | 'warn' | 'danger' | 'plain';
 
-/** Returns the tone in which the rail and the title bar show a cluster's health. */
-export function healthTone(health: ClusterHealth): Tone {
-  switch (health) {
-    case 'healthy':
-      return 'ok';
-    case 'degraded':
-    case 'starting':
-      return 'warn';
+/** Returns the tone of the worst finding; null if there is none. */
+export function findingsTone(findings: readonly FindingSummary[] = []): 'warn' | 'danger' | null {
+  if (findings.some(({ severity }) => severity === 'critical')) return 'danger';
+  return findings.some(isProblem) ? 'warn' : null;
+}
+
+const HEALTH_TONES: Readonly<Record<ClusterHealth, Tone>> = {
+  healthy: 'ok',
+  degraded: 'warn',
+  noQuorum: 'danger',
+  noDatabase: 'danger',
+  unreachable: 'danger',
+  starting: 'plain',
+  stopped: 'plain',
+};
+
+/** Returns the tone in which the shell shows a cluster. */
+export function clusterTone(cluster: ClusterSummary): Tone {
+  if (isUnreliable(cluster.snapshot)) return 'warn';
+  const tone = HEALTH_TONES[cluster.health];
+  return tone === 'danger' ? tone : (findingsTone(cluster.findings) ?? tone);
+}
+
+/** Names each finding with its member, worst first. */
+export function findingTexts(
+  { findings = [] }: Pick<ClusterSummary, 'findings'>,
+  i18n: I18n,
+): string[] {
+  return findings.map(({ member, title: { text, ref } }) => {
+    const title = (i18n.language === 'zh' && refInChinese(ref)) || text;
+    return member === null ? title : i18n.t('finding.onMember', { member, title });
+  });
+}
+
+/** Returns a cluster's state in a few words. For a degraded cluster, that is its worst finding. */
+export function statusText(cluster: ClusterSummary, i18n: I18n): string {
+  switch (cluster.health) {
     case 'noQuorum':
+      return i18n.t(leaderlessKey(cluster));
     case 'noDatabase':
-    case 'unreachable':
-      return 'danger';
+      return i18n.t('cluster.noDatabase');
     case 'stopped':
-      return 'plain';
+      return i18n.t('cluster.stopped');
+    case 'starting':
+      return i18n.t(startingKey(cluster));
+    case 'unreachable':
+      return i18n.t(outOfReachKey(cluster));
+    case 'degraded':
+      return findingTexts(cluster, i18n)[0] ?? i18n.t('cluster.degraded');
+    case 'healthy':
+      return upText(cluster, i18n);
   }
 }
 
-export function clusterTone(cluster: ClusterSummary): Tone {
-  if (cluster.alarms.length > 0) return 'danger';
-  if (isUnreliable(cluster.snapshot)) return 'warn';
-  const tone = healthTone(cluster.health);
-  return tone === 'ok' && cluster.quotaWarning !== undefined ? 'warn' : tone;
-}
-
-/** Returns the quota warning as a list of at most one text. A NOSPACE alarm replaces it. */
-export function quotaTexts({ quotaWarning, alarms }: ClusterSummary, t: I18n['t']): string[] {
-  if (quotaWarning === undefined || alarms.includes('NOSPACE')) return [];
-  const { percent, fullInMinutes: minutes } = quotaWarning;
-  return [minutes === null ? t('quota.used', { percent }) : t('quota.soon', { minutes })];
-}
-
-/** Returns a readable name for an etcd alarm. */
-export function alarmText(alarm: string, t: I18n['t']): string {
-  if (alarm === 'NOSPACE') return t('alarm.full');
-  return alarm === 'CORRUPT' ? t('alarm.differs') : alarm;
+/** Returns the state and all findings, for a tooltip. The members are counted only if some of them are down. */
+export function statusDetails(cluster: ClusterSummary, i18n: I18n): string[] {
+  const { health, upCount, unseenCount, nodeCount } = cluster;
+  const isReached = health === 'degraded' || health === 'noQuorum';
+  const count = isReached && upCount + unseenCount < nodeCount ? [upText(cluster, i18n)] : [];
+  return [...new Set([statusText(cluster, i18n), ...findingTexts(cluster, i18n), ...count])];
 }
 
 /** Returns how many members are up, or how many are reachable if the state of the others is unknown. */
-export function upText(cluster: ClusterSummary, t: I18n['t']): string {
-  if (isUnreliable(cluster.snapshot)) return t('snapshot.damaged');
-  if (can(cluster, 'snapshot')) return t('snapshot.frozen');
+function upText(cluster: ClusterSummary, i18n: I18n): string {
+  if (isUnreliable(cluster.snapshot)) return i18n.t('snapshot.damaged');
+  if (can(cluster, 'snapshot')) return i18n.t('snapshot.frozen');
   const counts = { up: cluster.upCount, n: cluster.nodeCount };
-  if (!cluster.isMemberListKnown && cluster.upCount > 0) return t('cluster.served');
-  if (cluster.unseenCount === 0) return t('cluster.up', counts);
-  return cluster.upCount === 0 ? t('cluster.served') : t('cluster.seen', counts);
+  if (!cluster.isMemberListKnown && cluster.upCount > 0) return i18n.t('cluster.served');
+  if (cluster.unseenCount === 0) return i18n.t('cluster.up', counts);
+  return cluster.upCount === 0 ? i18n.t('cluster.served') : i18n.t('cluster.seen', counts);
 }
 
 /** Returns the status of a cluster without a leader. Lost quorum can only be confirmed for nodes that Raftdeck runs. */
-export function leaderlessKey(
+function leaderlessKey(
   cluster: ClusterSummary,
 ): 'cluster.noQuorum' | 'cluster.noLeader' | 'cluster.notResponding' {
   if (cluster.isLeaderUnknown) return 'cluster.notResponding';
@@ -76,9 +103,12 @@ export function outOfReachKey({ upCount }: ClusterSummary) {
   return upCount > 0 ? ('cluster.refused' as const) : ('cluster.unreachable' as const);
 }
 
-/** Returns the status of a cluster whose members have not responded yet. */
-export function startingKey(cluster: ClusterSummary): 'cluster.starting' | 'cluster.connecting' {
-  return can(cluster, 'processes') ? 'cluster.starting' : 'cluster.connecting';
+/** Returns the status of a cluster whose members have not responded yet, or whose first checks are running. */
+export function startingKey(
+  cluster: ClusterSummary,
+): 'cluster.starting' | 'cluster.connecting' | 'cluster.checking' {
+  if (can(cluster, 'processes')) return 'cluster.starting';
+  return cluster.upCount > 0 ? 'cluster.checking' : 'cluster.connecting';
 }
 
 /**

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AppCommand } from '../../contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../contract/app/shared.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { appMenu, type MenuItem, toAccelerator, trayMenu } from './menus.ts';
 import { nativeMessages } from './messages.ts';
 import { PageRecovery } from './page-recovery.ts';
@@ -79,6 +80,37 @@ describe('the native menu', () => {
     expect(nativeMessages('system', 'zh-CN')).toBe(zh);
     expect(nativeMessages('en', 'zh-CN')).toBe(en);
     expect(Object.keys(zh).sort()).toEqual(Object.keys(en).sort());
+  });
+
+  it('names the cause in the tray, also for a remote cluster', () => {
+    const title = clustersMessage('pastedPemLost');
+    const labels = (messages: typeof en) => {
+      const ignore = () => {};
+      const findings = [{ id: 'slow-disk', severity: 'warning', member: 'n2', title } as const];
+      const menu = trayMenu({
+        messages,
+        clusters: [
+          {
+            id: 'far',
+            name: 'far',
+            kind: 'remote',
+            engine: null,
+            health: 'degraded',
+            readOnly: false,
+            findings,
+          },
+        ],
+        show: ignore,
+        showCluster: ignore,
+        start: ignore,
+        stop: ignore,
+        quit: ignore,
+      });
+      return flat(menu).map(({ label }) => label);
+    };
+    expect(labels(en)).toContain(`far: ${title.text} (n2)`);
+    expect(labels(en)).not.toContain(en.stop);
+    expect(labels(zh)).toContain(`far: ${clustersMessage.templates[title.ref.id]?.zh}（n2）`);
   });
 
   it('lists local clusters in the tray with Start and Stop', () => {

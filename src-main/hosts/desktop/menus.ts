@@ -4,7 +4,8 @@ import type { AppCommand } from '../../contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../contract/app/shared.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import { healthLabel, type NativeMessages } from './messages.ts';
+import { severityOf } from './badge.ts';
+import { findingLabel, healthLabel, type NativeMessages } from './messages.ts';
 
 export type Role =
   | 'close'
@@ -121,12 +122,14 @@ export function appMenu(options: MenuOptions): MenuItem[] {
   ];
 }
 
+type TrayCluster = Pick<
+  ClusterSummary,
+  'id' | 'name' | 'kind' | 'engine' | 'health' | 'isLeaderUnknown' | 'findings' | 'readOnly'
+>;
+
 export interface TrayOptions {
   messages: NativeMessages;
-  clusters: readonly Pick<
-    ClusterSummary,
-    'id' | 'name' | 'kind' | 'engine' | 'health' | 'isLeaderUnknown' | 'readOnly'
-  >[];
+  clusters: readonly TrayCluster[];
   show(): void;
   showCluster(id: string): void;
   start(id: string): void;
@@ -134,27 +137,37 @@ export interface TrayOptions {
   quit(): void;
 }
 
+/** Lists the local clusters, and the remote ones that the badge counts. */
 export function trayMenu(options: TrayOptions): MenuItem[] {
-  const { messages } = options;
-  const locals = options.clusters.filter((cluster) => can(cluster, 'processes'));
+  const { messages, clusters } = options;
+  const locals = clusters.filter((cluster) => can(cluster, 'processes'));
+  const troubled = clusters.filter((one) => !can(one, 'processes') && severityOf(one) !== null);
   return [
     { label: messages.show, click: () => options.show() },
     SEPARATOR,
     ...(locals.length === 0 ? [{ label: messages.allDown, enabled: false }] : []),
-    ...locals.map(
-      ({ id, name, health, isLeaderUnknown, readOnly }): MenuItem => ({
-        label: `${name}: ${healthLabel(messages, health, isLeaderUnknown)}`,
-        submenu: [
-          { label: messages.showCluster, click: () => options.showCluster(id) },
-          health === 'stopped'
-            ? { label: messages.start, click: () => options.start(id) }
-            : { label: messages.stop, enabled: !readOnly, click: () => options.stop(id) },
-        ],
-      }),
-    ),
+    ...[...locals, ...troubled].map((cluster) => trayItem(cluster, options)),
     SEPARATOR,
     { label: messages.quit, click: () => options.quit() },
   ];
+}
+
+function trayItem(cluster: TrayCluster, options: TrayOptions): MenuItem {
+  const { messages } = options;
+  const { id, name, health, readOnly, findings = [] } = cluster;
+  const causes = findings.map((one) => ({ label: findingLabel(messages, one), enabled: false }));
+  const power: MenuItem =
+    health === 'stopped'
+      ? { label: messages.start, click: () => options.start(id) }
+      : { label: messages.stop, enabled: !readOnly, click: () => options.stop(id) };
+  return {
+    label: `${name}: ${healthLabel(messages, cluster)}`,
+    submenu: [
+      { label: messages.showCluster, click: () => options.showCluster(id) },
+      ...(can(cluster, 'processes') ? [power] : []),
+      ...(causes.length === 0 ? [] : [SEPARATOR, ...causes]),
+    ],
+  };
 }
 
 type SimpleCommand = Exclude<AppCommand['name'], 'cluster' | 'stopCluster' | 'showSnapshot'>;

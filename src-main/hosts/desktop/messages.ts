@@ -1,12 +1,17 @@
+import { fillTemplate } from '../../base/message.ts';
 import type { Settings } from '../../contract/app/app.ts';
-import type { ClusterHealth } from '../../contract/clusters/summary.ts';
+import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import type { FindingSummary } from '../../contract/diagnosis/findings.ts';
+import { inChinese } from '../../messages/index.ts';
 
 /** The messages of native menus and dialogs. The renderer's catalogues are not available in the main process. */
 const en = {
   about: 'About Raftdeck',
   addCluster: 'Add cluster…',
   openSnapshot: 'Open snapshot…',
-  alarms: 'A cluster has an alarm or cannot accept writes',
+  badge_critical: 'A cluster has a critical problem',
+  badge_warning: 'A cluster has a warning',
+  onMember: '{title} ({member})',
   allDown: 'No local clusters',
   cannotStart: 'Raftdeck cannot start',
   close: 'Close window',
@@ -73,7 +78,9 @@ const zh: NativeMessages = {
   about: '关于 Raftdeck',
   addCluster: '添加集群…',
   openSnapshot: '打开快照…',
-  alarms: '有集群出现告警或无法写入',
+  badge_critical: '有集群出现严重问题',
+  badge_warning: '有集群出现警告',
+  onMember: '{title}（{member}）',
   allDown: '没有本地集群',
   cannotStart: 'Raftdeck 无法启动',
   close: '关闭窗口',
@@ -139,11 +146,19 @@ export function nativeMessages(language: Settings['language'], locale: string): 
   return /^zh\b/i.test(wanted) ? zh : en;
 }
 
+/** Returns a cluster's state. For a degraded cluster, that is its worst finding. */
 export function healthLabel(
   messages: NativeMessages,
-  health: ClusterHealth,
-  isLeaderUnknown = false,
+  cluster: Pick<ClusterSummary, 'health' | 'isLeaderUnknown' | 'findings'>,
 ): string {
+  const { health, isLeaderUnknown, findings: [worst] = [] } = cluster;
   if (isLeaderUnknown) return messages.notResponding;
+  if (health === 'degraded' && worst !== undefined) return findingLabel(messages, worst);
   return messages[`health_${health}`];
+}
+
+export function findingLabel(messages: NativeMessages, { member, title }: FindingSummary): string {
+  const text = (messages === zh && inChinese(title.ref)) || title.text;
+  if (member === null) return text;
+  return fillTemplate(messages.onMember, (name) => (name === 'member' ? member : text));
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { APP_URL } from '../security/window-policy.ts';
-import { alarmDot, alarmedClusters } from './badge.ts';
+import { badgeDot, badgeOf, type Diagnosed } from './badge.ts';
 import { nativeMessages } from './messages.ts';
 import { clusterIn, dockMenu, jumpList, RecentClusters } from './recent-clusters.ts';
 
@@ -62,12 +62,21 @@ it('offers them in the jump list, without those that the user took out', () => {
   expect(clusterIn([program], clusters)).toBeNull();
 });
 
-it('counts clusters that cannot be written to', () => {
-  const well = { alarms: [], health: 'healthy' as const };
-  const full = { alarms: ['NOSPACE', 'CORRUPT'], health: 'degraded' as const };
-  const lost = { alarms: [], health: 'noQuorum' as const };
-  expect(alarmedClusters([well, full, lost])).toBe(2);
-  const dot = alarmDot(16);
+it('counts the clusters with a problem, and takes the worst severity', () => {
+  const title = { text: 'Database full', ref: { id: 'test.title' } };
+  const found = (severity: 'critical' | 'warning'): Diagnosed => ({
+    health: 'degraded',
+    findings: [{ id: 'quota', severity, member: 'n1', title }],
+  });
+  const offline: Diagnosed = { ...found('critical'), health: 'unreachable' };
+  expect(badgeOf([{ health: 'healthy' }, offline])).toEqual({ count: 0, severity: null });
+  expect(badgeOf([found('warning')])).toEqual({ count: 1, severity: 'warning' });
+  expect(badgeOf([found('warning'), found('critical')])).toEqual({
+    count: 2,
+    severity: 'critical',
+  });
+  expect(badgeOf([{ health: 'noQuorum' }])).toEqual({ count: 1, severity: 'critical' });
+  const dot = badgeDot(16, 'critical');
   const opacity = (x: number, y: number) => dot[(y * 16 + x) * 4 + 3];
   expect([opacity(0, 0), opacity(8, 8), opacity(8, 0)]).toEqual([0, 255, 255]);
 });

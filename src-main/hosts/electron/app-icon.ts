@@ -1,7 +1,7 @@
 import { app, BrowserWindow, Menu, nativeImage } from 'electron';
 import type { AppCommand } from '../../contract/app/app.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import { alarmDot, alarmedClusters } from '../desktop/badge.ts';
+import { type BadgeSeverity, badgeDot, badgeOf } from '../desktop/badge.ts';
 import type { NativeMessages } from '../desktop/messages.ts';
 import { dockMenu, jumpList } from '../desktop/recent-clusters.ts';
 
@@ -16,13 +16,13 @@ export interface IconState {
 
 /** Updates the badge and the context menu of the dock or taskbar icon. */
 export function updateAppIcon(state: IconState, command: (command: AppCommand) => void): void {
-  const alarmed = alarmedClusters(state.clusters);
+  const { count, severity } = badgeOf(state.clusters);
   if (process.platform === 'win32') {
-    markTaskbar(alarmed > 0, state.messages);
+    markTaskbar(severity, state.messages);
     updateJumpList(state);
     return;
   }
-  app.setBadgeCount(alarmed);
+  app.setBadgeCount(count);
   const template = dockMenu({
     ...state,
     showCluster: (clusterId) => command({ name: 'cluster', clusterId }),
@@ -31,11 +31,11 @@ export function updateAppIcon(state: IconState, command: (command: AppCommand) =
   app.dock?.setMenu(Menu.buildFromTemplate(template));
 }
 
-function markTaskbar(isAlarmed: boolean, messages: NativeMessages): void {
+function markTaskbar(severity: BadgeSeverity | null, messages: NativeMessages): void {
   const size = { width: DOT_PIXELS, height: DOT_PIXELS };
-  const dot = isAlarmed ? nativeImage.createFromBitmap(alarmDot(DOT_PIXELS), size) : null;
+  const dot = severity && nativeImage.createFromBitmap(badgeDot(DOT_PIXELS, severity), size);
   for (const window of BrowserWindow.getAllWindows()) {
-    window.setOverlayIcon(dot, isAlarmed ? messages.alarms : '');
+    window.setOverlayIcon(dot, severity === null ? '' : messages[`badge_${severity}`]);
   }
 }
 

@@ -3,14 +3,7 @@ import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Icon from '../../components/Icon.svelte';
 import { useT } from '../../lib/context.ts';
-import {
-  alarmText,
-  clusterTone,
-  kindText,
-  monograms,
-  quotaTexts,
-  upText,
-} from '../../lib/health.ts';
+import { clusterTone, kindText, monograms, statusDetails } from '../../lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { railGroups } from './rail-groups.ts';
 
@@ -27,17 +20,14 @@ const isAdding = $derived(app.router.route.kind === 'add');
 
 function describe(cluster: ClusterSummary): string {
   const kind = kindText(cluster, t);
-  const up = upText(cluster, t);
   const mark = cluster.readOnly ? [t('cluster.readOnly')] : [];
   const group = cluster.group === null ? [] : [cluster.group];
   return [
     `${cluster.name} (${kind})`,
     ...(cluster.skipsTlsVerification ? [t('cluster.unverified')] : []),
     ...group,
-    up,
+    ...statusDetails(cluster, app.i18n),
     ...mark,
-    ...cluster.alarms.map((alarm) => alarmText(alarm, t)),
-    ...quotaTexts(cluster, t),
   ].join(', ');
 }
 </script>

@@ -2,7 +2,7 @@ import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { IconName } from '../../components/icons.ts';
 import { ICONS } from '../../components/icons.ts';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { alarmText, kindText } from '../../lib/health.ts';
+import { findingTexts, kindText } from '../../lib/health.ts';
 import type { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
@@ -144,9 +144,7 @@ function clusterItems(app: AppState): PaletteItem[] {
         group: 'clusters',
         label: app.i18n.t('palette.switch', { name: clusterLabel(cluster, app.i18n) }),
         icon: 'server',
-        detail: [kindText(cluster, t), ...cluster.alarms.map((alarm) => alarmText(alarm, t))].join(
-          ', ',
-        ),
+        detail: [kindText(cluster, t), ...findingTexts(cluster, app.i18n).slice(0, 1)].join(', '),
         run: () => app.switchTo(cluster.id),
       }),
     ),

@@ -25,7 +25,7 @@ const en = {
   tray: 'Stay in the tray when the window is closed',
   trayNot:
     'Only the desktop app has a tray icon. This server runs until you stop it in its terminal.',
-  notify: 'Notify me when a cluster stops accepting writes or a node crashes',
+  notify: 'Notify me when a cluster has a critical problem or a node crashes',
   notifyDenied: 'The browser blocks notifications from Raftdeck. Allow them in its site settings.',
   notifyNot: 'This browser does not support notifications.',
   tellNew: 'Check for new versions',
@@ -86,6 +86,8 @@ const en = {
 
   lostQuorum: '{name} has no quorum',
   lostQuorumText: '{up} of {n} nodes are up. Writes are blocked until a majority is up.',
+  lostProgressText: 'A majority of the nodes is up, but makes no progress. Writes are blocked.',
+  critical: '{name} has a critical problem',
   lostLeader: '{name} has no leader',
   lostLeaderText: 'Reads and writes through the reachable members are blocked.',
   notResponding: '{name} is not responding',
@@ -118,7 +120,7 @@ const zh: Translation<typeof en> = {
 
   tray: '关闭窗口后留在托盘',
   trayNot: '只有桌面应用有托盘图标。此服务器会一直运行，直到在终端中将其停止。',
-  notify: '集群无法写入或节点崩溃时通知我',
+  notify: '集群出现严重问题或节点崩溃时通知我',
   notifyDenied: '此浏览器不允许本页面发送通知。请在浏览器的网站设置中允许。',
   notifyNot: '此浏览器没有通知功能。',
   tellNew: '检查新版本',
@@ -169,6 +171,8 @@ const zh: Translation<typeof en> = {
 
   lostQuorum: '{name} 失去法定人数',
   lostQuorumText: '{n} 个节点中有 {up} 个在线。多数节点恢复之前无法写入。',
+  lostProgressText: '多数节点在线，但没有进展。目前无法写入。',
+  critical: '{name} 出现严重问题',
   lostLeader: '{name} 没有领导者',
   lostLeaderText: '通过可达成员进行的读写已被阻塞。',
   notResponding: '{name} 无响应',

@@ -1,6 +1,6 @@
 // Translates messages of the main process into Chinese.
 import { fillTemplate, type MessageRef } from '../../../src-main/base/message.ts';
-import { TEMPLATES } from '../../../src-main/messages/index.ts';
+import { inChinese, TEMPLATES } from '../../../src-main/messages/index.ts';
 
 /** Parameters with these names hold another message. All others, such as keys and user names, are never translated. */
 const NESTED = new Set(['cause', 'advice', 'step']);
@@ -11,14 +11,8 @@ const COMMON_OPENING = /^(?:an?|another|cannot|it|no|not|nothing|port|the|there|
 let patterns: { id: string; pattern: RegExp }[] | undefined;
 
 /** Returns the Chinese text of a message, or undefined if its id is unknown. */
-export function refInChinese({ id, params = {} }: MessageRef): string | undefined {
-  const template = TEMPLATES[id]?.zh;
-  if (template === undefined) return undefined;
-  return fillTemplate(template, (name) => {
-    const value = params[name] ?? '';
-    if (typeof value !== 'string') return refInChinese(value) ?? value.id;
-    return NESTED.has(name) ? textInChinese(value) : value;
-  });
+export function refInChinese(ref: MessageRef): string | undefined {
+  return inChinese(ref, (value, name) => (NESTED.has(name) ? textInChinese(value) : value));
 }
 
 /** Translates text without an id. Text from elsewhere, such as etcd's errors, stays as it is so that it is searchable. */

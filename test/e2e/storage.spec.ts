@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
-import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
+import { etcdctl, startMember, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
 import { expectAccessible, stumbles } from './a11y.ts';
@@ -219,7 +219,7 @@ test('guides a full local cluster through NOSPACE recovery', inFull, async ({ pa
   const client = new TestClient(`http://${(await endpoints(page))[0]}`);
   await fillUp(client);
   await healthy(page, 'degraded');
-  await page.getByTestId('make-space').click();
+  await page.getByTestId('step-openStorage').first().click();
   await leadOut(page, '/blob', 'About');
 
   // Current values fill the database, so only a larger quota helps.
@@ -300,12 +300,13 @@ test.describe('a remote etcd that is full', inFull, () => {
   test('recovers from NOSPACE step by step, with a command for each step', async ({ page }) => {
     const client = new TestClient(`http://${etcd.address}`);
     await fillLikeKubernetes(client, quotaBytes);
-    await addRemote(page, etcd.address, 'full');
-    await expect(page.getByTestId('cluster-health')).toContainText(/Database at \d+% of quota/);
-    await expect(page.getByTestId('rail-full')).toHaveAccessibleName(/of quota/);
-    await expect(page.getByTestId('overview-sentence')).toContainText('Database nearly full.');
+    await addRemote(page, etcd.address, 'full', 'degraded');
+    await expect(page.getByTestId('cluster-health')).toContainText('Database is nearly full');
+    await expect(page.getByTestId('nav-storage')).toContainText(/\d+%/);
+    await expect(page.getByTestId('rail-full')).toHaveAccessibleName(/nearly full/);
+    await expect(page.getByTestId('overview-sentence')).toContainText('Database is nearly full');
     await screenshots(page, 'storage-warning');
-    await page.getByTestId('overview-quota').getByRole('button').click();
+    await page.getByTestId('step-openStorage').click();
     await page.getByTestId('space-start').click();
     const tiles = page.getByTestId('space-tile');
     await expect(tiles.first()).toHaveAttribute('data-key', '/registry/configmaps/');
@@ -324,5 +325,54 @@ test.describe('a remote etcd that is full', inFull, () => {
     await screenshots(page, 'storage-recovered');
     await client.put('/blob', 'again');
     client.close();
+  });
+});
+
+test.describe('a remote etcd whose members differ', inFull, () => {
+  test.skip(!hasEtcd, 'etcd is not installed');
+  let etcd: TestCluster;
+  test.beforeEach(async () => {
+    etcd = await TestCluster.prepare({ engine: 'etcd', count: 3 });
+    etcd.at(2).setFlag('quota-backend-bytes', String(16 * 1024 * 1024));
+    await etcd.start();
+  });
+  test.afterEach(() => etcd.dispose());
+
+  test('follows the member with the smallest quota', async ({ page }) => {
+    await addRemote(page, etcd.endpoints.join(','));
+    await goTo(page, 'storage');
+    await expect(page.getByTestId('storage-quota')).toContainText(/of 16(\.0)? MiB on m2/);
+    await expect(page.getByTestId('storage-left')).toContainText(/1[56]\.?\d* MiB/);
+    await screenshots(page, 'storage-mixed');
+    await fillUp(etcd.at(2).client);
+    await expect(page.getByTestId('storage-say')).toContainText('Database full');
+    await expect(page.getByTestId('storage-left')).toContainText(
+      'none until the alarm is disarmed',
+    );
+    await screenshots(page, 'storage-mixed-full');
+  });
+
+  test('defragments without a spare member only after the user accepts the outage', async ({
+    page,
+  }) => {
+    await addRemote(
+      page,
+      etcd.endpoints.join(','),
+      'production-eu-central-1-control-plane-etcd-main',
+    );
+    await goTo(page, 'storage');
+    const [follower] = etcd.others(await etcd.leader()) as [TestMember];
+    await follower.kill();
+    await expect(page.getByTestId('storage-unreachable')).toBeVisible();
+    await page.getByRole('button', { name: 'Defragment…' }).click();
+    await expect(page.getByTestId('defrag-no-quorum')).toContainText(
+      `${follower.name} makes no progress`,
+    );
+    await expect(page.getByTestId('defrag-start')).toBeDisabled();
+    await expectAccessible(page, 'defrag-dialog');
+    await screenshots(page, 'storage-defrag-no-quorum');
+    await page.getByTestId('defrag-insist').check();
+    await page.getByTestId('defrag-start').click();
+    await expect(page.locator('[data-testid="defrag-row"][data-state="done"]')).toHaveCount(2);
   });
 });

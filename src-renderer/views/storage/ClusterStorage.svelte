@@ -27,7 +27,7 @@ import MaintenanceSection from './MaintenanceSection.svelte';
 import { storageMessages } from './messages.ts';
 import QuotaDialog from './QuotaDialog.svelte';
 import QuotaSection from './QuotaSection.svelte';
-import { fullest, gauges, levelOf } from './quota.ts';
+import { fullest, gauges } from './quota.ts';
 import RestartNotice from './RestartNotice.svelte';
 import RestoreDialog from './RestoreDialog.svelte';
 import Steps from './Steps.svelte';
@@ -78,11 +78,7 @@ const rootDisabledReason = $derived(
     : disabledReason,
 );
 const isCritical = $derived(noSpace.length > 0 || corrupt.length > 0);
-const isHigh = $derived(
-  most !== null &&
-    view?.quotaBytes != null &&
-    levelOf(most.sizeBytes / view.quotaBytes) !== 'normal',
-);
+const isHigh = $derived(most !== null && most.level !== 'normal');
 
 const sentence = $derived.by(() => {
   if (view === null) return w('summaryLoading');
@@ -90,9 +86,9 @@ const sentence = $derived.by(() => {
   if (noSpace.length > 0) return w('summaryFull');
   if (most === null) return w('summaryNoSizes');
   if (isOnDatabase) return w('summaryDatabase', { size: formatBytes(most.sizeBytes) });
-  if (view.quotaBytes === null) return w('summaryNoQuota', { size: formatBytes(most.sizeBytes) });
-  const quota = formatBytes(view.quotaBytes);
-  const percent = formatPercent(most.sizeBytes / view.quotaBytes);
+  if (most.quotaBytes === null) return w('summaryNoQuota', { size: formatBytes(most.sizeBytes) });
+  const quota = formatBytes(most.quotaBytes);
+  const percent = formatPercent(most.sizeBytes / most.quotaBytes);
   if (isHigh) return w('summaryNear', { name: most.name, percent, quota });
   const size = formatBytes(most.sizeBytes);
   if (most.freeBytes === 0 || view.isInUseStale) return w('summaryUsed', { size, quota });
@@ -208,7 +204,7 @@ function openRestore(): void {
 
 function openDefrag(): void {
   if (rootDisabledReason !== '') return;
-  model.prepareDefrag();
+  void model.prepareDefrag().check.run();
   dialog = 'defragment';
 }
 

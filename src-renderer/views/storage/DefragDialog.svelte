@@ -8,6 +8,7 @@ import WriteDialog from '../../components/WriteDialog.svelte';
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
+import DefragRiskNotice from './DefragRiskNotice.svelte';
 import type { DefragItem, DefragRun } from './defrag-run.svelte.ts';
 import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';
@@ -32,6 +33,12 @@ const copied = $derived(view.members.filter(({ isCopied }) => isCopied).map(({ n
 const refusal = $derived(
   copied.length === 0 ? '' : w('defragCopied', { names: copied.join(', ') }),
 );
+const { check } = $derived(run);
+const disabledReason = $derived(refusal || (check.lacksConsent ? w('defragNeedsConsent') : ''));
+const impact = $derived.by((): string => {
+  if (view.members.length + view.unreachable.length === 1) return w('defragEffectSingle');
+  return check.risk?.needed.length ? w('defragEffectOutage') : w('defragEffect');
+});
 const title = $derived(w('defragTitle', { n: count, name: run.items[0]?.name ?? '' }));
 
 function stateText(item: DefragItem): string {
@@ -51,9 +58,10 @@ function stateText(item: DefragItem): string {
 </script>
 
 <WriteDialog open {title} intro={w('defragText')} locked={run.running} testid="defrag-dialog" {onclose}>
+  <DefragRiskNotice {run} />
   <dl class="kv">
     <dt>{w('defragRowEffect')}</dt>
-    <dd class="t-warn">{count > 1 ? w('defragEffect') : w('defragEffectSingle')}</dd>
+    <dd class="t-warn">{impact}</dd>
     {#if count > 1}
       <dt>{w('defragRowOrder')}</dt>
       <dd>{w('defragOrder')}</dd>
@@ -121,10 +129,12 @@ function stateText(item: DefragItem): string {
     {:else}
       <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('cancel')}</Button></span>
       <Button
-        variant="primary"
+        variant={check.risk?.needsConsent ? 'dangerFill' : 'primary'}
         testid="defrag-start"
-        disabled={refusal !== ''}
-        title={refusal}
+        busy={check.isRunning}
+        busyLabel={w('defragChecking')}
+        disabled={disabledReason !== ''}
+        title={disabledReason}
         onclick={() => void start()}>
         {run.finished ? w('defragAgain') : w('defragStart', { n: count })}
       </Button>

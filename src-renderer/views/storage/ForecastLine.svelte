@@ -3,13 +3,14 @@ import { forecast } from '../../../src-main/contract/storage/forecast.ts';
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatDateTime, formatDuration } from '../../lib/format.ts';
+import { forecastLimitBytes } from './quota.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
 const { view }: { view: StorageView } = $props();
 const app = useApp();
 const w = useMessages(storageToolMessages);
 const span = (ms: number) => formatDuration(ms, app.i18n.language);
-const result = $derived(forecast(view.samples, view.quotaBytes));
+const result = $derived(forecast(view.samples, forecastLimitBytes(view)));
 const isSoon = $derived(result.kind === 'hits' && result.inMs < 24 * 3_600_000);
 const text = $derived.by(() => {
   switch (result.kind) {

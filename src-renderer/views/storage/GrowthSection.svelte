@@ -6,6 +6,7 @@ import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import { isQuotaVisible } from './growth.ts';
 import { storageMessages } from './messages.ts';
+import { hasMixedQuotas } from './quota.ts';
 
 const { view }: { view: StorageView } = $props();
 const w = useMessages(storageMessages);
@@ -48,7 +49,7 @@ const sizeLabel = $derived(
           : []),
       ]}
       limit={showsQuota && view.quotaBytes !== null
-        ? { value: view.quotaBytes, label: w('legendQuota') }
+        ? { value: view.quotaBytes, label: w(hasMixedQuotas(view) ? 'legendSmallestQuota' : 'legendQuota') }
         : null}
       formatY={formatBytes}
       base={1024}

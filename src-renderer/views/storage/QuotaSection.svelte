@@ -6,7 +6,8 @@ import RoleMark from '../../components/RoleMark.svelte';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import { storageMessages } from './messages.ts';
-import { fullest, gauges, scaleBytes } from './quota.ts';
+import { fullest, gauges, hasMixedQuotas } from './quota.ts';
+import { noSpaceAlarms } from './recovery.ts';
 
 /** `onraise` is undefined if the quota cannot be changed from here. */
 const { view, onraise }: { view: StorageView; onraise: (() => void) | undefined } = $props();
@@ -22,20 +23,28 @@ const OFFLINE_LABELS = {
 } as const;
 const bars = $derived(gauges(view));
 const most = $derived(fullest(bars));
-const quotaShare = $derived(view.quotaBytes === null ? null : view.quotaBytes / scaleBytes(view));
-const leftBytes = $derived(
-  most === null || view.quotaBytes === null ? null : Math.max(0, view.quotaBytes - most.sizeBytes),
-);
+const isMixed = $derived(hasMixedQuotas(view));
+const note = $derived.by((): string => {
+  if (view.quotaBytes === null) return w('quotaUnknown');
+  return isMixed ? w('quotaMixed') : w('quotaPer', { quota: formatBytes(view.quotaBytes) });
+});
+const limit = $derived.by((): string => {
+  if (most?.quotaBytes == null) return w('bigNoQuota');
+  const quota = formatBytes(most.quotaBytes);
+  return isMixed ? w('bigOfOn', { quota, name: most.name }) : w('bigOf', { quota });
+});
+const left = $derived.by((): string | null => {
+  // The alarm blocks writes whatever the sizes are, and may come from a member that is not listed.
+  if (noSpaceAlarms(view).length > 0) return w('leftAlarm');
+  if (most?.quotaBytes == null) return null;
+  return formatBytes(Math.max(0, most.quotaBytes - most.sizeBytes));
+});
 </script>
 
 <section aria-labelledby="storage-quota" data-testid="storage-quota">
   <div class="section-head">
     <h2 id="storage-quota">{w('quota')}</h2>
-    <span class="note">
-      {view.quotaBytes === null
-        ? w('quotaUnknown')
-        : w('quotaPer', { quota: formatBytes(view.quotaBytes) })}
-    </span>
+    <span class="note">{note}</span>
     {#if onraise !== undefined}
       <span class="acts">
         <Button size="sm" variant="quiet" haspopup="dialog" onclick={onraise}>{w('quotaRaise')}</Button>
@@ -45,11 +54,7 @@ const leftBytes = $derived(
   {#if most !== null}
     <p class="big">
       <b data-testid="storage-size">{formatBytes(most.sizeBytes)}</b>
-      <span class="dim">
-        {view.quotaBytes === null
-          ? w('bigNoQuota')
-          : w('bigOf', { quota: formatBytes(view.quotaBytes) })}
-      </span>
+      <span class="dim">{limit}</span>
     </p>
   {/if}
   <ul class="bars">
@@ -67,10 +72,15 @@ const leftBytes = $derived(
         >
           <i class="used" style:width="{bar.inUseShare * 100}%"></i>
           <i class="free" style:width="{bar.freeShare * 100}%"></i>
-          {#if quotaShare !== null}<i class="limit" style:left="{quotaShare * 100}%"></i>{/if}
+          {#if bar.limitShare !== null}<i class="limit" style:left="{bar.limitShare * 100}%"></i>{/if}
         </span>
         <span class={['num', bar.level === 'normal' ? '' : `t-${bar.level}`]}>
           {formatBytes(bar.sizeBytes)}
+          {#if isMixed}
+            <span class="faint">
+              {bar.quotaBytes === null ? w('rowNoQuota') : w('bigOf', { quota: formatBytes(bar.quotaBytes) })}
+            </span>
+          {/if}
         </span>
       </li>
     {/each}
@@ -96,8 +106,8 @@ const leftBytes = $derived(
         <span><i class="used"></i>{w('inUse')} <b>{formatBytes(most.inUseBytes)}</b></span>
         <span><i class="free"></i>{w('free')} <b>{formatBytes(most.freeBytes)}</b></span>
       {/if}
-      {#if leftBytes !== null}
-        <span><i class="left"></i>{w('left')} <b>{formatBytes(leftBytes)}</b></span>
+      {#if left !== null}
+        <span data-testid="storage-left"><i class="left"></i>{w('left')} <b>{left}</b></span>
       {/if}
     </p>
   {/if}

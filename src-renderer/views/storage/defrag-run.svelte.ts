@@ -1,4 +1,7 @@
+import type { CallOutput } from '../../../src-main/contract/calls.ts';
+import type { Voter } from '../../../src-main/contract/members/quorum.ts';
 import type { StorageMember } from '../../../src-main/contract/storage/view.ts';
+import { DefragCheck } from './defrag-check.svelte.ts';
 
 export type DefragState = 'waiting' | 'running' | 'done' | 'failed' | 'skipped';
 
@@ -12,7 +15,10 @@ export interface DefragItem {
   error: string | null;
 }
 
-export type Defragment = (node: string) => Promise<{ beforeBytes: number; afterBytes: number }>;
+export type Defragment = (
+  node: string,
+  insist: boolean,
+) => Promise<CallOutput<'storage.defragment'>>;
 
 /**
  * Orders followers before the leader, because a member is unavailable while it is defragmented. Learners are excluded,
@@ -31,10 +37,21 @@ export class DefragRun {
   items = $state.raw<readonly DefragItem[]>([]);
   running = $state(false);
   finished = $state(false);
+  /** The members whose progress was unknown while another one was defragmented. */
+  unverified = $state.raw<readonly string[]>([]);
+  readonly check: DefragCheck;
   readonly #defragment: Defragment;
   #isStopRequested = $state(false);
 
-  constructor(members: readonly StorageMember[], defragment: Defragment) {
+  /** `readNodes` probes the progress of all members. */
+  constructor(
+    members: readonly StorageMember[],
+    defragment: Defragment,
+    readNodes: () => Promise<readonly Voter[]>,
+  ) {
+    this.check = new DefragCheck(readNodes, () =>
+      this.items.filter(({ state }) => state !== 'done').map(({ name }) => name),
+    );
     this.#defragment = defragment;
     this.items = defragOrder(members).map((member) => ({
       name: member.name,
@@ -59,7 +76,7 @@ export class DefragRun {
 
   /** Defragments the remaining members and calls `onDone` after each one. */
   async start(onDone: (memberId: string) => void): Promise<void> {
-    if (this.running) return;
+    if (this.running || this.check.isRunning || this.check.lacksConsent) return;
     this.running = true;
     this.finished = false;
     this.#isStopRequested = false;
@@ -71,7 +88,9 @@ export class DefragRun {
       }
       this.#set(memberId, { state: 'running' });
       try {
-        const { beforeBytes, afterBytes } = await this.#defragment(name);
+        const result = await this.#defragment(name, this.check.insistsOn(name));
+        const { beforeBytes, afterBytes, unverified = [] } = result;
+        this.unverified = [...new Set([...this.unverified, ...unverified])];
         this.#set(memberId, { state: 'done', beforeBytes, afterBytes });
         onDone(memberId);
       } catch (error) {
@@ -81,6 +100,8 @@ export class DefragRun {
     }
     this.running = false;
     this.finished = true;
+    // A member may have stopped making progress during the run, and resuming needs new evidence.
+    if (this.done.length < this.items.length) await this.check.run();
   }
 
   /** Lets the current member finish and skips the rest. */

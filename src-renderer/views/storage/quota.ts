@@ -11,9 +11,15 @@ export interface Gauge {
   inUseBytes: number;
   /** The space that defragmentation would reclaim. */
   freeBytes: number;
+  /** The member's own quota; null if it is unknown. */
+  quotaBytes: number | null;
+  /** The size as a fraction of that quota. */
+  fullness: number | null;
   /** Fractions of the bar's length: first the space in use, then the free pages. */
   inUseShare: number;
   freeShare: number;
+  /** The position of the quota on the bar. */
+  limitShare: number | null;
   level: Level;
 }
 
@@ -22,18 +28,26 @@ export function levelOf(share: number): Level {
   return share >= WARN_SHARE ? 'warn' : 'normal';
 }
 
-/**
- * Returns the size that a full bar represents: the quota, or the largest member if the quota is unknown or exceeded. A
- * database can slightly exceed its quota, because only the write that crosses it raises the alarm.
- */
-export function scaleBytes(view: StorageView): number {
-  const largest = Math.max(1, ...view.members.map((member) => member.dbSizeBytes));
-  return view.quotaBytes === null ? largest : Math.max(view.quotaBytes, largest);
+/** Returns a member's size as a fraction of its quota; null if the quota is unknown. */
+export function fullnessOf({ dbSizeBytes, quotaBytes }: StorageMember): number | null {
+  return quotaBytes === null ? null : dbSizeBytes / quotaBytes;
 }
 
+/** Returns whether the members report different quotas, or only some report one. */
+export function hasMixedQuotas({ members }: StorageView): boolean {
+  return new Set(members.map(({ quotaBytes }) => quotaBytes)).size > 1;
+}
+
+/** Measures each member against its own quota, or against the largest member if its quota is unknown. */
 export function gauges(view: StorageView): Gauge[] {
-  const scale = scaleBytes(view);
+  const largest = Math.max(1, ...view.members.map((member) => member.dbSizeBytes));
+  // A database can slightly exceed its quota, because only the write that crosses it raises the alarm.
+  const overshoot = Math.max(1, ...view.members.map((member) => fullnessOf(member) ?? 0));
   return view.members.map((member) => {
+    const { quotaBytes } = member;
+    const fullness = fullnessOf(member);
+    const scale =
+      quotaBytes === null ? Math.max(largest, view.quotaBytes ?? 0) : quotaBytes * overshoot;
     // The two sizes are read separately, so the size in use can briefly exceed the file size.
     const inUseBytes = Math.min(member.dbSizeInUseBytes, member.dbSizeBytes);
     const freeBytes = member.dbSizeBytes - inUseBytes;
@@ -44,9 +58,12 @@ export function gauges(view: StorageView): Gauge[] {
       sizeBytes: member.dbSizeBytes,
       inUseBytes,
       freeBytes,
+      quotaBytes,
+      fullness,
       inUseShare: inUseBytes / scale,
       freeShare: freeBytes / scale,
-      level: view.quotaBytes === null ? 'normal' : levelOf(member.dbSizeBytes / view.quotaBytes),
+      limitShare: quotaBytes === null ? null : 1 / overshoot,
+      level: levelOf(fullness ?? 0),
     };
   });
 }
@@ -56,10 +73,22 @@ export function copyBytes(view: StorageView): number {
   return Math.max(0, ...view.members.map((member) => member.dbSizeInUseBytes));
 }
 
-/** Returns the member closest to its quota, which will raise the alarm first. */
+/** Returns the member closest to its quota, which will raise the alarm first. Without quotas, returns the largest. */
 export function fullest(list: readonly Gauge[]): Gauge | null {
-  return list.reduce<Gauge | null>(
-    (most, gauge) => (most === null || gauge.sizeBytes > most.sizeBytes ? gauge : most),
-    null,
+  const fullestFirst = (a: Gauge, b: Gauge) =>
+    (b.fullness ?? -1) - (a.fullness ?? -1) || b.sizeBytes - a.sizeBytes;
+  return list.toSorted(fullestFirst)[0] ?? null;
+}
+
+/**
+ * Returns the size that the largest member will have when the first member reaches its quota. The samples follow the
+ * largest member, and all members grow alike.
+ */
+export function forecastLimitBytes(view: StorageView): number | null {
+  if (!hasMixedQuotas(view)) return view.quotaBytes;
+  const largest = Math.max(...view.members.map(({ dbSizeBytes }) => dbSizeBytes));
+  const left = view.members.flatMap(({ quotaBytes, dbSizeBytes }) =>
+    quotaBytes === null ? [] : [quotaBytes - dbSizeBytes],
   );
+  return largest + Math.min(...left);
 }

@@ -4,6 +4,7 @@ import type { StorageMember, StorageView } from '../../../src-main/contract/stor
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
 import { compactCommand, etcdctl } from '../../lib/code/etcdctl.ts';
 import { defragOrder } from './defrag-run.svelte.ts';
+import { fullnessOf } from './quota.ts';
 
 /** The steps to recover from a NOSPACE alarm, in order. */
 export type StepId = 'findUsage' | 'compact' | 'defragment' | 'disarm';
@@ -32,21 +33,18 @@ export function noSpaceAlarms(view: StorageView): StorageView['alarms'] {
 
 /** Returns the members that are still at or over the quota and would raise the alarm again. */
 export function overQuota(view: StorageView): string[] {
-  const quota = view.quotaBytes;
-  if (quota === null) return [];
-  return view.members.filter((m) => m.dbSizeBytes >= quota).map((m) => m.name);
+  return view.members.filter((m) => (fullnessOf(m) ?? 0) >= 1).map((m) => m.name);
 }
 
-/** Returns the largest member's fraction of the quota if that is still high enough for the alarm to return soon. */
-export function remainingShare({ members, quotaBytes }: StorageView): number | null {
-  const share =
-    Math.max(0, ...members.map((m) => m.dbSizeBytes)) / (quotaBytes ?? Number.POSITIVE_INFINITY);
+/** Returns the fullest member's fraction of its quota if that is still high enough for the alarm to return soon. */
+export function remainingShare({ members }: StorageView): number | null {
+  const share = Math.max(0, ...members.map((m) => fullnessOf(m) ?? 0));
   return share >= WARN_SHARE ? share : null;
 }
 
 /** Returns the members that are still nearly full and that this view has not defragmented yet. */
 export function toDefragment(view: StorageView, facts: RecoveryFacts): string[] {
-  const isFull = (m: StorageMember) => !hasFreeSpace(m.dbSizeBytes, view);
+  const isFull = (m: StorageMember) => !hasFreeSpace(m.dbSizeBytes, m);
   return defragOrder(view.members)
     .filter((m) => isFull(m) && !facts.defragmented.has(m.memberId))
     .map((m) => m.name);
@@ -64,7 +62,7 @@ export function recoverySteps(view: StorageView, facts: RecoveryFacts): Recovery
   const { members } = view;
   const compacted = facts.compactedTo !== null || isCompacted(view);
   const left = [...toDefragment(view, facts), ...unreachableMembers(view, facts)];
-  const isFreed = members.every((member) => hasFreeSpace(member.dbSizeInUseBytes, view));
+  const isFreed = members.every((member) => hasFreeSpace(member.dbSizeInUseBytes, member));
   const done: Record<StepId, boolean> = {
     findUsage: facts.isUsageKnown || facts.compactedTo !== null || (compacted && isFreed),
     compact: compacted,
@@ -84,7 +82,7 @@ export function recoverySteps(view: StorageView, facts: RecoveryFacts): Recovery
 function isCompacted(view: StorageView): boolean {
   const { members, compactRevision, revision } = view;
   const allHaveFreeSpace = (size: 'dbSizeBytes' | 'dbSizeInUseBytes') =>
-    members.length > 0 && members.every((member) => hasFreeSpace(member[size], view));
+    members.length > 0 && members.every((member) => hasFreeSpace(member[size], member));
   if (allHaveFreeSpace('dbSizeBytes')) return true;
   const isEver = compactRevision !== null && compactRevision > 0;
   return isEver && (compactRevision >= revision || allHaveFreeSpace('dbSizeInUseBytes'));
@@ -107,6 +105,6 @@ export function stepCommands(
   };
 }
 
-function hasFreeSpace(bytes: number, { quotaBytes }: StorageView): boolean {
+function hasFreeSpace(bytes: number, { quotaBytes }: StorageMember): boolean {
   return quotaBytes !== null && bytes < quotaBytes * WARN_SHARE;
 }

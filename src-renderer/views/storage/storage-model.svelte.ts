@@ -127,8 +127,12 @@ export class StorageModel {
 
   /** Prepares the defragmentation of all members. Call `startDefrag` after the user confirms. */
   prepareDefrag(): DefragRun {
-    const run = new DefragRun(this.view?.members ?? [], (node) =>
-      this.#client.call('storage.defragment', { clusterId: this.#clusterId, node }),
+    const clusterId = this.#clusterId;
+    const run = new DefragRun(
+      this.view?.members ?? [],
+      (node, insist) => this.#client.call('storage.defragment', { clusterId, node, insist }),
+      async () =>
+        (await this.#client.call('diagnosis.run', { clusterId, depth: 'progress' })).nodes,
     );
     this.defragRun = run;
     return run;

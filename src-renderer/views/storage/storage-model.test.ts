@@ -20,6 +20,7 @@ function view(change: Partial<StorageView> = {}): StorageView {
       role: i === 0 ? 'leader' : 'follower',
       dbSizeBytes: 100,
       dbSizeInUseBytes: 95,
+      quotaBytes: 100,
     })),
     quotaBytes: 100,
     revision: 50,
@@ -68,7 +69,7 @@ test('the way out of NOSPACE, from the calls that are made', async () => {
   const running = model.startDefrag();
   for (const node of ['n2', 'n1']) {
     const call = fake.lastCall('storage.defragment');
-    expect(call.input).toEqual({ clusterId: 'c1', node });
+    expect(call.input).toEqual({ clusterId: 'c1', node, insist: false });
     call.resolve({ beforeBytes: 100, afterBytes: 20 });
     await settle();
   }

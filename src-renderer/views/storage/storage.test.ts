@@ -6,19 +6,32 @@ import { CompactForm, type StoreRange } from './compact-form.svelte.ts';
 import { planCompaction, readableRevisions } from './compact-plan.ts';
 import { isQuotaVisible } from './growth.ts';
 import { outliers } from './outliers.ts';
-import { fullest, gauges, levelOf } from './quota.ts';
+import { forecastLimitBytes, fullest, gauges, levelOf } from './quota.ts';
 import {
   overQuota,
   recoverySteps,
   remainingShare,
   stepCommands,
+  toDefragment,
   unreachableMembers,
 } from './recovery.ts';
 
 const MIB = 1024 * 1024;
 
-function member(name: string, dbSizeBytes: number, dbSizeInUseBytes = 0): StorageMember {
-  return { name, memberId: `id-${name}`, role: 'follower', dbSizeBytes, dbSizeInUseBytes };
+function member(
+  name: string,
+  dbSizeBytes: number,
+  dbSizeInUseBytes = 0,
+  quotaBytes: number | null = 100,
+): StorageMember {
+  return {
+    name,
+    memberId: `id-${name}`,
+    role: 'follower',
+    dbSizeBytes,
+    dbSizeInUseBytes,
+    quotaBytes,
+  };
 }
 
 function view(part: Partial<StorageView>): StorageView {
@@ -90,10 +103,23 @@ describe('the gauges', () => {
   });
 
   test('compare with the largest member where the quota is unknown', () => {
-    const list = gauges(view({ members: [member('a', 50, 50), member('b', 100, 50)] }));
+    const list = gauges(view({ members: [member('a', 50, 50, null), member('b', 100, 50, null)] }));
     expect(list.map((gauge) => gauge.inUseShare)).toEqual([0.5, 0.5]);
     expect(fullest(list)?.name).toBe('b');
     expect(fullest([])).toBeNull();
+  });
+
+  test('measure each member against its own quota', () => {
+    const members = [member('a', 200, 200, 2_000), member('b', 90, 90), member('c', 300, 0, null)];
+    const mixed = view({ quotaBytes: 100, members });
+    expect(gauges(mixed)).toMatchObject([
+      { inUseShare: 0.1, level: 'normal', limitShare: 1 },
+      { inUseShare: 0.9, level: 'warn', limitShare: 1 },
+      { fullness: null, level: 'normal', limitShare: null },
+    ]);
+    expect(fullest(gauges(mixed))?.name).toBe('b');
+    // b has 10 bytes left, although the largest member is above the smallest quota.
+    expect(forecastLimitBytes(mixed)).toBe(310);
   });
 });
 
@@ -159,8 +185,22 @@ describe('the way out of NOSPACE', () => {
 
   test('warns if a member is still nearly full at the end', () => {
     const share = (bytes: number, quotaBytes: number | null = 100) =>
-      remainingShare({ ...full, quotaBytes, members: [member('a', 8), member('b', bytes)] });
+      remainingShare({
+        ...full,
+        quotaBytes,
+        members: [member('a', 8, 0, quotaBytes), member('b', bytes, 0, quotaBytes)],
+      });
     expect([share(92), share(79), share(92, null)]).toEqual([0.92, null, null]);
+  });
+
+  test('follows the member with the smallest quota, not the largest one', () => {
+    const mixed = { ...full, members: [member('a', 100, 95), member('b', 150, 95, 2_000)] };
+    expect(overQuota(mixed)).toEqual(['a']);
+    expect(toDefragment(mixed, facts(90, []))).toEqual(['a']);
+    expect(states(null, [], mixed)).toEqual(['done', 'next', 'later', 'later']);
+    const freed = { ...mixed, members: [member('a', 8, 8), member('b', 150, 8, 2_000)] };
+    expect(states(90, ['id-a'], freed)).toEqual(['done', 'done', 'done', 'next']);
+    expect(remainingShare(freed)).toBeNull();
   });
 
   test('has no command that would lift CORRUPT along with it', () => {

@@ -64,16 +64,20 @@ export async function listenForClients(
       access: config.webAccess,
       calls,
       v2,
-      metrics: () => ({
-        leaderChanges: node.leaderChanges,
-        quotaBytes: node.quotaBytes,
-        proposals: node.proposals,
-        roundTrips: node.roundTrips,
-        isPeerConnected: node.isPeerConnected,
-        snapshotTimes: node.snapshotTimes,
-        ...(node.database === undefined ? {} : { database: node.database }),
-        counters,
-      }),
+      metrics: () => {
+        // The results are part of the next scrape, so a node that nobody monitors sends nothing.
+        member?.probeLinks();
+        return {
+          leaderChanges: node.leaderChanges,
+          quotaBytes: node.quotaBytes,
+          proposals: node.proposals,
+          roundTrips: node.roundTrips,
+          isPeerConnected: node.isPeerConnected,
+          snapshotTimes: node.snapshotTimes,
+          ...(node.database === undefined ? {} : { database: node.database }),
+          counters,
+        };
+      },
     });
   const forCalls = { logger, counts: counters.calls, maxReceiveBytes };
   const shared = {

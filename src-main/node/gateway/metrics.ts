@@ -151,7 +151,7 @@ function addPeerMetrics(
   counter('sent_failures_total', 'Failed sends to members.', each('To', 'lostFrames'));
   text.addTimes(
     'etcd_network_peer_round_trip_time_seconds',
-    'Heartbeat round-trip time.',
+    'Round-trip time to other members.',
     [...roundTrips].map(([id, times]) => [{ To: hex(id) }, times] as const),
   );
 }

@@ -28,6 +28,7 @@ import type { StoreSize } from '../storage/types.ts';
 import type { RaftGroup } from './group/group.ts';
 import { createParts, type MemberDeps, type MemberParts } from './member-parts.ts';
 import { nodeStatus } from './node-status.ts';
+import { LinkProbe } from './peers/link-probe.ts';
 
 /** One running member, as the API sees it. member-parts.ts creates its components. */
 export class NodeServer implements Backend, InspectBackend {
@@ -42,6 +43,7 @@ export class NodeServer implements Backend, InspectBackend {
   readonly #deps: MemberDeps;
   readonly #parts: MemberParts;
   readonly #group: RaftGroup;
+  readonly #linkProbe: LinkProbe;
   #started: Promise<unknown> | undefined;
   #leader = 0n;
   #leaderChanges = 0;
@@ -66,6 +68,9 @@ export class NodeServer implements Backend, InspectBackend {
       this.#leadershipChanged(leader, role, term),
     );
     this.#group = this.#parts.group;
+    this.#linkProbe = new LinkProbe(this.#parts.peers.calls, deps.clock, (member, ms) =>
+      this.#parts.inspector.roundTrips.observe(member, ms),
+    );
     this.catchUp = this.#parts.catchUp;
     this.#group.driver.onHeartbeatDue = (lateMs) => {
       // As in etcd, a late heartbeat counts once for each recipient.
@@ -126,7 +131,16 @@ export class NodeServer implements Backend, InspectBackend {
 
   readonly isPeerConnected = (id: bigint): boolean => this.#parts.peers.transport.isConnected(id);
 
-  /** Round-trip times to the other members, measured since this member became the leader. */
+  /** Makes a follower measure its links to the other followers. The leader's heartbeats measure the rest. */
+  probeLinks(): void {
+    const skipped = [this.#leader, this.memberId];
+    if (this.#leader === 0n || this.#leader === this.memberId) return;
+    for (const { ID } of this.members()) {
+      if (!skipped.includes(ID) && this.isPeerConnected(ID)) void this.#linkProbe.probe(ID);
+    }
+  }
+
+  /** Round-trip times to the other members. */
   get roundTrips(): ReadonlyMap<bigint, LatencyHistogram> {
     return this.#parts.inspector.roundTrips.histograms;
   }

@@ -39,7 +39,11 @@ export class RoundTrips {
     const tookMs = this.#nowMs() - sentAtMs;
     if (tookMs > this.#limitMs) return;
     this.#roundTripUs.set(from, Math.round(tookMs * MICROSECONDS));
-    this.#histogramOf(from).observe(tookMs);
+    this.observe(from, tookMs);
+  }
+
+  observe(member: bigint, ms: number): void {
+    this.#histogramOf(member).observe(ms);
   }
 
   get histograms(): ReadonlyMap<bigint, LatencyHistogram> {
@@ -59,7 +63,7 @@ export class RoundTrips {
     return this.#roundTripUs.get(member) ?? 0;
   }
 
-  /** Drops the measurements when this member loses leadership, because a follower could not update them. */
+  /** Drops the measurements after a change of leader, because this member then measures other links. */
   forget(): void {
     this.#sentAtMs.clear();
     this.#roundTripUs.clear();

@@ -23,8 +23,10 @@ import { failed, formatCount, PASSED, type Rule, skipped, type Verdict } from '.
 type Member = MemberObservations;
 
 const LIMIT_MS = 150;
-/** etcd has added a sample within this time. */
-const SAMPLED_WITHIN_MS = 40_000;
+/** The mean covers the first period that has a sample. etcd adds one within the second. */
+const PERIODS_MS = [10_000, 40_000] as const;
+const SETTLE_MS = 3_000;
+const NO_SAMPLES = { count: 0, totalMs: 0 };
 /** Lost packets delay only some of the reads. The smaller share counts only if another member has none of them. */
 const SHARE = 0.25;
 const RARE_SHARE = 0.1;
@@ -54,7 +56,7 @@ function slowLinks(seen: Observations): SlowLink[] {
   const links = seen.members.flatMap((from) =>
     seen.members.flatMap((to) => {
       const isMeasured = isRunning(from) && mayWork(from) && mayWork(to);
-      const ms = isMeasured ? roundTripMs(scrapesOf(from), to.id ?? '') : null;
+      const ms = isMeasured ? roundTripMs(from, to) : null;
       return ms !== null && ms > LIMIT_MS ? [{ from, to, ms }] : [];
     }),
   );
@@ -69,14 +71,19 @@ function slowLinks(seen: Observations): SlowLink[] {
   return links.filter(({ from, to }) => !outdated.has(from) && !outdated.has(to));
 }
 
-/** Returns the mean of the newest samples or, if the app has seen none arrive yet, of all samples. */
-export function roundTripMs(scrapes: readonly Scrape[], peerId: string): number | null {
-  const totals = covering(scrapes, SAMPLED_WITHIN_MS).map(({ roundTrips }) => roundTrips[peerId]);
-  const newest = totals.at(-1);
-  if (newest === undefined || newest.count === 0) return null;
-  const before = totals.findLast((total) => total !== undefined && total.count < newest.count);
-  if (before === undefined && spanMs(scrapes) >= SAMPLED_WITHIN_MS) return null;
-  return (newest.totalMs - (before?.totalMs ?? 0)) / (newest.count - (before?.count ?? 0));
+/** Returns the mean of the recent samples or, if the app has seen none arrive yet, of all samples. */
+function roundTripMs(from: Member, to: Member): number | null {
+  // Round trips that began while either end was frozen say nothing about the link.
+  const changedAtMs = Math.max(from.reachSinceMs, to.reachSinceMs);
+  const scrapes = scrapesOf(from).filter(
+    ({ atMs }) => changedAtMs === 0 || atMs > changedAtMs + SETTLE_MS,
+  );
+  const totalsIn = (scrape: Scrape | undefined) => scrape?.roundTrips[to.id ?? ''] ?? NO_SAMPLES;
+  const newest = totalsIn(scrapes.at(-1));
+  const starts = PERIODS_MS.map((periodMs) => totalsIn(covering(scrapes, periodMs)[0]));
+  if (changedAtMs === 0 && spanMs(scrapes) < PERIODS_MS[1]) starts.push(NO_SAMPLES);
+  const start = starts.find(({ count }) => count < newest.count);
+  return start ? (newest.totalMs - start.totalMs) / (newest.count - start.count) : null;
 }
 
 /** Blames the member that is at one end of every slow link, or the cluster if there is none. */

@@ -48,6 +48,8 @@ async function scrapeLeader(via: Via, address: string): Promise<number | null | 
   const input = { endpoints: ['etcd.inside:2379'], via, metricsEndpoints: [address] };
   const access = new Access(accessSettings(input, {}, ssh));
   try {
+    // In the app, the connection to the client port has already logged in to the SSH host.
+    if (via.kind === 'ssh') await testEndpoints([node.address], accessSettings(input, {}, ssh));
     const metrics = await readMetrics(access.metricsEndpoints[0] as string, access);
     return metrics?.value('etcd_server_has_leader');
   } finally {

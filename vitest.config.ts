@@ -75,7 +75,7 @@ export default defineConfig({
           ...onServers,
           name: 'integration',
           include: [
-            'test/{compat,robustness,app,packages,claims}/**/*.test.ts',
+            'test/{compat,robustness,app,packages,claims,incidents}/**/*.test.ts',
             'test/releases/data.test.ts',
             'test/releases/transcripts/replay.test.ts',
             SERVER_TESTS,

@@ -25,6 +25,7 @@ export type ProgramName =
   | `python3-${'etcd' | 'etcd3' | 'etcd3gw' | 'yaml'}`
   | 'ssh'
   | 'sshd'
+  | 'strace'
   | 'zookeeper'
   | 'zsh';
 

@@ -46,6 +46,7 @@ export const DEBIAN_BUNDLES = {
     files: ['usr/bin/python3'],
   },
   ssh: { packages: ['openssh-server', 'openssh-client'], files: ['usr/sbin/sshd', 'usr/bin/ssh*'] },
+  strace: { packages: ['strace'], files: ['usr/bin/strace'] },
   zookeeper: {
     packages: ['libzookeeper-java', 'libslf4j-java', 'default-jre-headless'],
     files: ['usr/lib/jvm/*/bin/java'],
@@ -137,6 +138,7 @@ export const PROGRAMS = {
   'python3-yaml': pythonWith('yaml'),
   ssh: { debian: 'ssh' },
   sshd: { folders: ['/usr/sbin'], debian: 'ssh' },
+  strace: { debian: 'strace', isFullOnly: true },
   zookeeper: {
     file: 'zookeeper.jar',
     variable: 'ZOOKEEPER_JAR',

@@ -1,0 +1,92 @@
+/** The guards and the lasting findings, through the calls that the UI makes. */
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { causesOf } from '../../src-main/services/diagnosis/testing/recordings.ts';
+import { openApp, TestClient } from '../../src-main/services/testing/client.ts';
+import { inFull } from '../support/full.ts';
+import { damageFollower, folder, hangDisk, repairFollower } from './incidents.ts';
+import { canDelaySyncs, ETCD_3_7, raftdeckJson, Scene } from './scene.ts';
+
+async function connect(endpoints: string[], dataDir = folder()) {
+  const app = await openApp(dataDir);
+  onTestFinished(() => app.close());
+  const client = new TestClient(app);
+  const { id: clusterId } = await client.call('clusters.addRemote', { name: 'prod', endpoints });
+  await client.overviewWhere(
+    clusterId,
+    ({ cluster }) => cluster.health === 'healthy',
+    'it is healthy',
+  );
+  return { app, client, clusterId };
+}
+
+const rejection = (text: string) => ({
+  code: 'FailedPrecondition',
+  message: expect.stringContaining(text),
+});
+
+describe.skipIf(ETCD_3_7 === undefined)('the app', inFull, () => {
+  test.skipIf(!canDelaySyncs)(
+    'protects the sound members while the disk of a follower hangs',
+    async () => {
+      const scene = await Scene.start();
+      const [stalled, sound] = scene.followers;
+      const { client, clusterId } = await connect(scene.endpoints);
+      await hangDisk(scene, stalled);
+      await scene.put('/after', 1);
+
+      const removal = client.call('members.remove', { clusterId, id: scene.idOf(sound) });
+      await expect(removal).rejects.toMatchObject({
+        ...rejection('would lose the quorum'),
+        hint: expect.stringContaining(stalled.name),
+      });
+      const defragmentation = client.call('storage.defragment', { clusterId, node: sound.name });
+      await expect(defragmentation).rejects.toMatchObject(rejection('too few members'));
+      await client.call('storage.defragment', { clusterId, node: sound.name, insist: true });
+      await client.call('members.remove', { clusterId, id: scene.idOf(stalled) });
+      expect((await scene.etcd.memberList()).members).toHaveLength(2);
+    },
+  );
+
+  test('does not remove the leader while the followers cannot reach each other', async () => {
+    const scene = await Scene.start({ hasRelays: true });
+    const { client, clusterId } = await connect(scene.endpoints);
+    const [first, second] = scene.followers.map((member) => scene.idOf(member)) as [string, string];
+    scene.network.cut(first, [second]);
+    const peers = () => scene.metric(scene.followers[0], 'etcd_network_active_peers');
+    await expect.poll(peers).toBe(1);
+    const removal = client.call('members.remove', { clusterId, id: scene.idOf(scene.leader) });
+    await expect(removal).rejects.toMatchObject(rejection('would lose the quorum'));
+  });
+
+  test("says that it cannot verify a removal through a follower's port", async () => {
+    const scene = await Scene.start({ isForwarded: true });
+    const [seen, unseen] = scene.followers;
+    const { client, clusterId } = await connect([seen.clientUrl]);
+    const removal = client.call('members.remove', { clusterId, id: scene.idOf(scene.leader) });
+    await expect(removal).rejects.toMatchObject(
+      rejection(`the progress of ${unseen.name} is unknown`),
+    );
+    const defragmented = await client.call('storage.defragment', { clusterId, node: seen.name });
+    expect(defragmented.unverified).toEqual([unseen.name]);
+    // The reads of the follower prove that it and the leader work.
+    await client.call('members.remove', { clusterId, id: scene.idOf(unseen) });
+  });
+
+  test('keeps a divergence after it has closed, until equal hashes clear it', async () => {
+    const scene = await Scene.start();
+    const dataDir = folder();
+    const { app, client, clusterId } = await connect(scene.endpoints, dataDir);
+    const causes = await damageFollower(scene, (rows) => rows.toSpliced(20, 1));
+    await client.call('diagnosis.run', { clusterId, depth: 'status' });
+    expect(await client.call('storage.hashes', { clusterId })).toMatchObject({ verdict: 'differ' });
+    await app.close();
+
+    const status = () => raftdeckJson('clusters', 'status', 'prod', '--data-dir', dataDir);
+    expect(causesOf((await status()).findings)).toEqual(causes);
+    await repairFollower(scene);
+    expect(causesOf((await status()).findings)).toEqual(causes);
+    const doctor = await raftdeckJson('doctor', '--cluster', 'prod', '--data-dir', dataDir);
+    expect(doctor).toMatchObject({ code: 0, findings: [] });
+    expect(await status()).toMatchObject({ health: 'healthy', findings: [] });
+  });
+});

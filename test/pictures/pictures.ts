@@ -43,6 +43,10 @@ async function healthy(): Promise<void> {
   await expect(health).toHaveAttribute('data-health', 'healthy', { timeout: 60_000 });
 }
 
+function finding(id: string): Locator {
+  return page.locator(`[data-testid="finding"][data-id="${id}"]`);
+}
+
 async function goTo(view: string): Promise<void> {
   await page.getByTestId(`nav-${view}`).click();
 }
@@ -132,17 +136,33 @@ test('leases', async () => {
 
 test('overview', async () => {
   await goTo('overview');
+  await expect(page.getByTestId('plot-walSyncMs')).toContainText(/ms, others/);
   await take('overview', 800);
 });
 
+test('a slow disk', async () => {
+  await goTo('raft');
+  await page.getByTestId('open-lab').click();
+  await page.getByTestId('fault-kind').selectOption('slowDisk');
+  await page.getByTestId('fault-node').selectOption('n2');
+  await page.getByTestId('fault-inject').click();
+  await goTo('overview');
+  await expect(finding('slow-disk')).toBeVisible();
+  await expect(page.getByTestId('plot-walSyncMs')).toContainText(/2\d\d ms, others/);
+  await withoutToasts();
+  await take('incident-slow-disk', 800);
+  await page.getByTestId('title-heal').click();
+  await healthy();
+});
+
 test('members', async () => {
-  await goTo('members');
   await page.getByTestId('member-add').click();
   await page.getByTestId('member-submit').click();
-  const joined = page.locator('[data-testid="member-row"][data-name="n4"]');
-  await expect(joined).toContainText('Online', { timeout: 90_000 });
+  const joined = page.getByTestId('node-n4');
+  await expect(joined).toHaveAttribute('data-role', 'learner', { timeout: 90_000 });
+  await healthy();
   await withoutToasts();
-  await take('members', 400);
+  await take('members', 440);
 });
 
 test('users and roles', async () => {
@@ -188,7 +208,7 @@ test('logs and notes', async () => {
   await take('notes', 900);
 });
 
-test('raft', async () => {
+test('raft and an isolated leader', async () => {
   await goTo('raft');
   const leader = page.locator('[data-testid="raft-members"] [role="row"][data-role="leader"]');
   const name = (await leader.getAttribute('data-testid'))?.replace('raft-', '') ?? '';
@@ -200,6 +220,9 @@ test('raft', async () => {
   await expect(leader).toHaveCount(1);
   await withoutToasts();
   await take('raft', 720);
+  await goTo('overview');
+  await expect(finding('member-isolated')).toContainText(name);
+  await take('incident-isolated', 640);
 });
 
 // These come last, because their clusters would appear in the other screenshots.
@@ -212,6 +235,9 @@ test('storage', async () => {
     };
     await expect(runAway()).rejects.toThrow(/space exceeded/);
     await addRemote(page, etcd.address, 'staging', 'degraded');
+    await expect(finding('quota')).toContainText('Database is full');
+    await withoutToasts();
+    await take('incident-quota', 560);
     await goTo('storage');
     await page.getByTestId('recovery-scan').click();
     await expect(page.getByTestId('recovery-culprits')).toBeVisible();

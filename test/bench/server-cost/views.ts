@@ -11,8 +11,12 @@ import { type Cost, keyOf, PREFIX, type Store } from './store.ts';
 const LOADED_AFTER_MS = 2_000;
 const WRITE_EVERY_MS = 1_000;
 
+/** This view shows no cluster, so only the background checks run. */
+const COMPARISON = 'notes';
+
 /** Each view has its route and the data that it may read. Views without keys have no baseline. */
 export const VIEWS: Record<string, [route: string, ...data: Baseline[]]> = {
+  Comparison: [COMPARISON],
   Overview: ['overview'],
   Keys: ['keys', 'names'],
   Watch: [`watch?key=${PREFIX}&prefix=1`],
@@ -43,8 +47,13 @@ export async function measureView(store: Store, route: string, openMs: number): 
       const { id } = await app.call('clusters.addRemote', { name: 'far', endpoints: [store.url] });
       await page.getByTestId('rail-far').click();
       await page.getByTestId('nav-kubernetes').waitFor();
-      await page.evaluate(`location.hash = '#/c/${id}/${route}'`);
-      await page.locator(`[data-testid=nav-${route.split('?')[0]}][aria-current]`).waitFor();
+      if (route === COMPARISON) {
+        await page.evaluate(`location.hash = '#/${route}'`);
+        await page.getByTestId('nav-kubernetes').waitFor({ state: 'detached' });
+      } else {
+        await page.evaluate(`location.hash = '#/c/${id}/${route}'`);
+        await page.locator(`[data-testid=nav-${route.split('?')[0]}][aria-current]`).waitFor();
+      }
       await store.idle(LOADED_AFTER_MS);
     });
     app.close();

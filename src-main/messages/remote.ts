@@ -89,8 +89,32 @@ export const remoteMessage = defineMessages('remote', {
 
   // Connections
   invalidEndpoint: {
-    en: '"{text}" is not an endpoint: use host:port, optionally with http:// or https://',
-    zh: '“{text}”不是有效的端点：请使用 主机:端口，可加 http:// 或 https://',
+    en: '"{text}" is not an endpoint: use host:port, optionally with http:// or https://, or unix:///path',
+    zh: '“{text}”不是有效的端点：请使用 主机:端口，可加 http:// 或 https://，或使用 unix:///路径',
+  },
+  socketPathTooLong: {
+    en: 'the socket path {path} is longer than {max} bytes',
+    zh: '套接字路径 {path} 超过了 {max} 字节',
+  },
+  socketPathTooLongHint: {
+    en: 'Use a symbolic link with a shorter path.',
+    zh: '请使用路径较短的符号链接。',
+  },
+  socketMissing: {
+    en: 'cannot connect to {endpoint}: the socket does not exist',
+    zh: '无法连接到 {endpoint}：套接字不存在',
+  },
+  socketMissingHint: {
+    en: 'Check that the server is running and that the path is correct.',
+    zh: '请确认服务器正在运行，且路径正确。',
+  },
+  socketDenied: {
+    en: 'cannot connect to {endpoint}: permission denied',
+    zh: '无法连接到 {endpoint}：权限不足',
+  },
+  socketDeniedHint: {
+    en: 'Connect as a user who can write to the socket. The socket of k3s belongs to root.',
+    zh: '请以对该套接字有写权限的用户连接。k3s 的套接字属于 root。',
   },
   connectionRefused: {
     en: 'cannot connect to {endpoint}: connection refused',

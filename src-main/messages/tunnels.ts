@@ -62,6 +62,23 @@ export const tunnelMessage = defineMessages('tunnels', {
     en: 'Check that etcd listens at this address, and that the SSH host allows TCP forwarding.',
     zh: '请确认 etcd 正在监听该地址，且 SSH 主机允许 TCP 转发。',
   },
+  sshSocketFailedHint: {
+    en: 'Check that the socket exists, that the SSH user can write to it, and that the SSH host allows forwarding (AllowStreamLocalForwarding).',
+    zh: '请确认套接字存在、SSH 用户对其有写权限，且 SSH 主机允许转发（AllowStreamLocalForwarding）。',
+  },
+  socketNeedsSsh: {
+    en: 'the socket {path} cannot be reached through a proxy or Kubernetes',
+    zh: '无法通过代理或 Kubernetes 访问套接字 {path}',
+  },
+  socketNeedsSshHint: { en: 'Connect directly or through SSH.', zh: '请直接连接或通过 SSH 连接。' },
+  socketNotAbsolute: {
+    en: 'the socket {path} needs an absolute path through SSH',
+    zh: '通过 SSH 连接时，套接字 {path} 必须使用绝对路径',
+  },
+  socketNotAbsoluteHint: {
+    en: 'Use three slashes, as in unix:///var/lib/rancher/k3s/server/kine.sock.',
+    zh: '请使用三个斜杠，例如 unix:///var/lib/rancher/k3s/server/kine.sock。',
+  },
   sshForwardForbidden: {
     en: 'the SSH login succeeded, but {host} does not allow forwarding to {address}',
     zh: 'SSH 登录成功，但 {host} 不允许转发到 {address}',

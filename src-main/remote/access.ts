@@ -2,7 +2,7 @@ import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/disposable.ts';
 import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
-import { type Endpoint, isLoopback } from './endpoint.ts';
+import { type Endpoint, isLoopback, isSocketPath } from './endpoint.ts';
 import { tunnelThrough } from './fallback-tunnel.ts';
 import { PortForwarder } from './port-forwarder.ts';
 import { environmentProxy } from './proxy-env.ts';
@@ -51,8 +51,9 @@ export class Access implements Disposable {
 
   /** Returns the forwarder for an endpoint, or null if the endpoint is dialled directly. */
   forwarderTo(endpoint: Endpoint): PortForwarder | null {
-    // A proxy from the environment cannot reach this machine's loopback interface.
-    if (this.#forwarder !== null || isLoopback(endpoint)) return this.#forwarder;
+    // A proxy from the environment cannot reach this machine's loopback interface or sockets.
+    const isLocal = isLoopback(endpoint) || isSocketPath(endpoint.address);
+    if (this.#forwarder !== null || isLocal) return this.#forwarder;
     const proxy = environmentProxy(endpoint.address);
     if (proxy === null) return null;
     const known = this.#proxies.get(proxy.url);
@@ -60,6 +61,12 @@ export class Access implements Disposable {
     const forwarder = new PortForwarder(tunnelThrough(proxy, this.clock));
     this.#proxies.set(proxy.url, forwarder);
     return forwarder;
+  }
+
+  /** Returns the local socket that leads to an endpoint, or null if its host and port are dialled directly. */
+  socketTo(endpoint: Endpoint): string | null {
+    const { address } = endpoint;
+    return this.forwarderTo(endpoint)?.path(address) ?? (isSocketPath(address) ? address : null);
   }
 
   get metricsEndpoints(): readonly string[] {

@@ -1,18 +1,24 @@
+import { posix } from 'node:path';
 import { CodedError } from '../base/errors.ts';
-import { readAddress } from '../contract/clusters/address.ts';
+import { readAddress, readSocket, type SocketAddress } from '../contract/clusters/address.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
 import { remoteMessage } from '../messages/remote.ts';
 
+/** The size of sun_path on Linux, without its terminator. Node would silently truncate a longer path. */
+const MAX_SOCKET_PATH_BYTES = 107;
+
 export interface Endpoint {
-  /** The canonical form, scheme://host:port. */
+  /** The canonical form: scheme://host:port, or unix:///path. */
   url: string;
-  /** host:port, the host in brackets if it is an IPv6 address. */
+  /** host:port, the host in brackets if it is an IPv6 address; or the absolute path of a unix socket. */
   address: string;
   secure: boolean;
 }
 
-/** Parses an endpoint. The default scheme is http. Throws InvalidArgument. */
+/** Parses an endpoint. The default scheme is http, and a socket is relative to the working directory. Throws InvalidArgument. */
 export function parseEndpoint(text: string): Endpoint {
+  const socket = readSocket(text);
+  if (socket !== null) return socketEndpoint(socket);
   const found = readAddress(text);
   if (found === null) {
     throw new CodedError<ContractErrorCode>(
@@ -22,6 +28,30 @@ export function parseEndpoint(text: string): Endpoint {
   }
   const { scheme, address } = found;
   return { url: `${scheme ?? 'http'}://${address}`, address, secure: scheme === 'https' };
+}
+
+function socketEndpoint({ path, isSecure }: SocketAddress): Endpoint {
+  const address = isSocketPath(path) ? path : posix.resolve(path);
+  if (Buffer.byteLength(address) > MAX_SOCKET_PATH_BYTES) {
+    const message = remoteMessage('socketPathTooLong', {
+      path: address,
+      max: MAX_SOCKET_PATH_BYTES,
+    });
+    const hint = remoteMessage('socketPathTooLongHint');
+    throw new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
+  }
+  return { url: `${isSecure ? 'unixs' : 'unix'}://${address}`, address, secure: isSecure };
+}
+
+/** Returns whether an endpoint's `address` is a unix socket. */
+export function isSocketPath(address: string): boolean {
+  return address.startsWith('/');
+}
+
+/** Returns the name that the server's certificate must have. For a socket it is the file name, as in etcdctl. */
+export function certificateName({ address }: Endpoint): string {
+  if (!isSocketPath(address)) return hostAndPort(address).host;
+  return posix.basename(address).replace(/:\d+$/, '');
 }
 
 export function isLoopback(endpoint: Endpoint): boolean {

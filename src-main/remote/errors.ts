@@ -232,6 +232,24 @@ const RULES: readonly Rule[] = [
   // Errors from the transport.
   {
     status: GrpcStatus.UNAVAILABLE,
+    details: /connect (ENOENT|ENOTDIR) \//,
+    code: 'Unavailable',
+    outcome: 'unsent',
+    elsewhere: true,
+    message: ({ endpoint }) => remoteMessage('socketMissing', { endpoint }),
+    hint: remoteMessage('socketMissingHint'),
+  },
+  {
+    status: GrpcStatus.UNAVAILABLE,
+    details: /connect EACCES \//,
+    code: 'Unavailable',
+    outcome: 'unsent',
+    elsewhere: true,
+    message: ({ endpoint }) => remoteMessage('socketDenied', { endpoint }),
+    hint: remoteMessage('socketDeniedHint'),
+  },
+  {
+    status: GrpcStatus.UNAVAILABLE,
     details: /ECONNREFUSED/,
     code: 'Unavailable',
     outcome: 'unsent',

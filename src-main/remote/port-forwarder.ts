@@ -6,8 +6,8 @@ import type { Disposable } from '../base/disposable.ts';
 import { CodedError } from '../base/errors.ts';
 import { cleanUpSync } from '../base/fs/clean-up.ts';
 import { makeSocketFolder } from '../base/fs/socket-folder.ts';
-import { hostAndPort } from './endpoint.ts';
-import type { Tunnel } from './tunnel.ts';
+import { hostAndPort, isSocketPath } from './endpoint.ts';
+import { socketNeedsSsh, type Tunnel } from './tunnel.ts';
 
 interface Listener {
   server: Server;
@@ -32,13 +32,16 @@ export class PortForwarder implements Disposable {
     this.#tunnel = tunnel;
   }
 
-  /** Returns the path of the local socket for a member's host:port. */
+  /** Returns the path of the local socket for an endpoint's address. */
   path(address: string): string {
     return this.#tunnel.socketPath ?? this.#listener(address).path;
   }
 
   /** Opens a connection through the tunnel, without a local socket. Throws the tunnel's error. */
   open(address: string): Promise<Duplex> {
+    if (isSocketPath(address)) {
+      return this.#tunnel.openSocket?.(address) ?? Promise.reject(socketNeedsSsh(address));
+    }
     const { host, port } = hostAndPort(address);
     return this.#tunnel.open(host, port);
   }

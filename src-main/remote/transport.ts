@@ -1,7 +1,7 @@
 /** A grpc-js client that can be tied to the one connection whose cluster has been identified. */
 import { ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
 import type { Access } from './access.ts';
-import { type Endpoint, hostAndPort } from './endpoint.ts';
+import { certificateName, type Endpoint, isSocketPath } from './endpoint.ts';
 import { TlsCredentials } from './tls-credentials.ts';
 
 const KEEPALIVE_TIMEOUT_MS = 5_000;
@@ -37,18 +37,15 @@ export class Transport {
       try {
         const tls = access.tls();
         // Through a tunnel the certificate is still the member's own.
-        inner = new TlsCredentials(
-          tls,
-          tls.serverName ?? hostAndPort(endpoint.address).host,
-          access.clock,
-        );
+        inner = new TlsCredentials(tls, tls.serverName ?? certificateName(endpoint), access.clock);
       } catch (error) {
         this.tlsError = error;
       }
     }
-    const forwarder = access.forwarderTo(endpoint);
+    const socket = access.socketTo(endpoint);
+    const authority = isSocketPath(endpoint.address) ? 'localhost' : endpoint.address;
     this.client = new Client(
-      forwarder === null ? endpoint.address : `unix:${forwarder.path(endpoint.address)}`,
+      socket === null ? endpoint.address : `unix:${socket}`,
       new GuardedCredentials(inner, () => this.clusterId === undefined),
       {
         'grpc.keepalive_time_ms': access.keepAliveMs,
@@ -64,7 +61,7 @@ export class Transport {
         'grpc.service_config_disable_resolution': 1,
         // Proxies are reached through a port forwarder, which reports why a connection failed.
         'grpc.enable_http_proxy': 0,
-        ...(forwarder === null ? {} : { 'grpc.default_authority': endpoint.address }),
+        ...(socket === null ? {} : { 'grpc.default_authority': authority }),
       },
     );
   }

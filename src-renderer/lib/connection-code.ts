@@ -1,4 +1,5 @@
 /** Generates the flags, variables and code that connect another client to a cluster. Passwords are never included. */
+import { readSocket } from '../../src-main/contract/clusters/address.ts';
 import type { Reach } from '../../src-main/contract/clusters/summary.ts';
 import { inShell, linesOf, type ShellText, settingFor } from './code/command.ts';
 import { accessFlags, accessSettings } from './code/etcdctl.ts';
@@ -7,6 +8,11 @@ import { program } from './code/typescript.ts';
 
 export const CONNECTION_FORMS = ['etcdctl', 'env', 'typescript', 'go', 'python', 'java'] as const;
 export type ConnectionForm = (typeof CONNECTION_FORMS)[number];
+
+/** Returns the forms whose client can connect to the endpoints. Only etcd's own clients take a unix socket. */
+export function connectionForms({ endpoints }: Reach): readonly ConnectionForm[] {
+  return endpoints.some(readSocket) ? ['etcdctl', 'env', 'go'] : CONNECTION_FORMS;
+}
 
 /** A caveat to show with the generated text. */
 export type ConnectionNote =

@@ -6,9 +6,16 @@ export interface Address {
   address: string;
 }
 
+export interface SocketAddress {
+  /** As typed, so it may be relative. */
+  path: string;
+  isSecure: boolean;
+}
+
 export const ETCD_PORT = 2379;
 
 const PARTS = /^(?:(https?):\/\/)?([^/?#@\s]+)(?:[/?#]\S*)?$/i;
+const SOCKET = /^unix(s?):(?:\/\/)?(\P{Cc}*[^\p{Cc}/])$/iu;
 const BARE_IPV6 = /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i;
 const HOST_AND_PORT = /^(\[[\da-f:.]+\]|[\w\u0080-\uffff][\w.\-\u0080-\uffff]*)(?::(\d{1,5}))?$/i;
 
@@ -27,6 +34,32 @@ export function readAddress(text: string, defaultPort = ETCD_PORT): Address | nu
     scheme: typedScheme === 'https' || typedScheme === 'http' ? typedScheme : null,
     address: `${host}:${port}`,
   };
+}
+
+/**
+ * Parses a unix socket in etcdctl's forms: unix:///absolute, unix://relative and unix:path, with unixs for TLS. Returns
+ * null for anything else, including "unix:2379", which is a host and a port.
+ */
+export function readSocket(text: string): SocketAddress | null {
+  const [, tls, path] = SOCKET.exec(text.trim()) ?? [];
+  if (path === undefined || readAddress(text) !== null) return null;
+  return { path, isSecure: tls !== '' };
+}
+
+/** Returns whether the text is the address or the socket of a server. */
+export function isEndpoint(text: string): boolean {
+  return (readAddress(text) ?? readSocket(text)) !== null;
+}
+
+/** Returns whether an endpoint's scheme selects TLS. */
+export function hasTlsScheme(text: string): boolean {
+  return readSocket(text)?.isSecure ?? /^https:\/\//i.test(text);
+}
+
+/** Applies TLS to an endpoint whose scheme leaves it open: a bare address or, as in etcdctl, a unix: socket. */
+export function withTls(text: string): string {
+  if (readSocket(text) !== null) return text.trim().replace(/^unix:/i, 'unixs:');
+  return text.includes('://') ? text : `https://${text}`;
 }
 
 /** Returns whether the text is a valid address except for an out-of-range port. */

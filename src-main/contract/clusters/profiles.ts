@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, inCluster, none } from '../fields.ts';
-import { readAddress } from './address.ts';
+import { isEndpoint, readAddress } from './address.ts';
 import { secretFile, viaKubernetes } from './kubernetes.ts';
 import { clusterName } from './local.ts';
 import { productOf, readStoreAddress } from './store-address.ts';
@@ -19,8 +19,8 @@ const endpoint = z
   .string()
   .trim()
   .refine(
-    (text) => (readAddress(text) ?? readStoreAddress(text)) !== null,
-    'expected host:port, optionally with http:// or https://, or a zookeeper:// or consul:// address',
+    (text) => isEndpoint(text) || readStoreAddress(text) !== null,
+    'expected host:port, optionally with http:// or https://, a unix:// socket, or a zookeeper:// or consul:// address',
   );
 const endpoints = z
   .array(endpoint)

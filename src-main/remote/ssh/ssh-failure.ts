@@ -4,6 +4,7 @@ import type { Text } from '../../base/message.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import { remoteMessage } from '../../messages/remote.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
+import { isSocketPath } from '../endpoint.ts';
 import { PortUnreachable } from '../tunnel.ts';
 
 /** The output of -v. */
@@ -38,6 +39,11 @@ export function sshFailure(output: string, host: string, address: string): Coded
   }
   if (HOST_UNREACHABLE.test(log)) {
     return failed(tunnelMessage('sshHostUnreachable', { host, cause }), terminalHint);
+  }
+  // sshd gives the same reason for a missing socket and for one that the user may not open or forward.
+  if (isSocketPath(address) && (last === undefined || /open failed|refused by peer/.test(log))) {
+    const message = tunnelMessage('sshForwardFailed', { host, address });
+    return new PortUnreachable(message, tunnelMessage('sshSocketFailedHint'));
   }
   if (/administratively prohibited/.test(log)) {
     const hint = tunnelMessage('sshForwardForbiddenHint');

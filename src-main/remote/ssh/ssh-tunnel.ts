@@ -9,6 +9,7 @@ import type { Duplex } from 'node:stream';
 import { type Clock, sleep, systemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Tunnel } from '../tunnel.ts';
+import { escapePath, openForwardedSocket } from './forwarded-socket.ts';
 import { type PipedChild, ProcessStream } from './process-stream.ts';
 import { runSsh, type Ssh, type SshLogin } from './ssh.ts';
 import { sshFailure } from './ssh-failure.ts';
@@ -39,26 +40,64 @@ export class SshTunnel implements Tunnel {
     this.#questions = ssh.questions;
   }
 
-  async open(host: string, port: number): Promise<Duplex> {
-    const opening = this.#login.loggingIn.then(() => this.#connect(host, port));
-    this.#login.loggingIn = opening.catch(() => {});
-    return opening;
+  open(host: string, port: number): Promise<Duplex> {
+    const address = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+    return this.#afterLogins(() => this.#connect(address));
+  }
+
+  openSocket(path: string): Promise<Duplex> {
+    return this.#afterLogins(() => this.#connectToSocket(path));
   }
 
   dispose(): void {
     // Other tunnels share the session, which closes automatically when idle.
   }
 
-  async #connect(host: string, port: number): Promise<Duplex> {
-    const address = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+  #afterLogins(connect: () => Promise<Duplex>): Promise<Duplex> {
+    const opening = this.#login.loggingIn.then(connect);
+    this.#login.loggingIn = opening.catch(() => {});
+    return opening;
+  }
+
+  async #connect(address: string): Promise<Duplex> {
+    const target = ['-W', address];
     const { path } = this.#login;
     const isOpen = path !== null && existsSync(path);
-    const hasUserMaster = !isOpen && (await this.#readUserConfig());
-    if (path === null) return this.#start(address, []);
-    if (hasUserMaster) return this.#start(address, ['-o', 'ControlMaster=no']);
-    // Only the master process learns why a forwarding failed, and it outlives this connection, so it logs to a file.
-    // Without -v, it would discard the errors of a jump host.
-    const log = `${path}.log`;
+    const userMaster = isOpen ? null : await this.#readUserConfig();
+    if (path === null) return this.#start(address, target);
+    if (userMaster !== null) return this.#start(address, ['-o', 'ControlMaster=no', ...target]);
+    return this.#startShared(address, target, path, isOpen);
+  }
+
+  async #connectToSocket(remotePath: string): Promise<Duplex> {
+    const { path } = this.#login;
+    const isOpen = path !== null && existsSync(path);
+    const userMaster = isOpen ? null : await this.#readUserConfig();
+    if (path === null) return this.#start(remotePath, ['-W', escapePath(remotePath)]);
+    if (!isOpen && userMaster === null) {
+      // This process exits once the master runs in the background.
+      const loginOnly = ['-N', '-o', 'ClearAllForwardings=yes'];
+      (await this.#startShared(remotePath, loginOnly, path, false)).resume();
+    }
+    const log = openLog(logPathOf(path));
+    closeSync(log.fd);
+    return openForwardedSocket({
+      host: this.#host,
+      controlPath: userMaster ?? path,
+      localStem: path,
+      remotePath,
+      failure: () => sshFailure(log.read(), this.#host, remotePath),
+    });
+  }
+
+  /** Runs ssh in the shared session, and logs in first unless the session is open. */
+  async #startShared(
+    address: string,
+    args: readonly string[],
+    path: string,
+    isOpen: boolean,
+  ): Promise<Duplex> {
+    const log = logPathOf(path);
     const sharing = [
       '-S',
       path,
@@ -67,18 +106,21 @@ export class SshTunnel implements Tunnel {
       '-o',
       `ControlPersist=${PERSIST_SECONDS}`,
     ];
+    // Without -v, the master would discard the errors of a jump host.
     const verbose = !isOpen && this.#login.hasJumpHost ? ['-v'] : [];
-    const stream = this.#start(address, [...sharing, ...verbose, '-E', log], log);
+    const stream = this.#start(address, [...sharing, ...verbose, '-E', log, ...args], log);
     if (!isOpen) await this.#loggedIn(stream, path);
     return stream;
   }
 
-  /** Reads the settings that affect the tunnel. Returns whether the user has a ControlMaster open for this host. */
-  async #readUserConfig(): Promise<boolean> {
+  /** Reads the settings that affect the tunnel. Returns the control socket of the user's open ControlMaster, or null. */
+  async #readUserConfig(): Promise<string | null> {
     const config = (await runSsh(['-G'], this.#host)) ?? '';
     this.#login.overrides = [...config.matchAll(DETACHING)].map(([, name]) => `${name}=no`);
     this.#login.hasJumpHost = /^proxy(jump|command) /m.test(config);
-    return /^controlpath /m.test(config) && (await runSsh(['-O', 'check'], this.#host)) !== null;
+    const controlPath = /^controlpath (.+?)\r?$/m.exec(config)?.[1];
+    if (controlPath === undefined) return null;
+    return (await runSsh(['-O', 'check'], this.#host)) === null ? null : controlPath;
   }
 
   #start(address: string, args: readonly string[], logPath?: string): Duplex {
@@ -87,7 +129,7 @@ export class SshTunnel implements Tunnel {
     const batch = this.#questions.hasListeners ? [] : ['BatchMode=yes'];
     const options = [...OPTIONS, ...this.#login.overrides, ...batch].flatMap((one) => ['-o', one]);
     const log = logPath === undefined ? null : openLog(logPath);
-    const child = spawn('ssh', [...options, ...args, '-W', address, '--', this.#host], {
+    const child = spawn('ssh', [...options, ...args, '--', this.#host], {
       env: { ...process.env, ...askpass },
       stdio: ['pipe', 'pipe', log?.fd ?? 'pipe'],
       // Before OpenSSH 8.4, SSH_ASKPASS is only used if there is no terminal.
@@ -114,6 +156,11 @@ export class SshTunnel implements Tunnel {
     // the session.
     await runSsh(['-S', path, '-O', 'check'], this.#host);
   }
+}
+
+/** Only the master process learns why a forwarding failed, and it outlives a connection, so it logs to a file. */
+function logPathOf(controlPath: string): string {
+  return `${controlPath}.log`;
 }
 
 /** Opens a log for appending, and empties it if it is large. `read` returns what has been appended since. */

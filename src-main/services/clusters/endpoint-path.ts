@@ -9,7 +9,12 @@ import { clustersMessage } from '../../messages/clusters.ts';
 import { remoteMessage } from '../../messages/remote.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
 import type { Access } from '../../remote/access.ts';
-import { type Endpoint, hostAndPort } from '../../remote/endpoint.ts';
+import {
+  certificateName,
+  type Endpoint,
+  hostAndPort,
+  isSocketPath,
+} from '../../remote/endpoint.ts';
 import { type TlsErrorKind, tlsErrorKind } from '../../remote/tls-errors.ts';
 import type { TlsMaterial } from '../../remote/tls-material.ts';
 import { probeTls, speaksPlaintext, type TlsProbe } from '../../remote/tls-probe.ts';
@@ -18,6 +23,11 @@ import { PortUnreachable } from '../../remote/tunnel.ts';
 const TIMEOUT_MS = 3_000;
 /** OpenSSL's codes for a certificate that does not chain to a trusted CA. */
 const OTHER_SIGNER = /ISSUER|SELF_SIGNED|SIGNATURE/;
+const SOCKET_PROBLEMS: Readonly<Record<string, 'socketMissing' | 'socketDenied'>> = {
+  ENOENT: 'socketMissing',
+  ENOTDIR: 'socketMissing',
+  EACCES: 'socketDenied',
+};
 
 /** The reason why an endpoint failed the connection test. */
 export class EndpointFailure extends Error {
@@ -45,8 +55,7 @@ export async function checkPath(endpoint: Endpoint, access: Access): Promise<voi
     socket.destroy();
     return;
   }
-  const { host } = hostAndPort(endpoint.address);
-  const probe = await probeTls(socket, host, material, TIMEOUT_MS);
+  const probe = await probeTls(socket, certificateName(endpoint), material, TIMEOUT_MS);
   if (!probe.isTls && socket.errored instanceof CodedError) throw tunnelFailure(socket.errored);
   const result = await diagnoseTls(endpoint, probe, material, access);
   if (result !== null) throw result;
@@ -79,7 +88,7 @@ function tunnelFailure(error: unknown): EndpointFailure {
   );
 }
 
-async function dialDirectly({ address }: Endpoint): Promise<Duplex> {
+async function resolved(address: string): Promise<{ host: string; port: number }> {
   const { host, port } = hostAndPort(address);
   await lookup(host).catch((error: unknown) => {
     throw new EndpointFailure(
@@ -87,8 +96,13 @@ async function dialDirectly({ address }: Endpoint): Promise<Duplex> {
       clustersMessage('testDns', { host, cause: errorMessage(error) }),
     );
   });
+  return { host, port };
+}
+
+async function dialDirectly({ address }: Endpoint): Promise<Duplex> {
+  const target = isSocketPath(address) ? { path: address } : await resolved(address);
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, timeout: TIMEOUT_MS });
+    const socket = connect({ ...target, timeout: TIMEOUT_MS });
     const fail = (result: EndpointFailure) => {
       socket.destroy();
       reject(result);
@@ -103,7 +117,11 @@ async function dialDirectly({ address }: Endpoint): Promise<Duplex> {
     socket.once('error', (error) => {
       const code = systemErrorCode(error) ?? '';
       const hint = remoteMessage('connectionRefusedHint');
-      if (code === 'ECONNREFUSED') {
+      const problem = 'path' in target ? SOCKET_PROBLEMS[code] : undefined;
+      if (problem !== undefined) {
+        const message = remoteMessage(problem, { endpoint: address });
+        fail(new EndpointFailure('refused', message, remoteMessage(`${problem}Hint`)));
+      } else if (code === 'ECONNREFUSED') {
         fail(
           new EndpointFailure(
             'refused',
@@ -181,6 +199,6 @@ function alertProblem(kind: TlsErrorKind, material: TlsMaterial): EndpointProble
 
 /** Returns whether the endpoint uses TLS. Call it after a plain-text request has failed. */
 export async function usesTls(endpoint: Endpoint, access: Access): Promise<boolean> {
-  const { host } = hostAndPort(endpoint.address);
-  return (await probeTls(await dial(endpoint, access), host, null, TIMEOUT_MS)).isTls;
+  const socket = await dial(endpoint, access);
+  return (await probeTls(socket, certificateName(endpoint), null, TIMEOUT_MS)).isTls;
 }

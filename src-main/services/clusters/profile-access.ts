@@ -1,15 +1,17 @@
 import { unescape as percentDecode } from 'node:querystring';
+import { readSocket } from '../../contract/clusters/address.ts';
 import type { AccessInput, PemInput, Via } from '../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
 import type { AccessSettings } from '../../remote/access.ts';
-import { parseEndpoint } from '../../remote/endpoint.ts';
+import { isSocketPath, parseEndpoint } from '../../remote/endpoint.ts';
 import { KubernetesTunnel } from '../../remote/kubernetes/kubernetes-tunnel.ts';
 import { ProxyTunnel } from '../../remote/proxy-tunnel.ts';
 import type { Ssh } from '../../remote/ssh/ssh.ts';
 import { SshTunnel } from '../../remote/ssh/ssh-tunnel.ts';
 import { type PemSource, readSource, type TlsSettings } from '../../remote/tls-material.ts';
-import type { Tunnel } from '../../remote/tunnel.ts';
+import { socketNeedsSsh, type Tunnel } from '../../remote/tunnel.ts';
 import { failure } from '../shared/errors.ts';
 import type { Secrets } from './secrets/secrets-files.ts';
 
@@ -47,6 +49,17 @@ export function accessSettings(
     };
   }
   return settings;
+}
+
+/** Throws InvalidArgument if the tunnel cannot reach one of the sockets. */
+export function checkSocketRoutes({ endpoints, via }: AccessInput): void {
+  if (via === undefined) return;
+  for (const { path } of endpoints.flatMap((text) => readSocket(text) ?? [])) {
+    if (via.kind !== 'ssh') throw socketNeedsSsh(path);
+    if (isSocketPath(path)) continue;
+    const message = tunnelMessage('socketNotAbsolute', { path });
+    throw failure('InvalidArgument', message, tunnelMessage('socketNotAbsoluteHint'));
+  }
 }
 
 function tunnelOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Tunnel {

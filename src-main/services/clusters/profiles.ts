@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { type Logger, silentLogger } from '../../base/logger.ts';
+import { readSocket } from '../../contract/clusters/address.ts';
 import { secretFile, viaKubernetes } from '../../contract/clusters/kubernetes.ts';
 import type { AccessInput, ProfileInput, ProfileView } from '../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
@@ -15,13 +16,13 @@ import { parseStoreAddress } from '../../remote/stores/open-store.ts';
 import { expandHome } from '../../remote/tls-material.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
-import { accessSettings, PEM_PARTS, withoutPassword } from './profile-access.ts';
+import { accessSettings, checkSocketRoutes, PEM_PARTS, withoutPassword } from './profile-access.ts';
 import { ProfileSecrets, type SecretsOptions } from './secrets/profile-secrets.ts';
 import type { Secrets } from './secrets/secrets-files.ts';
 
-const REMOTES_FILE = 'remotes.json';
-/** ZooKeeper and Consul have their own file, because earlier releases cannot start with such an address. */
-const STORES_FILE = 'stores.json';
+/** Each newer type of address has its own file, because earlier releases cannot start with such an address. */
+const FILES = ['remotes.json', 'stores.json', 'sockets.json'] as const;
+type FileName = (typeof FILES)[number];
 const MAX_REMOTES = 200;
 
 const pemRef = z.discriminatedUnion('kind', [
@@ -72,18 +73,24 @@ export interface ProfilesOptions extends SecretsOptions {
   ssh?: Ssh;
 }
 
-/** Reads the etcd profiles without opening their secrets. Returns null if the file is invalid. */
+/** Reads the etcd profiles without opening their secrets. Returns null if a file is invalid. */
 export async function readProfiles(dataDir: string): Promise<RemoteProfile[] | null> {
-  const saved = await fileOf(dataDir, silentLogger).peek();
-  return saved === 'invalid' ? null : (saved?.clusters ?? []);
+  const profiles: RemoteProfile[] = [];
+  for (const name of ['remotes.json', 'sockets.json'] as const) {
+    const saved = await fileOf(dataDir, silentLogger, name).peek();
+    if (saved === 'invalid') return null;
+    profiles.push(...(saved?.clusters ?? []));
+  }
+  return profiles;
 }
 
-function fileOf(dataDir: string, logger: Logger, name = REMOTES_FILE): JsonFile<Remotes> {
+function fileOf(dataDir: string, logger: Logger, name: FileName): JsonFile<Remotes> {
   return new JsonFile(join(dataDir, name), remotesSchema, logger);
 }
 
-function isStore({ endpoints }: RemoteProfile): boolean {
-  return endpoints.some(productOf);
+function fileNameOf({ endpoints }: RemoteProfile): FileName {
+  if (endpoints.some(productOf)) return 'stores.json';
+  return endpoints.some(readSocket) ? 'sockets.json' : 'remotes.json';
 }
 
 /** Returns the distinct addresses in their canonical form. */
@@ -100,14 +107,14 @@ export function isSameTarget(profile: RemoteProfile, { endpoints, via }: AccessI
 
 /** Stores the connection settings of remote clusters in the data folder, and their secrets separately. */
 export class RemoteProfiles {
-  readonly #files: Record<'etcd' | 'stores', JsonFile<Remotes>>;
+  readonly #files: ReadonlyMap<FileName, JsonFile<Remotes>>;
   readonly secrets: ProfileSecrets;
   readonly #ssh: Ssh;
   #profiles = new Map<string, RemoteProfile>();
 
   private constructor(dataDir: string, logger: Logger, secrets: ProfileSecrets, ssh: Ssh) {
     this.#ssh = ssh;
-    this.#files = { etcd: fileOf(dataDir, logger), stores: fileOf(dataDir, logger, STORES_FILE) };
+    this.#files = new Map(FILES.map((name) => [name, fileOf(dataDir, logger, name)]));
     this.secrets = secrets;
   }
 
@@ -119,7 +126,7 @@ export class RemoteProfiles {
   ): Promise<RemoteProfiles> {
     const secrets = await ProfileSecrets.open(dataDir, logger, options);
     const profiles = new RemoteProfiles(dataDir, logger, secrets, ssh);
-    for (const file of Object.values(profiles.#files)) {
+    for (const file of profiles.#files.values()) {
       for (const one of (await file.read())?.clusters ?? []) profiles.#profiles.set(one.id, one);
     }
     return profiles;
@@ -216,6 +223,7 @@ export class RemoteProfiles {
 
   /** Completes the user's input with the stored secrets of connection `keptOf`. Throws InvalidArgument. */
   settingsOf(input: AccessInput, keptOf: string | undefined): AccessSettings {
+    checkSocketRoutes(input);
     return accessSettings(input, this.#storedSecrets(keptOf), this.#ssh);
   }
 
@@ -255,7 +263,7 @@ export class RemoteProfiles {
 
   async #put(id: string, input: ProfileInput): Promise<RemoteProfile> {
     const kept = this.#storedSecrets(id);
-    const { tls, user, metricsEndpoints } = accessSettings(input, kept, this.#ssh);
+    const { tls, user, metricsEndpoints } = this.settingsOf(input, id);
     const { keepAliveSeconds, timeoutSeconds } = input;
     const profile: RemoteProfile = {
       id,
@@ -298,10 +306,14 @@ export class RemoteProfiles {
   }
 
   async #save(profiles: Map<string, RemoteProfile>): Promise<void> {
-    for (const [kind, file] of Object.entries(this.#files)) {
-      const isOwn = (profile: RemoteProfile) => isStore(profile) === (kind === 'stores');
-      const clusters = [...profiles.values()].filter(isOwn);
-      if (isDeepStrictEqual(clusters, this.list().filter(isOwn))) continue;
+    const changes = [...this.#files].flatMap(([name, file]) => {
+      const isOwn = (profile: RemoteProfile) => fileNameOf(profile) === name;
+      const [clusters, before] = [[...profiles.values()].filter(isOwn), this.list().filter(isOwn)];
+      const growth = clusters.length - before.length;
+      return isDeepStrictEqual(clusters, before) ? [] : { file, clusters, growth };
+    });
+    // An edit can move a profile. Its new file is written first, so that a failure cannot lose it.
+    for (const { file, clusters } of changes.sort((a, b) => b.growth - a.growth)) {
       await file.write({ schemaVersion: 1, clusters });
     }
     this.#profiles = profiles;

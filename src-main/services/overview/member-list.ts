@@ -4,6 +4,7 @@
  */
 
 import { idToHex } from '../../base/bytes.ts';
+import { readAddress } from '../../contract/clusters/address.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
 import { shownName } from '../../contract/escapes.ts';
 import type { Member } from '../../proto/etcd/rpc.ts';
@@ -219,13 +220,9 @@ export function uniqueNames(listed: readonly Pick<Member, 'ID' | 'name'>[]): str
   });
 }
 
+/** Ignores an advertised unix socket, because the same path on this machine may belong to any program. */
 function endpointOf(text: string): Endpoint[] {
-  try {
-    return [parseEndpoint(text)];
-  } catch {
-    // etcd also accepts unix:// sockets.
-    return [];
-  }
+  return readAddress(text) === null ? [] : [parseEndpoint(text)];
 }
 
 /**

@@ -4,7 +4,7 @@ import { request as httpsRequest } from 'node:https';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Access } from '../../remote/access.ts';
-import { parseEndpoint } from '../../remote/endpoint.ts';
+import { certificateName, isSocketPath, parseEndpoint } from '../../remote/endpoint.ts';
 
 const TIMEOUT_MS = 1_500;
 const MAX_BYTES = 4 * 1024 * 1024;
@@ -14,7 +14,7 @@ const LINE = /^([A-Za-z_:][\w:]*)(?:\{([^}]*)\})? (\S+)/gm;
 /** Returns null if the endpoint's metrics are unavailable. They are optional, and views then show "unknown". */
 export async function readMetrics(endpoint: string, access: Access): Promise<Metrics | null> {
   try {
-    return new Metrics(await readText(`${endpoint}/metrics`, access));
+    return new Metrics(await readText(endpoint, '/metrics', access));
   } catch {
     return null;
   }
@@ -56,11 +56,12 @@ export class Metrics {
 /** Sends a GET request to a member. Rejects unless the status is 200. */
 export function readText(
   url: string,
+  path: string,
   access: Access,
   signal: AbortSignal = AbortSignal.timeout(TIMEOUT_MS),
 ): Promise<string> {
   return new Promise((resolve, reject) => {
-    const request = open(url, access, signal, (response) => {
+    const request = open(url, path, access, signal, (response) => {
       if (response.statusCode !== HTTP_OK) {
         response.destroy(new Error(`HTTP ${response.statusCode}`));
       }
@@ -84,24 +85,28 @@ export function readText(
 /** Sends the request through the same tunnel, and with the same certificates, as the cluster's gRPC connections. */
 function open(
   url: string,
+  path: string,
   access: Access,
   signal: AbortSignal,
   onResponse: (response: IncomingMessage) => void,
 ): ClientRequest {
   const endpoint = parseEndpoint(url);
-  const gate = access.forwarderTo(endpoint);
+  const socketPath = access.socketTo(endpoint);
+  const isSocket = isSocketPath(endpoint.address);
+  const target = `${isSocket ? `${endpoint.secure ? 'https' : 'http'}://localhost` : url}${path}`;
   const options = {
     signal,
     // Compression shrinks about 100 kB to 5 kB.
     headers: { 'accept-encoding': 'gzip' },
-    ...(gate === null ? {} : { socketPath: gate.path(endpoint.address) }),
+    ...(socketPath === null ? {} : { socketPath }),
   };
-  if (!endpoint.secure) return httpRequest(url, options, onResponse);
+  if (!endpoint.secure) return httpRequest(target, options, onResponse);
   const { context, serverName, skipVerify } = access.tls();
+  const servername = serverName ?? (isSocket ? certificateName(endpoint) : null);
   const tls = {
     secureContext: context,
     rejectUnauthorized: !skipVerify,
-    ...(serverName === null ? {} : { servername: serverName }),
+    ...(servername === null ? {} : { servername }),
   };
-  return httpsRequest(url, { ...options, ...tls }, onResponse);
+  return httpsRequest(target, { ...options, ...tls }, onResponse);
 }

@@ -11,11 +11,7 @@ import Dialog from '../../components/Dialog.svelte';
 import Select from '../../components/Select.svelte';
 import Tabs from '../../components/Tabs.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import {
-  CONNECTION_FORMS,
-  type ConnectionForm,
-  connectionText,
-} from '../../lib/connection-code.ts';
+import { type ConnectionForm, connectionForms, connectionText } from '../../lib/connection-code.ts';
 import { useMessages, useT } from '../../lib/context.ts';
 import { ROOT } from '../../lib/permissions.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -92,7 +88,7 @@ async function certify(isWanted: boolean): Promise<void> {
       label={w('connectForm')}
       bind:value={form}
       panelId="connection-text"
-      tabs={CONNECTION_FORMS.map((value) => ({ value, label: w(`form_${value}`) }))}
+      tabs={connectionForms(cluster).map((value) => ({ value, label: w(`form_${value}`) }))}
     />
   </div>
   <div class="text" id="connection-text" role="tabpanel" aria-label={w(`form_${form}`)}>

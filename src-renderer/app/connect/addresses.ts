@@ -1,4 +1,8 @@
-import { hasWrongPort, readAddress } from '../../../src-main/contract/clusters/address.ts';
+import {
+  hasWrongPort,
+  isEndpoint,
+  readSocket,
+} from '../../../src-main/contract/clusters/address.ts';
 import { productOf, readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
 import { MAX_ENDPOINTS } from '../../lib/limits.ts';
 
@@ -7,10 +11,20 @@ export type AddressProblem =
   | { key: 'errAddress' | 'errPort' | 'errStore'; address: string }
   | { key: 'errTooMany' };
 
-/** Splits a list of addresses at commas, semicolons and whitespace. A ZooKeeper or Consul address stays whole. */
+/** Whitespace that is followed by another address, and so is not part of a socket's path. */
+const NEXT_ADDRESS = /\s+(?=unixs?:|https?:\/\/|[\w.:[\]-]+:\d+(?:\s|$))/i;
+
+/**
+ * Splits a list of addresses at commas, semicolons and whitespace. A ZooKeeper or Consul address stays whole, and the
+ * path of a socket may contain spaces.
+ */
 export function splitAddresses(text: string): string[] {
   if (productOf(text) !== undefined) return [text.trim()];
-  return text.split(/[\s,;，、]+/u).filter((part) => part !== '');
+  return text
+    .split(/[\n,;，、]/u)
+    .flatMap((part) => part.trim().split(NEXT_ADDRESS))
+    .flatMap((part) => (readSocket(part) === null ? part.split(/\s+/) : part))
+    .filter((part) => part !== '');
 }
 
 export function addressProblem(text: string): AddressProblem | null {
@@ -20,12 +34,14 @@ export function addressProblem(text: string): AddressProblem | null {
     return readStoreAddress(text) === null ? { key: 'errStore', address: '' } : null;
   }
   if (addresses.length > MAX_ENDPOINTS) return { key: 'errTooMany' };
-  const wrong = addresses.find((address) => readAddress(address) === null);
+  const wrong = addresses.find((address) => !isEndpoint(address));
   if (wrong === undefined) return null;
   return { key: hasWrongPort(wrong) ? 'errPort' : 'errAddress', address: wrong };
 }
 
+/** Returns whether a direct connection to the address stays on this machine. */
 export function isLoopback(address: string): boolean {
+  if (readSocket(address) !== null) return true;
   const store = readStoreAddress(address);
   if (store !== null) return store.servers.every(isLoopback);
   return /^(?:http:\/\/)?(?:localhost|127[\d.]+|\[::1\])(?::\d+)?\/?$/i.test(address);

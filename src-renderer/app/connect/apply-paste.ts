@@ -1,4 +1,5 @@
 // Fills the connection form from pasted text.
+import { hasTlsScheme, readSocket } from '../../../src-main/contract/clusters/address.ts';
 import type { ConnectionFields } from './connection-fields.svelte.ts';
 import type { Field } from './paste/settings.ts';
 import { type Pasted, readPasted } from './paste.ts';
@@ -33,6 +34,8 @@ export function applyPaste(fields: ConnectionFields, previous: Pasted, found: Pa
   }
   const addresses = found.addresses.join(', ') || (found.domain ?? '');
   fields.setAddresses(covers('addresses', 'domain') ? addresses : fields.addresses);
+  // As in etcdctl, certificates also apply to a unix: socket.
+  if (needsTls(found) && found.addresses.some(readSocket)) fields.setTransport('tls');
 }
 
 /** Takes only the certificates and the key from a text. */
@@ -50,6 +53,6 @@ function mentions(found: Pasted, fields: readonly Field[]): boolean {
 }
 
 function needsTls(found: Pasted): boolean {
-  const isHttps = found.addresses.some((address) => /^https:/i.test(address));
-  return isHttps || found.skipVerify === true || mentions(found, PEM_PARTS);
+  const hasScheme = found.addresses.some(hasTlsScheme);
+  return hasScheme || found.skipVerify === true || mentions(found, PEM_PARTS);
 }

@@ -1,4 +1,4 @@
-import { readAddress } from '../../../src-main/contract/clusters/address.ts';
+import { readAddress, readSocket } from '../../../src-main/contract/clusters/address.ts';
 import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
 import { readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
@@ -159,8 +159,10 @@ export class ConnectForm {
   }
 }
 
-/** Names a cluster after its host. The port is added for a loopback address, or if another cluster has that name. */
+/** Names a cluster after its socket or host. The port is added for a loopback address, or if another cluster has that name. */
 function nameOfAddress(address: string, others: readonly ClusterSummary[]): string {
+  const file = readSocket(address)?.path.replace(/^.*\/|(?<=[^/])\.sock$/g, '');
+  if (file !== undefined) return freeName(file.slice(0, MAX_CLUSTER_NAME_CHARS - 10), others);
   const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(readAddress(address)?.address ?? '') ?? [];
   if (host === '') return '';
   const short = host.slice(0, MAX_CLUSTER_NAME_CHARS - 10);

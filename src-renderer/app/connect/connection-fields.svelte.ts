@@ -1,3 +1,4 @@
+import { withTls } from '../../../src-main/contract/clusters/address.ts';
 import type { KubeEtcd } from '../../../src-main/contract/clusters/kubernetes.ts';
 import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
 import { readSecretFile } from '../../../src-main/contract/clusters/secret-file.ts';
@@ -19,6 +20,9 @@ import { PEM_PARTS, TlsFields, withSuggestion } from './tls-fields.svelte.ts';
 import { TunnelFields } from './tunnel-fields.svelte.ts';
 
 export type Transport = 'plain' | 'tls';
+
+/** The scheme of a socket, but not the host in "unix:2379". */
+const SOCKET_SCHEME = /(?<=^|[\s,;])(unixs?):(?!\d+(?:[\s,;]|$))/gi;
 
 /** The settings in the connection form: their validation, and their conversion to and from the contract. */
 export class ConnectionFields {
@@ -74,8 +78,9 @@ export class ConnectionFields {
   /** Sets the addresses. A scheme in them selects the transport. */
   setAddresses(addresses: string): void {
     this.addresses = addresses;
-    const scheme = /(https?):\/\//i.exec(addresses)?.[1]?.toLowerCase();
-    if (scheme !== undefined) this.transport = scheme === 'https' ? 'tls' : 'plain';
+    const [socket] = addresses.matchAll(SOCKET_SCHEME);
+    const scheme = (/(https?):\/\//i.exec(addresses) ?? socket)?.[1];
+    if (scheme !== undefined) this.transport = /s$/i.test(scheme) ? 'tls' : 'plain';
     const store = readStoreAddress(addresses);
     if (store !== null) this.transport = store.isSecure ? 'tls' : 'plain';
   }
@@ -85,7 +90,9 @@ export class ConnectionFields {
     this.transport = transport;
     const scheme = transport === 'tls' ? 'https://' : 'http://';
     this.addresses = withStoreTls(
-      this.addresses.replace(/https?:\/\//gi, scheme),
+      this.addresses
+        .replace(/https?:\/\//gi, scheme)
+        .replace(SOCKET_SCHEME, transport === 'tls' ? 'unixs:' : 'unix:'),
       transport === 'tls',
     );
   }
@@ -108,8 +115,7 @@ export class ConnectionFields {
 
   input(): AccessInput {
     const isTls = this.transport === 'tls';
-    const withScheme = (text: string) =>
-      isTls && !text.includes('://') ? `https://${text}` : withStoreTls(text, isTls);
+    const withScheme = (text: string) => withStoreTls(isTls ? withTls(text) : text, isTls);
     return {
       endpoints: [...new Set(splitAddresses(this.addresses).map(withScheme))],
       ...(isTls ? { tls: this.tls.input() } : {}),

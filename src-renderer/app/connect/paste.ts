@@ -3,7 +3,12 @@
  * Each is parsed by its own syntax. A value is taken exactly or reported as unreadable, never guessed.
  */
 
-import { hasWrongPort, readAddress } from '../../../src-main/contract/clusters/address.ts';
+import {
+  hasWrongPort,
+  isEndpoint,
+  readAddress,
+  readSocket,
+} from '../../../src-main/contract/clusters/address.ts';
 import { readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
 import { splitAddresses } from './addresses.ts';
 import { dialectOf, POSIX, UNKNOWN } from './paste/dialects.ts';
@@ -22,6 +27,9 @@ const PEM = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
 const BLOCK = /PEMBLOCK(\d+)_/g;
 /** Text next to certificates that could pass for an address: "CA", "ca.crt", or part of a hex dump. */
 const NO_ADDRESS = /^[a-z]+$|\.(crt|cer|pem|key)$|^[\da-f]{2}(:[\da-f]{2})+$/i;
+
+/** The sockets of container runtimes, which appear next to etcd's settings on a Kubernetes node. */
+const OTHER_SOCKET = /docker|containerd|crio|podman|\/csi\b/i;
 
 /** A row of `etcdctl member list`: id, status, name, peer URLs, client URLs. */
 const MEMBER =
@@ -79,7 +87,8 @@ function readText(text: string): Reading {
     .split(/[,;，、\n]/u)
     .map((item) => item.trim())
     .filter((item) => item !== '');
-  if (list.every((item) => readAddress(item) !== null)) return { sources: [], loose: list };
+  if (list.every((item) => isEndpoint(item) && !/\s/.test(item)))
+    return { sources: [], loose: list };
 
   const start = yamlStart(text);
   const isYaml = yamlStart(code.trimStart()) === 0;
@@ -115,6 +124,7 @@ function readScript(text: string): Reading {
 
 /** In prose, only a word with a scheme or a port counts as an address. A link to a web page does not. */
 function isSurelyAddress(word: string): boolean {
+  if (readSocket(word) !== null) return !OTHER_SOCKET.test(word);
   if (/^https?:\/\//i.test(word)) return !/\/\/[^/]+\/\w/.test(word) || ETCD_URL.test(word);
   return (
     /[\w\]]:\d{2,}\/?$/.test(word) &&

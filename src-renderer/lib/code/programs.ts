@@ -1,4 +1,5 @@
 /** Generates sample programs that connect to a cluster and print its version. */
+import { hasTlsScheme } from '../../../src-main/contract/clusters/address.ts';
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import { pemFiles } from './pem-files.ts';
 
@@ -11,7 +12,7 @@ function quoted(text: string): string {
 export function toGo(reach: Reach): string {
   const { endpoints, tls, user } = reach;
   const { ca, cert, key } = pemFiles(reach);
-  const isTls = tls !== undefined || endpoints.some((endpoint) => endpoint.startsWith('https://'));
+  const isTls = tls !== undefined || endpoints.some(hasTlsScheme);
   const info: [string, string][] = [];
   if (ca !== undefined) info.push(['TrustedCAFile', quoted(ca)]);
   if (cert !== undefined) info.push(['CertFile', quoted(cert)]);

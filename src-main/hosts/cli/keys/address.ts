@@ -1,5 +1,5 @@
 /** Reads the addresses of a command as etcdctl does: from --endpoints, else from ETCDCTL_ variables. */
-import { readAddress } from '../../../contract/clusters/address.ts';
+import { readAddress, readSocket, withTls } from '../../../contract/clusters/address.ts';
 import { discover, type LookUp } from '../../../remote/discovery.ts';
 import { parseEndpoint } from '../../../remote/endpoint.ts';
 import { UsageError } from '../output.ts';
@@ -28,11 +28,11 @@ export async function addressOf(
     ? await discover(domain, env.ETCDCTL_DISCOVERY_SRV_NAME || undefined, lookUp)
     : list?.split(',').map(checked);
   if (given === undefined) return null;
-  // As in etcdctl, an address without a scheme uses TLS if there are certificates.
+  // As in etcdctl, a socket or an address without a scheme uses TLS if there are certificates.
   const isSecure =
     booleanOf(env, 'ETCDCTL_INSECURE_TRANSPORT') === false ||
     Boolean(flags.cacert || flags.cert || env.ETCDCTL_CACERT || env.ETCDCTL_CERT);
-  const typed = given.map((text) => (isSecure && !text.includes('://') ? `https://${text}` : text));
+  const typed = given.map((text) => (isSecure ? withTls(text) : text));
   const urlOf = (text: string) => parseEndpoint(text).url;
   return {
     endpoints: typed.map(urlOf),
@@ -45,7 +45,7 @@ function checked(text: string): string {
     throw new UsageError('an address in the list is empty', 'check for an unset variable');
   }
   // The message omits the address, because it may contain a password.
-  if (text.includes('@')) {
+  if (text.includes('@') && readSocket(text) === null) {
     throw new UsageError('an address must not contain a user or a password', 'pass them in --user');
   }
   return text.trim();

@@ -1,5 +1,7 @@
 /** Reads the user and the TLS settings of a command from etcdctl's flags and variables. A flag overrides its variable. */
+
 import { resolve } from 'node:path';
+import { hasTlsScheme } from '../../../contract/clusters/address.ts';
 import type { AccessInput, PemInput } from '../../../contract/clusters/profiles.ts';
 import { shellQuote } from '../environment.ts';
 import { UsageError } from '../output.ts';
@@ -26,6 +28,9 @@ export interface Credentials {
   key: PemInput | undefined;
   passphrase: string | undefined;
   skipVerify: boolean | undefined;
+  /** Only Consul's variables set these two. `isSecure` turns TLS on for an address that lacks it. */
+  serverName?: string | undefined;
+  isSecure?: true | undefined;
 }
 
 /** An empty variable counts as unset, as in etcdctl. Throws UsageError for credentials that cannot be used. */
@@ -81,14 +86,14 @@ function hasCertificates({ ca, cert }: Credentials): boolean {
 
 /** Returns the TLS settings for a cluster that has no saved ones. */
 export function tlsOf(given: Credentials): AccessInput['tls'] {
-  const { ca, cert, key, passphrase, skipVerify = false } = given;
-  if (!hasCertificates(given) && !skipVerify) return undefined;
-  return { ca, cert, key, passphrase, skipVerify };
+  const { ca, cert, key, passphrase, serverName, isSecure, skipVerify = false } = given;
+  if (!(hasCertificates(given) || skipVerify || serverName || isSecure)) return undefined;
+  return { ca, cert, key, passphrase, serverName, skipVerify };
 }
 
 /** Throws UsageError if a plain-text endpoint would ignore the certificates in the flags. */
 export function requireTls({ cacert, cert }: CredentialFlags, endpoints: readonly string[]): void {
-  const plain = endpoints.find((url) => !url.startsWith('https://'));
+  const plain = endpoints.find((url) => !hasTlsScheme(url));
   if (plain === undefined || !(cacert || cert)) return;
   throw new UsageError(
     `certificates were given, but ${plain} does not use TLS`,

@@ -1,4 +1,5 @@
 /** Selects the ETCDCTL_ variables that apply to a cluster. A shell often has some that are meant for another one. */
+import { hasTlsScheme } from '../../../contract/clusters/address.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { CredentialFlags } from './credentials.ts';
 
@@ -17,7 +18,7 @@ export function applicableEnv(
   saved?: SavedIdentity,
 ): NodeJS.ProcessEnv {
   const kept = { ...env };
-  if (!endpoints.some((url) => url.startsWith('https://'))) {
+  if (!endpoints.some(hasTlsScheme)) {
     for (const name of TLS_VARIABLES) delete kept[`ETCDCTL_${name}`];
   }
   const user = flags.user ?? env.ETCDCTL_USER;

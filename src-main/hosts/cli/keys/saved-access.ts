@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '../../../base/errors.ts';
+import { hasTlsScheme } from '../../../contract/clusters/address.ts';
 import type { AccessInput, ProfileView } from '../../../contract/clusters/profiles.ts';
 import { withStoreTls } from '../../../contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
@@ -135,7 +136,7 @@ export async function testLogin(
 }
 
 function isSameTls({ tls, endpoints }: ClusterSummary, given: Credentials): boolean {
-  if (!endpoints.some((url) => url.startsWith('https://'))) return true;
+  if (!endpoints.some(hasTlsScheme)) return true;
   const isSameFile = (part: 'ca' | 'cert' | 'key') =>
     given[part] === undefined || isDeepStrictEqual(given[part], tls?.[part]);
   const hasSameFiles = isSameFile('ca') && isSameFile('cert') && isSameFile('key');
@@ -174,7 +175,7 @@ export async function mergedAccess(
       cert,
       key,
       passphrase: given.passphrase,
-      serverName: tls?.serverName ?? undefined,
+      serverName: given.serverName ?? tls?.serverName ?? undefined,
       skipVerify: skipsVerification(given, tls?.skipVerify === true),
     },
     via: profile.via ?? undefined,

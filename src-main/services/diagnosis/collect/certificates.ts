@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
 import { shownName } from '../../../contract/escapes.ts';
 import type { Access } from '../../../remote/access.ts';
-import { hostAndPort, parseEndpoint } from '../../../remote/endpoint.ts';
+import { certificateName, hostAndPort, parseEndpoint } from '../../../remote/endpoint.ts';
 import { probeTls } from '../../../remote/tls-probe.ts';
 import type { Certificate } from '../rules/observations.ts';
 
@@ -19,15 +19,15 @@ export async function readCertificates(
 ): Promise<Certificate[] | null> {
   const endpoint = parseEndpoint(url);
   const material = access.tls();
-  const { host, port } = hostAndPort(endpoint.address);
-  const path = access.forwarderTo(endpoint)?.path(endpoint.address);
-  const socket = connect(path === undefined ? { host, port, signal } : { path, signal });
+  const path = access.socketTo(endpoint);
+  const target = path === null ? hostAndPort(endpoint.address) : { path };
+  const socket = connect({ ...target, signal });
   // The handshake reports the error.
   socket.on('error', () => {});
   const timeoutMs = TIMEOUT_MS * access.timeoutFactor;
   const { chain, client, verifyError } = await probeTls(
     socket,
-    host,
+    certificateName(endpoint),
     material,
     timeoutMs,
     access.clock,

@@ -74,7 +74,11 @@ export class Sample implements Disposable {
     setMaxListeners(0, this.#abort.signal);
     this.#probes = new ProbeHistory(toMembers, clock);
     const ownReads = (id: string) => this.#probes.readsOf(id);
-    this.#scrapes = new ScrapeHistory({ clock, get: (url) => this.#get(url), ownReads });
+    this.#scrapes = new ScrapeHistory({
+      clock,
+      get: (url, path) => this.#get(url, path),
+      ownReads,
+    });
   }
 
   of(
@@ -170,7 +174,7 @@ export class Sample implements Disposable {
     const atMs = this.#sources.clock.nowMs();
     const vars =
       leader &&
-      (await this.#get(`${leader.url}/debug/vars`)
+      (await this.#get(leader.url, '/debug/vars')
         .then(parseDebugVars)
         .catch(() => null));
     const sample = vars?.replication;
@@ -180,7 +184,7 @@ export class Sample implements Disposable {
   }
 
   async #readFlags({ url }: MemberSnapshot): Promise<number> {
-    this.hasAutoCompaction = parseDebugVars(await this.#get(`${url}/debug/vars`)).hasAutoCompaction;
+    this.hasAutoCompaction = parseDebugVars(await this.#get(url, '/debug/vars')).hasAutoCompaction;
     return RARE_MS;
   }
 
@@ -191,14 +195,14 @@ export class Sample implements Disposable {
     return Math.min(RARE_MS, Math.max(OCCASIONAL_MS, (clock.nowMs() - startedAtMs) / COUNT_SHARE));
   }
 
-  async #get(url: string): Promise<string> {
+  async #get(url: string, path: string): Promise<string> {
     const { access, clock } = this.#sources;
     const request = new AbortController();
     const abort = () => request.abort();
     const cancel = clock.setTimer(HTTP_TIMEOUT_MS * access.timeoutFactor, abort);
     this.#abort.signal.addEventListener('abort', abort);
     try {
-      return await readText(url, access, request.signal);
+      return await readText(url, path, access, request.signal);
     } catch (error) {
       throw request.signal.aborted ? new Error(String(remoteMessage('timedOut'))) : error;
     } finally {

@@ -20,7 +20,7 @@ interface Source {
 
 export interface ScrapeOptions {
   clock: Clock;
-  get: (url: string) => Promise<string>;
+  get: (url: string, path: string) => Promise<string>;
   ownReads: (memberId: string) => number;
 }
 
@@ -56,7 +56,7 @@ export class ScrapeHistory {
     const { clock, get, ownReads } = this.#options;
     const atMs = clock.nowMs();
     try {
-      const metrics = new Metrics(await get(`${url}/metrics`));
+      const metrics = new Metrics(await get(url, '/metrics'));
       const memberId = memberIdIn(metrics);
       if (memberId === null) throw new Error(String(diagnosisMessage('reason.otherServer')));
       this.#add(memberId, url, toScrape(metrics, atMs, ownReads(memberId)));

@@ -1,4 +1,5 @@
 /** Rules about how the cluster is set up: certificates, versions and the number of voters. */
+import { hasTlsScheme } from '../../../contract/clusters/address.ts';
 import { diagnosisMessage } from '../../../messages/diagnosis.ts';
 import { holdsFor } from '../../../remote/etcd-facts.ts';
 import { notExamined, stateOf, votersOf } from './members.ts';
@@ -10,7 +11,7 @@ export const DAY_MS = 24 * 3_600_000;
 
 export const certificateExpiry: Rule = (seen) => {
   const usesTls = ({ url, advertisedUrls }: MemberObservations) =>
-    (url === '' ? advertisedUrls : [url]).some((one) => one.startsWith('https:'));
+    (url === '' ? advertisedUrls : [url]).some(hasTlsScheme);
   if (!seen.members.some(usesTls)) return [skipped(null, diagnosisMessage('gap.noTls'))];
   const verdicts = seen.members.map((member) => {
     const own = member.certificates?.find(({ role }) => role === 'server');

@@ -1,5 +1,5 @@
 /** Chooses one connection among the sources in a text, and turns its settings into values for the form. */
-import { hasWrongPort, readAddress } from '../../../../src-main/contract/clusters/address.ts';
+import { hasWrongPort, isEndpoint } from '../../../../src-main/contract/clusters/address.ts';
 import { splitAddresses } from '../addresses.ts';
 import { UNKNOWN } from './dialects.ts';
 import type { Field, Settings, Source } from './settings.ts';
@@ -61,8 +61,8 @@ export function resolve(given: Settings): Pasted {
       .replace(/\[([\d.]+)\]/g, '$1')
       .replace(/["']/g, ''),
   );
-  const found: Pasted = { addresses: [...new Set(listed.filter(isAddress))] };
-  const unreadable: Field[] = listed.every(isAddress) ? [] : ['addresses'];
+  const found: Pasted = { addresses: [...new Set(listed.filter(isEndpoint))] };
+  const unreadable: Field[] = listed.every(isEndpoint) ? [] : ['addresses'];
   const wrongPort = listed.find(hasWrongPort);
   if (wrongPort !== undefined) found.wrongPort = wrongPort;
   for (const [field, value] of Object.entries(rest) as [keyof typeof rest, string][]) {
@@ -77,10 +77,6 @@ export function resolve(given: Settings): Pasted {
   }
   if (timeout !== undefined) found.timeout = seconds(timeout);
   return unreadable.length === 0 ? found : { ...found, unreadable };
-}
-
-function isAddress(text: string): boolean {
-  return readAddress(text) !== null;
 }
 
 /** Follows etcdctl: a user is split at its first colon unless a password is given separately. */

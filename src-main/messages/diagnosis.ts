@@ -37,6 +37,14 @@ export const diagnosisMessage = defineMessages('diagnosis', {
     en: 'It cannot be reached from here or from {names}, so it is down or cut off.',
     zh: '从本机和 {names} 都无法连接该成员，它已宕机或被隔离。',
   },
+  'evidence.silentForLeader': {
+    en: 'The leader has received nothing from it for {seconds} s, so it is frozen or cut off.',
+    zh: '领导者已有 {seconds} 秒没有收到该成员的任何消息，它已卡死或被隔离。',
+  },
+  'evidence.silentAtAddress': {
+    en: 'It does not respond at its advertised address, although the other members do at theirs: {error}',
+    zh: '该成员在其公布的地址上没有响应，而其他成员均有响应：{error}',
+  },
   'evidence.unstarted': {
     en: 'It is in the member list, but has never joined the cluster.',
     zh: '该成员在成员列表中，但从未加入集群。',
@@ -191,6 +199,10 @@ export const diagnosisMessage = defineMessages('diagnosis', {
   'gap.memberList': {
     en: 'The member list is not available, as behind a gRPC proxy.',
     zh: '无法获取成员列表，例如经过 gRPC 代理时。',
+  },
+  'gap.stray': {
+    en: 'Nothing responds at {url}, and no member advertises that address.',
+    zh: '{url} 没有响应，且没有成员公布该地址。',
   },
   'gap.oneMember': {
     en: 'Fewer than two members report their version.',

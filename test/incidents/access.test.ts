@@ -80,6 +80,18 @@ describe.skipIf(ETCD_3_7 === undefined)('limited access', inFull, () => {
     );
   });
 
+  test('names an address that leads to no member', async () => {
+    const scene = await Scene.start({ count: 1 });
+    const [closed] = (await freePorts(1)).map(url) as [string];
+    const endpoints = [...scene.endpoints, closed].join();
+    const { skipped } = await raftdeckJson('clusters', 'status', '--endpoints', endpoints);
+    expect(skipped).toContainEqual({
+      id: 'member-down',
+      member: null,
+      reason: expect.stringContaining(closed),
+    });
+  });
+
   test('clusters status waits for the verdict on a lost quorum', async () => {
     const scene = await Scene.start();
     await Promise.all(scene.followers.map((member) => member.kill()));

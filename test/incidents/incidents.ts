@@ -102,6 +102,15 @@ export const INCIDENTS: Record<string, Incident> = {
       return [`member-down ${dead.name}`];
     },
   },
+  "a frozen member of an idle cluster, seen through the leader's port": {
+    options: { isForwarded: true },
+    async cause(scene) {
+      const [frozen] = scene.followers;
+      scene.endpoints = [scene.leader.clientUrl];
+      frozen.signal('SIGSTOP');
+      return [`member-down ${frozen.name}`];
+    },
+  },
   'a lost quorum': {
     async cause({ followers }) {
       await Promise.all(followers.map((member) => member.kill()));

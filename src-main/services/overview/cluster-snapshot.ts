@@ -32,6 +32,7 @@ export function snapshotOf(sources: OverviewSources, members: MemberFacts[]): Cl
     alarms: alarmsIn([...errors]),
     fullInMinutes: sources.quotaWarning?.fullInMinutes ?? null,
     members: members.map((member) => memberOf(member, leader)),
+    strayUrls: sampler.strayUrls(),
   };
 }
 
@@ -59,6 +60,7 @@ function memberOf(member: MemberFacts, leader: Leadership | null): MemberSnapsho
     reach: member.reach,
     url: member.clientUrl,
     advertisedUrls: member.advertisedUrls ?? [],
+    advertisedError: member.advertisedError ?? null,
     error: member.error,
     isSlow: member.isSlow,
     isDefragmenting: member.isDefragmenting === true,

@@ -9,6 +9,7 @@ import type { MemberSampler } from './member-sampler.ts';
 const POLL_MS = 50;
 /** Two scrapes this far apart show whether the disk is slow now. */
 const STATUS_SAMPLE_MS = 600;
+const BETWEEN_SCRAPES_MS = 300;
 const FULL_SAMPLE_MS = 10_000;
 /** The time limit of each depth, which covers the timeouts of a member that hangs. */
 const LIMITS_MS: Record<Depth, number> = { progress: 12_000, status: 12_000, full: 60_000 };
@@ -53,6 +54,11 @@ export async function examine(subject: Subject, plan: ExaminationPlan): Promise<
   if (depth === 'status') await waitWhile((assessment) => isYoung() && !isOver(assessment));
   const fresh = Promise.all([sampler.survey(), collector.freshRound(depth !== 'progress')]);
   await settlesWithin(leftMs(), fresh, clock);
+  if (observations().members.some(({ reach }) => reach === 'unseen')) {
+    // Such a member is judged by the leader's last two scrapes, so both must be new.
+    await sleep(BETWEEN_SCRAPES_MS, clock);
+    await settlesWithin(leftMs(), collector.freshRound(false), clock);
+  }
   const pendingUntilMs = clock.nowMs() + PROGRESS_MS;
   await waitWhile((now) => now.isProgressPending && !isOver(now) && clock.nowMs() < pendingUntilMs);
   if (depth === 'progress') return;

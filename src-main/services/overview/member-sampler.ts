@@ -50,8 +50,12 @@ export class MemberSampler implements Disposable {
     return can(this.connection, 'processes');
   }
 
+  get isKine(): boolean {
+    return this.toCluster.isKine;
+  }
+
   get isOnDatabase(): boolean {
-    return areOnDatabase(this.#options.members.current());
+    return this.isKine || areOnDatabase(this.#options.members.current());
   }
 
   /** A local Raft cluster needs no read probe, because its processes report more, and sooner. */
@@ -86,6 +90,10 @@ export class MemberSampler implements Disposable {
     return address === undefined ? null : this.#statuses.of(address).url || null;
   }
 
+  strayUrls(): string[] {
+    return this.#statuses.strayUrls(this.#members());
+  }
+
   /** Returns the current state of every member, without sending a request. */
   facts(): MemberFacts[] {
     return this.#members().map((address) => {
@@ -97,6 +105,8 @@ export class MemberSampler implements Disposable {
         isLearner,
         isUnstarted: address.isUnstarted === true,
         advertisedUrls: address.urls,
+        advertisedError:
+          response.reach === 'unseen' ? this.#statuses.advertisedError(address) : null,
         process,
         clientUrl: url,
         ...response,

@@ -136,6 +136,20 @@ export class MemberStatuses {
     return url === undefined ? { ...UNSEEN, memberId } : this.#statusAt(url, memberId);
   }
 
+  /** Returns why the member's advertised addresses failed; null unless all of them have. */
+  advertisedError({ urls }: MemberAddress): string | null {
+    const failures = urls.map((url) => this.#addresses.get(url)?.failure);
+    return failures.every(Boolean) ? (failures[0]?.message ?? null) : null;
+  }
+
+  /** Returns the given addresses that do not respond, and that none of the members uses or advertises. */
+  strayUrls(members: readonly MemberAddress[]): string[] {
+    const known = new Set(members.flatMap((member) => [this.of(member).url, ...member.urls]));
+    return this.#given().filter(
+      (url) => !known.has(url) && this.#statusAt(url, null).reach === 'silent',
+    );
+  }
+
   /**
    * Derives the members of a cluster that provides no member list, as behind a gRPC proxy: the members that responded
    * at these addresses, and the addresses that did not respond.

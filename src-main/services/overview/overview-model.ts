@@ -26,6 +26,7 @@ export interface MemberFacts {
   /** The member was added, but has never joined. */
   isUnstarted?: boolean;
   advertisedUrls?: string[];
+  advertisedError?: string | null;
   /** The last response; null if the last request failed. */
   status: StatusResponse | null;
   latencyMs: number | null;

@@ -199,7 +199,7 @@ describe('a comparison of the members', () => {
     ['all are empty', [1, 1, 1], [5, 5, 5], 1, 'equal'],
     ['some hold nothing of what they applied', [20_002, 1, 1], [9, 9, 9], 20_002, 'differ'],
     ['one has lost its newest keys', [101, 101, 91], [9, 9, 9], 91, 'differ'],
-    ['one has only begun to catch up', [20_002, 20_000, 1], [9, 9, 2], 20_000, 'equal'],
+    ['one has only begun to catch up', [20_002, 20_000, 1], [9, 7, 2], 20_000, 'equal'],
   ] as const)('is about what they hold now: %s', async (...given) => {
     const [, revisions, applied, revision, verdict] = given;
     const members = revisions.map((one, i) => ({ revision: one, applied: applied[i] ?? 0 }));

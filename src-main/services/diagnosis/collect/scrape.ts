@@ -36,6 +36,7 @@ export function toScrape(metrics: Metrics, atMs: number, ownReads: number): Scra
     commits: diskDurations(metrics, 'backend_commit', DISK_LIMITS_MS.commits),
     roundTrips: roundTripsIn(metrics),
     connectedPeers: peers.flatMap(([id, active]) => (active > 0 ? id : [])),
+    peerBytes: Object.fromEntries(metrics.by('etcd_network_peer_received_bytes_total', 'From')),
     leaderChanges: value('etcd_server_leader_changes_seen_total'),
     compactRevision: value(`${MVCC}_compact_revision`),
     compactions: value(`${MVCC}_db_compaction_total_duration_milliseconds_count`),

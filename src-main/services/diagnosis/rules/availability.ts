@@ -4,7 +4,7 @@ import type { FindingAction } from '../../../contract/diagnosis/findings.ts';
 import { diagnosisMessage } from '../../../messages/diagnosis.ts';
 import { hasLeader, isRunning, leaderOf, notExamined, quorumSize, votersOf } from './members.ts';
 import type { MemberObservations, Observations } from './observations.ts';
-import { hasQuorum, isWorking, linksTo } from './progress.ts';
+import { backlogOf, hasQuorum, isWorking, linksTo, MAX_SILENCE_MS, silenceOf } from './progress.ts';
 import { failed, PASSED, type Rule, skipped, suspect, type Verdict } from './verdict.ts';
 
 type Member = MemberObservations;
@@ -22,7 +22,9 @@ export const noQuorum: Rule = (seen) => {
   }
   // The members that are visible from here may have stalled while the others serve.
   const possible = voters.filter((member) => isWorking(seen, member) !== false);
-  if (!isLeaderless && (possible.length >= threshold || !seen.hasMemberList)) {
+  // The only voter needs no other member, so its stall is the entire cause.
+  const isAlone = voters.length === 1 && running.length === 1;
+  if (!isLeaderless && (possible.length >= threshold || !seen.hasMemberList || isAlone)) {
     return [skipped(null, diagnosisMessage('gap.quorum'))];
   }
   const counts = { running: running.length, voters: voters.length, quorum: threshold };
@@ -78,7 +80,8 @@ export const memberDown: Rule = (seen) => {
     return member.reach === 'unseen' ? downForPeers(seen, member) : downForApp(seen, member);
   });
   const unlisted = skipped(null, diagnosisMessage('gap.memberList'));
-  return seen.hasMemberList ? verdicts : [...verdicts, unlisted];
+  const strays = seen.strayUrls.map((url) => skipped(null, diagnosisMessage('gap.stray', { url })));
+  return [...verdicts, ...(seen.hasMemberList ? strays : [unlisted])];
 };
 
 function downForApp(seen: Observations, member: Member): Verdict {
@@ -104,13 +107,30 @@ function downForApp(seen: Observations, member: Member): Verdict {
 
 function downForPeers(seen: Observations, member: Member): Verdict {
   const links = linksTo(seen, member);
-  if (links.length === 0) return notExamined(member);
-  if (links.some(({ isUp }) => isUp)) return PASSED;
+  if (links.length === 0) return downAtItsAddress(seen, member);
+  if (links.some(({ isUp }) => isUp)) {
+    const silentMs = silenceOf(seen, member) ?? 0;
+    const isCut = links.some(({ from, isUp }) => from === leaderOf(seen) && !isUp);
+    // A member that is also behind may have a hung disk, which is reported as a stall.
+    if (silentMs < MAX_SILENCE_MS || isCut || backlogOf(seen, member) !== null) return PASSED;
+    const seconds = Math.round(silentMs / 1_000);
+    return down(seen, member, diagnosisMessage('evidence.silentForLeader', { seconds }), null);
+  }
   if (!links.every(({ isConfirmedDown }) => isConfirmedDown)) return suspect(member.name);
   // The leader is alive if the members that report it as disconnected still name it.
   if (member === leaderOf(seen)) return suspect(member.name);
   const names = namesOf(links.map(({ from }) => from));
   return down(seen, member, diagnosisMessage('evidence.downForPeers', { names }), null);
+}
+
+/** If a quorum responds at its advertised addresses, those of the other members are taken to be routable too. */
+function downAtItsAddress(seen: Observations, member: Member): Verdict {
+  const { advertisedError: error } = member;
+  const routable = votersOf(seen).filter(
+    (one) => isRunning(one) && one.advertisedUrls.includes(one.url),
+  );
+  if (!error || routable.length < Math.max(2, quorumSize(seen))) return notExamined(member);
+  return down(seen, member, diagnosisMessage('evidence.silentAtAddress', { error }), null);
 }
 
 function down(

@@ -51,6 +51,8 @@ export interface ClusterSnapshot {
   /** Set if the database will reach its quota within an hour at its current rate. */
   fullInMinutes: number | null;
   members: MemberSnapshot[];
+  /** The addresses of the connection that do not respond and are not known to belong to a member. */
+  strayUrls: string[];
 }
 
 export interface Alarm {
@@ -69,6 +71,8 @@ export interface MemberSnapshot {
   /** The address at which the member responds or should respond; empty if there is none. */
   url: string;
   advertisedUrls: string[];
+  /** For a member that has never responded: why the request to its advertised address failed. */
+  advertisedError: string | null;
   /** Why the last Status request failed. */
   error: string | null;
   /** The last Status request timed out, so the member may only be slow. */
@@ -156,6 +160,8 @@ export interface Scrape {
   /** By the peer's ID. */
   roundTrips: Record<string, Durations>;
   connectedPeers: string[];
+  /** The bytes received from each peer, by its ID. */
+  peerBytes: Record<string, number>;
   leaderChanges: number | null;
   compactRevision: number | null;
   compactions: number | null;

@@ -1,8 +1,11 @@
 /** Decides which members make progress and which links between them are down. The guards rely on both. */
-import { isRunning, leaderOf, scrapesOf, trailing, votersOf } from './members.ts';
+import { isRunning, leaderOf, scrapesOf, spanMs, trailing, votersOf } from './members.ts';
 import type { MemberObservations, Observations } from './observations.ts';
 
 type Member = MemberObservations;
+
+/** Every probe makes the leader send a heartbeat, so a running follower is never silent for this long. */
+export const MAX_SILENCE_MS = 3_000;
 
 /**
  * Returns whether a member takes part in the cluster; null if that is unknown. A Status response does not show that,
@@ -28,11 +31,30 @@ function isWorkingForPeers(seen: Observations, member: Member): boolean | null {
   const fromLeader = links.find(({ from }) => from === leaderOf(seen));
   if (fromLeader?.isUp === false) return false;
   if (links.length > 0 && !links.some(({ isUp }) => isUp)) return false;
-  if (backlogOf(seen, member) !== null) return false;
+  const silentMs = silenceOf(seen, member);
+  if (backlogOf(seen, member) !== null || (silentMs ?? 0) >= MAX_SILENCE_MS) return false;
+  // In an idle cluster, a frozen member keeps its connections and has all entries.
+  if (silentMs !== 0) return null;
   const [newest, previous = newest] = seen.replication.toReversed();
   const matchIndex = newest?.matchIndexes[member.id ?? ''];
   if (fromLeader === undefined || previous === undefined || matchIndex === undefined) return null;
   return matchIndex >= previous.commitIndex ? true : null;
+}
+
+/**
+ * Returns for how long the leader has received nothing from a member: 0 if something arrived between its last two
+ * scrapes, and null if that is unknown.
+ */
+export function silenceOf(seen: Observations, member: Member): number | null {
+  const leader = leaderOf(seen);
+  if (leader === undefined || leader.probes.at(-1)?.read !== 'served') return null;
+  // Followers send nothing to each other, so the time before an election does not count.
+  const sinceMs = seen.electionsAtMs.at(-1) ?? Number.NEGATIVE_INFINITY;
+  const scrapes = scrapesOf(leader).filter(({ atMs }) => atMs >= sinceMs);
+  const id = member.id ?? '';
+  const bytes = scrapes.at(-1)?.peerBytes[id];
+  if (scrapes.length < 2 || bytes === undefined) return null;
+  return spanMs(trailing(scrapes, ({ peerBytes }) => peerBytes[id] === bytes));
 }
 
 /** Entries that were committed, but that a member has not taken since. */

@@ -97,7 +97,8 @@ function stalledInReads(seen: Observations, member: Member): Verdict {
 function stalledInLog(seen: Observations, member: Member): Verdict {
   const backlog = backlogOf(seen, member);
   if (backlog === null) {
-    if (isWorking(seen, member) === true) return PASSED;
+    const progress = isWorking(seen, member);
+    if (progress !== null) return progress ? PASSED : notExamined(member);
     const isReported = seen.replication.at(-1)?.matchIndexes[member.id ?? ''] !== undefined;
     const isConnected = linksTo(seen, member).some(({ isUp }) => isUp);
     return isReported && isConnected ? sampling(member.name) : notExamined(member);

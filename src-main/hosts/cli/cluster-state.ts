@@ -70,7 +70,8 @@ export function examined(
   cluster: ClusterSummary,
 ): Promise<ClusterOverview> {
   const { id: clusterId, health } = cluster;
-  if (!can(cluster, 'maintenance') || health === 'stopped') return overviewOf(client, clusterId);
+  const isLiveEtcd = can(cluster, 'etcd') && can(cluster, 'live');
+  if (!isLiveEtcd || health === 'stopped') return overviewOf(client, clusterId);
   return client.call('diagnosis.run', { clusterId, depth: 'status' });
 }
 
@@ -215,7 +216,8 @@ export function statusTable(overview: ClusterOverview, again: string): string {
   const isUnknown = cluster.isLeaderUnknown || ['healthy', 'unreachable'].includes(cluster.health);
   const absence = isUnknown ? 'leader unknown' : 'no leader';
   const lead = leader === null ? absence : `leader ${leader}, term ${term}`;
-  const rule = can(cluster, 'database') ? 'on one database' : lead;
+  const withoutRaft = cluster.server === 'kine' ? 'kine (read-only)' : 'on one database';
+  const rule = cluster.store === 'database' || can(cluster, 'database') ? withoutRaft : lead;
   const rows = nodes.map((node) => [
     node.name,
     node.role,
@@ -226,7 +228,7 @@ export function statusTable(overview: ClusterOverview, again: string): string {
   ]);
   const checks = overview.diagnosis.checks.length === 0 ? '' : `; ${checksText(overview)}`;
   return [
-    `${title(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}${checks}\n\n`,
+    `${title(cluster)}${tlsNote(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}${checks}\n\n`,
     table([['NODE', 'ROLE', 'PROCESS', 'PID', 'CLIENTS', ''], ...rows], '  '),
     findingsText(overview, again),
     cluster.upCount === 0 || !can(cluster, 'processes') ? '' : `\n${environment.join('\n')}\n`,

@@ -70,8 +70,8 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
       name: 'staging',
       endpoints: [remote.clientUrl],
     });
-    const isKnown = (o: ClusterOverview) => hasLeader(o) && o.cluster.isMemberListKnown;
-    const overview = await client.overviewWhere(added.id, isKnown, 'members and leader are known');
+    const isKnown = (o: ClusterOverview) => hasLeader(o) && o.cluster.health !== 'starting';
+    const overview = await client.overviewWhere(added.id, isKnown, 'the first checks have run');
     expect(overview.nodes).toMatchObject([{ name: 'm0', role: 'leader', process: null }]);
     expect(overview.cluster).toMatchObject({ kind: 'remote', health: 'healthy', upCount: 1 });
     const start = client.call('nodes.kill', { clusterId: added.id, node: 'm0' });

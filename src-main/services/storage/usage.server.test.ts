@@ -123,7 +123,7 @@ async function explainsKnownWorkload(options: ClusterOptions): Promise<void> {
     'the quota warning',
   );
   const quotaWarning = { quotaBytes, percent: Math.floor((100 * dbSize) / quotaBytes) };
-  expect(cluster).toMatchObject({ health: 'healthy', quotaWarning });
+  expect(cluster).toMatchObject({ health: 'degraded', quotaWarning });
 }
 
 describe('one key with 60 large versions among 18 MiB of other keys', () => {

@@ -327,7 +327,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect((await put('k', cluster, { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: '0' })).stderr).toContain(
       'not trusted',
     );
-    expect((await run(['clusters', 'status', id])).stderr).toContain('TLS not verified');
+    expect((await run(['clusters', 'status', id])).stdout).toContain('TLS not verified');
     expect((await run(['clusters', 'list', '--all'])).stdout).toContain(
       `${tls.url} (TLS not verified)`,
     );

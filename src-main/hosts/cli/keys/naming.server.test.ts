@@ -72,7 +72,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
     expect(await put([], { ETCDCTL_ENDPOINTS: localhost })).toBe('near');
     expect(await put(['--cluster', 'proxied'], { ETCDCTL_ENDPOINTS: localhost })).toBe('far');
     expect(await put([])).toBe('far');
-    const { stderr } = await raftdeck(dir, ['clusters', 'status', 'proxied']);
+    const { stderr } = await raftdeck(dir, ['clusters', 'stop', 'proxied']);
     expect(stderr).toContain('raftdeck keys list --cluster');
     expect(stderr).not.toContain(near.address);
     const { stdout } = await raftdeck(dir, ['clusters', 'list', '--all']);

@@ -1,22 +1,25 @@
 <script lang="ts">
 import { evidenceOf, type FindingGroup, phraseText } from './groups.ts';
 import MembersLine from './MembersLine.svelte';
-import SymptomList from './SymptomList.svelte';
 
 const { symptoms }: { symptoms: readonly FindingGroup[] } = $props();
 </script>
 
-<ul>
-  {#each symptoms as symptom (symptom.key)}
-    <li data-testid="symptom" data-id={symptom.id}>
-      <p class="med">{phraseText(symptom.title)}</p>
-      <div class="dim">
-        {#each evidenceOf(symptom) as line (line.phrase.text)}<MembersLine {line} />{/each}
-      </div>
-      {#if symptom.symptoms.length > 0}<SymptomList symptoms={symptom.symptoms} />{/if}
-    </li>
-  {/each}
-</ul>
+{#snippet list(items: readonly FindingGroup[])}
+  <ul>
+    {#each items as symptom (symptom.key)}
+      <li data-testid="symptom" data-id={symptom.id}>
+        <p class="med">{phraseText(symptom.title)}</p>
+        <div class="dim">
+          {#each evidenceOf(symptom) as line (line.phrase.text)}<MembersLine {line} />{/each}
+        </div>
+        {#if symptom.symptoms.length > 0}{@render list(symptom.symptoms)}{/if}
+      </li>
+    {/each}
+  </ul>
+{/snippet}
+
+{@render list(symptoms)}
 
 <style>
   ul {

@@ -2,6 +2,43 @@
 import { defineMessages } from '../base/message.ts';
 
 export const remoteMessage = defineMessages('remote', {
+  // kine
+  kineReadOnly: {
+    en: '{name} is kine, which Raftdeck opens read-only',
+    zh: '{name} 是 kine，Raftdeck 以只读方式打开它',
+  },
+  kineReadOnlyHint: {
+    en: 'Change Kubernetes objects with kubectl, or copy the keys to an etcd cluster.',
+    zh: '请使用 kubectl 修改 Kubernetes 对象，或将键复制到 etcd 集群。',
+  },
+  kineLacks: {
+    en: '{name} is kine, which lacks this feature of etcd',
+    zh: '{name} 是 kine，不具备 etcd 的此项功能',
+  },
+  kineLacksCall: {
+    en: '{endpoint} is kine, which does not support {method}',
+    zh: '{endpoint} 是 kine，不支持 {method}',
+  },
+  kineLacksHint: {
+    en: 'Its keys can be read, watched, compared, exported and copied to etcd.',
+    zh: '可以读取、监听、比较和导出它的键，也可以将键复制到 etcd。',
+  },
+  kineNoLogin: {
+    en: 'authentication is not enabled, because kine has no users',
+    zh: '未启用身份验证，因为 kine 没有用户',
+  },
+  kineTooOld: {
+    en: '{endpoint} is an old version of kine, which cannot list its keys completely',
+    zh: '{endpoint} 是旧版 kine，无法完整列出其键',
+  },
+  kineTooOldHint: {
+    en: 'Upgrade to kine 0.16.7 or later, or to a k3s that includes it.',
+    zh: '请升级到 kine 0.16.7 或更高版本，或包含该版本的 k3s。',
+  },
+  kineOrder: {
+    en: 'the database of kine at {endpoint} does not sort keys by their bytes, so a list could be incomplete',
+    zh: '{endpoint} 处 kine 的数据库不按字节对键排序，列表可能不完整',
+  },
   // Errors from etcd
   compacted: { en: 'this revision has been compacted', zh: '该修订版本已被压缩' },
   compactedHint: { en: 'Read the current revision instead.', zh: '请改为读取当前修订版本。' },

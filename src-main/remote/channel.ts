@@ -8,7 +8,7 @@ import { type Clock, settlesWithin } from '../base/clock.ts';
 import type { Disposable } from '../base/disposable.ts';
 import { errorMessage } from '../base/errors.ts';
 import { AuthenticateRequest, AuthService } from '../proto/etcd/auth.ts';
-import { MaintenanceService, type ResponseHeader } from '../proto/etcd/rpc.ts';
+import { MaintenanceService, type ResponseHeader, WatchService } from '../proto/etcd/rpc.ts';
 import { Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { isStaleToken, type TokenKeeper } from './auth-token.ts';
 import {
@@ -23,6 +23,7 @@ import {
 import type { ClusterIdentity } from './cluster-identity.ts';
 import type { Endpoint } from './endpoint.ts';
 import { RemoteError, toRemoteError } from './errors.ts';
+import { kineWatches } from './kine/watch.ts';
 import { LivenessGuard } from './liveness.ts';
 import { startWithToken } from './stream-interceptors.ts';
 import type { Transport } from './transport.ts';
@@ -54,6 +55,12 @@ export class EndpointChannel implements Disposable {
   /** Returns a header that names the cluster and member at this address; its IDs are 0 if the server hides them. */
   identify(limits: CallLimits): Promise<ResponseHeader> {
     return this.#link.identify(limits);
+  }
+
+  /** Resolves once the server has been identified and admitted. */
+  async verify(limits: CallLimits): Promise<void> {
+    await this.#link.prepare();
+    await this.#link.verified(limits);
   }
 
   /** Whether calls carry a token, whose expiry may be the cause of a rejection. */
@@ -119,12 +126,18 @@ export class EndpointChannel implements Disposable {
     options: { requireLeader: boolean },
   ): ClientDuplexStream<Request, Response> {
     this.#link.renew();
-    return this.#link.transport.client.makeBidiStreamRequest(
+    const { transport } = this.#link;
+    const interceptors = [this.#link.streams.track, ...this.#interceptors('watch')];
+    const mayBeKine = transport.clusterId === undefined || transport.kine !== null;
+    if (mayBeKine && method.path === WatchService.watch.path) {
+      interceptors.push(kineWatches(() => transport.kine !== null));
+    }
+    return transport.client.makeBidiStreamRequest(
       method.path,
       method.requestSerialize,
       method.responseDeserialize,
       leaderMetadata(options.requireLeader),
-      { interceptors: [this.#link.streams.track, ...this.#interceptors('watch')] },
+      { interceptors },
     );
   }
 

@@ -18,12 +18,22 @@ describe('parseEndpoint', () => {
     expect(parseEndpoint(text)).toMatchObject({ url, secure: url.startsWith('https:') });
   });
 
-  it.each(['', '2379', 'host:0', 'host:65536', 'unix://x:1', 'a b:1', 'a:b', '[::1', 'me@host:1'])(
+  it.each(['', '2379', 'host:0', 'host:65536', 'unix://', 'a b:1', 'a:b', '[::1', 'me@host:1'])(
     'refuses %j',
     (text) => {
       expect(() => parseEndpoint(text)).toThrow(/is not an endpoint/);
     },
   );
+
+  it('reads a socket, and rejects a path that the system would truncate', () => {
+    expect(parseEndpoint('unixs:/run/x:1')).toEqual({
+      url: 'unixs:///run/x:1',
+      address: '/run/x:1',
+      secure: true,
+    });
+    expect(parseEndpoint('unix:2379').url).toBe('http://unix:2379');
+    expect(() => parseEndpoint(`unix:///${'x'.repeat(107)}`)).toThrow(/longer than 107 bytes/);
+  });
 
   it('knows this machine', () => {
     expect(isLoopback(parseEndpoint('127.0.0.1:1'))).toBe(true);

@@ -11,6 +11,7 @@ import { ClusterIdentity } from './cluster-identity.ts';
 import { ElectionWait } from './election-wait.ts';
 import { parseEndpoint } from './endpoint.ts';
 import { RemoteError, toRemoteError, WrongClusterError, withUnknownOutcome } from './errors.ts';
+import { KINE_CLUSTER_ID } from './kine/kine.ts';
 import { surveyAddresses } from './survey.ts';
 
 export interface ConnectionOptions {
@@ -95,6 +96,18 @@ export class FailOver implements Disposable {
 
   get endpoints(): string[] {
     return [...this.#slots.keys()];
+  }
+
+  /** Whether the server that was last identified is kine. */
+  get isKine(): boolean {
+    return this.#identity.clusterId === KINE_CLUSTER_ID;
+  }
+
+  /** Identifies the server, unless it fails to respond promptly. The next call reports such a failure. */
+  async identify(): Promise<void> {
+    const limits = { timeoutMs: DEFAULT_ATTEMPT_TIMEOUT_MS * this.#timeoutFactor };
+    const checks = [...this.#slots.values()].map(({ channel }) => channel.verify(limits));
+    await Promise.any(checks).catch(() => {});
   }
 
   /** Replaces the endpoints, keeping the connections of those that remain. */

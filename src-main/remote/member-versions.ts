@@ -23,6 +23,8 @@ interface Known {
 }
 
 export interface VersionSource {
+  /** kine has none of the quirks of the etcd version that it reports. */
+  readonly isKine?: boolean;
   status(url: string, limits: { timeoutMs: number }): Promise<StatusResponse>;
   /** Only Raftdeck's nodes implement this call. */
   inspectRaft(url: string, afterEvent: number, limits: { timeoutMs: number }): Promise<unknown>;
@@ -74,6 +76,7 @@ export class MemberVersions {
     const limits = { timeoutMs: TIMEOUT_MS };
     try {
       const { version } = await this.#source.status(url, limits);
+      if (this.#source.isKine) return [];
       if (version === '') return ANY;
       return (await this.#isOwn(url, version).catch(() => false)) ? [] : [[version, version]];
     } catch (error) {

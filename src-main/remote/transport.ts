@@ -2,6 +2,7 @@
 import { ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
 import type { Access } from './access.ts';
 import { certificateName, type Endpoint, isSocketPath } from './endpoint.ts';
+import type { Kine } from './kine/kine.ts';
 import { TlsCredentials } from './tls-credentials.ts';
 
 const KEEPALIVE_TIMEOUT_MS = 5_000;
@@ -28,6 +29,8 @@ export class Transport {
   clusterId: bigint | undefined;
   /** Whether `clusterId` has been accepted as the ID of the connection's cluster. */
   isAdmitted = false;
+  /** Set once the server has been identified as kine. */
+  kine: Kine | null = null;
 
   constructor(endpoint: Endpoint, access: Access) {
     this.createdAtMs = access.clock.nowMs();

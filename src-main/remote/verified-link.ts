@@ -22,6 +22,7 @@ import {
   toRemoteError,
 } from './errors.ts';
 import { identify } from './identify.ts';
+import { identifyKine, KINE_CLUSTER_ID, Kine, type Send } from './kine/kine.ts';
 import { OpenStreams } from './stream-interceptors.ts';
 import { MAX_BACKOFF_MS, Transport } from './transport.ts';
 import { sendUnary, type UnaryCall } from './unary-call.ts';
@@ -115,27 +116,22 @@ export class VerifiedLink implements Disposable {
 
   #identify(transport: Transport, { timeoutMs, signal }: CallLimits): Promise<ResponseHeader> {
     const limits = signal === undefined ? { timeoutMs } : { timeoutMs, signal };
-    const request = StatusRequest.create();
+    const send = this.#anonymously(transport, limits);
     return identify({
       client: transport.client,
-      status: () =>
-        this.#sendOn(transport, {
-          method: MaintenanceService.status,
-          request,
-          limits,
-          token: null,
-        }),
-      emptyTxn: () =>
-        this.#sendOn(transport, {
-          method: KVService.txn,
-          request: TxnRequest.create(),
-          limits,
-          token: null,
-        }),
+      status: async () => {
+        const { header } = await send(MaintenanceService.status, StatusRequest.create());
+        return { header: header?.clusterId ? header : ((await identifyKine(send)) ?? header) };
+      },
+      emptyTxn: () => send(KVService.txn, TxnRequest.create()),
       deadline: this.#access.clock.nowMs() + timeoutMs,
       clock: this.#access.clock,
       endpoint: this.#endpoint.address,
     });
+  }
+
+  #anonymously(transport: Transport, limits: CallLimits): Send {
+    return (method, request) => this.#sendOn(transport, { method, request, limits, token: null });
   }
 
   async #currentClusterId(): Promise<bigint> {
@@ -155,6 +151,7 @@ export class VerifiedLink implements Disposable {
       const timeoutMs = Math.min(limits.timeoutMs, maxMs);
       const { clusterId } = await this.#identify(transport, { ...limits, timeoutMs });
       transport.clusterId ??= clusterId;
+      if (clusterId === KINE_CLUSTER_ID) transport.kine ??= new Kine(this.#endpoint.address);
     }
     if (transport.clusterId !== 0n && !transport.isAdmitted) {
       try {
@@ -231,7 +228,9 @@ export class VerifiedLink implements Disposable {
   async send<Request, Response>(call: UnaryCall<Request, Response>): Promise<Response> {
     const { method, limits } = call;
     const transport = await this.verified(limits);
-    const response = await this.#sendOn(transport, call);
+    const response = await (transport.kine === null
+      ? this.#sendOn(transport, call)
+      : transport.kine.call(method, call.request, this.#anonymously(transport, limits)));
     const clusterId = (response as { header?: ResponseHeader }).header?.clusterId;
     if (!clusterId || clusterId === transport.clusterId) return response;
     // A proxy can change its backend while our connection to the proxy stays open.

@@ -15,7 +15,9 @@ const t = useT();
 
 const overview = $derived(app.overview.current);
 const isLost = $derived(app.lostSinceMs !== null);
-const isOnDatabase = $derived(cluster !== null && can(cluster, 'database'));
+const isOnDatabase = $derived(
+  cluster !== null && (can(cluster, 'database') || cluster.server === 'kine'),
+);
 const hasService = $derived(overview !== null && isServed(overview));
 const isStopped = $derived(cluster?.health === 'stopped');
 /** An unreachable cluster may or may not have a leader. */

@@ -144,14 +144,14 @@ export class AppState implements AppContext {
           const name = clusterLabel(cluster, this.i18n);
           if (kind === 'finding') return w('critical', { name });
           if (kind === 'crash') return w('crashed', { name, node });
-          if (can(cluster, 'database')) return w('lostDatabase', { name });
+          if (!can(cluster, 'raft')) return w('lostDatabase', { name });
           if (cluster.isLeaderUnknown) return w('notResponding', { name });
           return can(cluster, 'processes') ? w('lostQuorum', { name }) : w('lostLeader', { name });
         },
         body: ({ kind, cluster }) => {
           if (kind === 'crash') return w('crashedText');
           if (kind === 'finding') return findingTexts(cluster, this.i18n).join('\n');
-          if (can(cluster, 'database')) return w('lostDatabaseText');
+          if (!can(cluster, 'raft')) return w('lostDatabaseText');
           if (cluster.isLeaderUnknown) return w('notRespondingText');
           // With a majority up, the cause is something else, such as a partition.
           const hasMajority = cluster.upCount >= quorumOf(cluster.nodeCount);

@@ -19,7 +19,7 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
 };
 
 const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
-  overview: 'etcd',
+  overview: 'overview',
   watch: 'watch',
   kubernetes: 'kubernetes',
   leases: 'leases',
@@ -45,7 +45,7 @@ export function numberedSections(cluster: ClusterSummary | null): ViewName[] {
 /** Returns the requested view, or the closest view that this cluster supports. */
 export function viewOf(cluster: ClusterSummary | null, wanted: ViewName): ViewName {
   if (cluster === null || sectionsOf(cluster).includes(wanted)) return wanted;
-  if (!can(cluster, 'etcd')) return 'keys';
+  if (!can(cluster, 'overview')) return 'keys';
   if (wanted === 'raft') return can(cluster, 'database') ? 'database' : 'overview';
   if (wanted !== 'database') return 'overview';
   // Until its nodes have responded, the cluster may still turn out to use a database.

@@ -73,8 +73,8 @@ export function followAccess(source: Source): UserAccess {
   const clusterId = $derived(source().cluster?.id);
   /** Changes with the login, and is null without one. */
   const login = $derived.by(() => {
-    const { user, tls, certificates, product } = source().cluster ?? {};
-    if (product !== undefined) return null;
+    const { user, tls, certificates, product, server } = source().cluster ?? {};
+    if (product !== undefined || server === 'kine') return null;
     return user ?? (tls?.cert != null || certificates != null ? '' : null);
   });
   const health = $derived(source().cluster?.health);

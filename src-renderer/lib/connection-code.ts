@@ -6,7 +6,7 @@ import { accessFlags, accessSettings } from './code/etcdctl.ts';
 import { toGo, toJava, toPython } from './code/programs.ts';
 import { program } from './code/typescript.ts';
 
-export const CONNECTION_FORMS = ['etcdctl', 'env', 'typescript', 'go', 'python', 'java'] as const;
+const CONNECTION_FORMS = ['etcdctl', 'env', 'typescript', 'go', 'python', 'java'] as const;
 export type ConnectionForm = (typeof CONNECTION_FORMS)[number];
 
 /** Returns the forms whose client can connect to the endpoints. Only etcd's own clients take a unix socket. */

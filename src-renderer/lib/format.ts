@@ -94,3 +94,8 @@ export function joinSentences(...sentences: readonly string[]): string {
     first === '' || next === '' || /[。！？]$/.test(first) ? first + next : `${first} ${next}`;
   return sentences.reduce(join, '');
 }
+
+/** Formats the version of a key. 0 means that it has none, as for a deletion, or that the server does not count them. */
+export function formatVersion(version: number): string {
+  return version === 0 ? '–' : formatInteger(version);
+}

@@ -93,6 +93,7 @@ export function kindText(cluster: ClusterSummary, t: I18n['t']): string {
   const { kind, nodeCount: n, isMemberListKnown } = cluster;
   if (can(cluster, 'snapshot')) return t('snapshot.kind');
   if (cluster.product !== undefined) return PRODUCT_NAMES[cluster.product];
+  if (cluster.server !== undefined) return cluster.server;
   if (!isMemberListKnown) return t('cluster.remote');
   if (kind === 'local') return t('cluster.kindLocal', { n });
   return t(can(cluster, 'database') ? 'cluster.kindRemoteNodes' : 'cluster.kindRemote', { n });

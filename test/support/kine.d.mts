@@ -1,2 +1,3 @@
 export const KINE_VERSION: string;
-export function ensureKine(): string | undefined;
+export function hasSqliteKine(): boolean;
+export function ensureKine(options?: { withSqlite?: boolean }): string | undefined;

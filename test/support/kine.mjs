@@ -1,8 +1,8 @@
-// Builds kine, which serves part of etcd's API from a SQL database. It is the baseline for benchmarks of our
-// database-backed nodes.
+// Builds kine, which serves part of etcd's API from a SQL database. The app is tested against it, and it is the
+// baseline for benchmarks of our database-backed nodes.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname } from 'node:path';
 import { has, programPath } from './programs/find.mjs';
 import { goEnvironment } from './programs/go.mjs';
 import { inCache } from './programs/paths.mjs';
@@ -10,15 +10,25 @@ import { inCache } from './programs/paths.mjs';
 export const KINE_VERSION = '0.17.6';
 
 const BUILD_TIMEOUT_MS = 600_000;
-const FOLDER = inCache(`kine-${KINE_VERSION}`);
+
+/** Returns whether kine with SQLite has been built, or can be. */
+export function hasSqliteKine() {
+  return existsSync(pathOf(true)) || has('go', 'gcc');
+}
+
+function pathOf(withSqlite) {
+  return inCache(`kine-${KINE_VERSION}${withSqlite ? '-sqlite' : ''}`, 'kine');
+}
 
 /** Returns kine's path, building it once for all checkouts. Returns undefined if it is missing and Go is too. */
-export function ensureKine() {
-  const path = join(FOLDER, 'kine');
+export function ensureKine({ withSqlite = false } = {}) {
+  const path = pathOf(withSqlite);
   if (existsSync(path)) return path;
   if (!has('go')) return undefined;
-  mkdirSync(FOLDER, { recursive: true });
-  const env = { ...goEnvironment(), GOBIN: FOLDER };
+  mkdirSync(dirname(path), { recursive: true });
+  const env = { ...goEnvironment(), GOBIN: dirname(path) };
+  // Optimizing SQLite would take minutes.
+  if (withSqlite) Object.assign(env, { CGO_ENABLED: '1', CGO_CFLAGS: '-O0' });
   const args = ['install', '-trimpath', `github.com/k3s-io/kine@v${KINE_VERSION}`];
   const { status, stderr } = spawnSync(programPath('go'), args, {
     env,

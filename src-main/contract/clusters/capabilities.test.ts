@@ -3,6 +3,7 @@ import { type Capability, type ConnectionType, can, capabilitiesOf } from './cap
 
 const ETCD_API = [
   'etcd',
+  'overview',
   'write',
   'history',
   'transactions',

@@ -4,6 +4,8 @@ import type { ClusterKind, ClusterTraits } from './summary.ts';
 export type Capability =
   /** The server has etcd's data model, with revisions and leases. ZooKeeper and Consul do not. */
   | 'etcd'
+  /** There are members or a file to describe, beyond whether the server responds. */
+  | 'overview'
   /** Keys can be changed. The user's read-only setting is checked separately. */
   | 'write'
   /** Keys can be read at an earlier revision. */
@@ -41,10 +43,12 @@ export interface ConnectionType {
   store?: 'database' | undefined;
   kubernetes?: ClusterTraits['kubernetes'];
   product?: ClusterTraits['product'];
+  server?: ClusterTraits['server'];
 }
 
 const ETCD_API: readonly Capability[] = [
   'etcd',
+  'overview',
   'write',
   'history',
   'transactions',
@@ -56,16 +60,27 @@ const ETCD_API: readonly Capability[] = [
   'maintenance',
 ];
 
-const SNAPSHOT: readonly Capability[] = ['etcd', 'history', 'leases', 'usage', 'snapshot'];
+const SNAPSHOT: readonly Capability[] = [
+  'etcd',
+  'overview',
+  'history',
+  'leases',
+  'usage',
+  'snapshot',
+];
+
+const KINE: readonly Capability[] = ['etcd', 'history', 'watch', 'live'];
 
 export function capabilitiesOf({
   kind,
   engine,
   store,
   product,
+  server,
 }: ConnectionType): readonly Capability[] {
   if (product !== undefined) return ['live'];
   if (kind === 'snapshot') return SNAPSHOT;
+  if (server === 'kine') return KINE;
   const capabilities = [...ETCD_API];
   if (kind === 'local') capabilities.push('processes');
   if (engine === 'database' || store === 'database') capabilities.push('database');

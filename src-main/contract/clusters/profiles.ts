@@ -233,6 +233,8 @@ export interface EndpointTest {
   latencyMs: number | null;
   /** Set if the cluster stores the objects of a Kubernetes API server. */
   isKubernetesStore?: true;
+  /** Set for kine, whose `version` is null because it reports only the etcd version that it emulates. */
+  server?: 'kine';
   problem: EndpointProblem | null;
   /** The error message, often from the server or the operating system. */
   error: string | null;

@@ -83,6 +83,8 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   snapshot?: SnapshotInfo | undefined;
   /** Set if the connection leads to ZooKeeper or Consul instead of etcd. */
   product?: StoreProduct | undefined;
+  /** Set once the server has been identified as kine, which serves part of etcd's API from a SQL database. */
+  server?: 'kine' | undefined;
   /** Set if reads of ZooKeeper or Consul had to leave out keys. */
   unreadable?: UnreadableKeys | undefined;
 }

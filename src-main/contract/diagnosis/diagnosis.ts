@@ -28,7 +28,7 @@ export const DIAGNOSIS_CALLS = {
     }),
     output: gives<ClusterOverview>(),
     effect: 'read',
-    needs: 'maintenance',
+    needs: 'live',
   },
   /** Returns the recent measurements of each member that exports metrics. */
   'diagnosis.series': {

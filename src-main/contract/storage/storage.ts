@@ -41,6 +41,7 @@ export const STORAGE_CALLS = {
     input: inCluster({ prefix: keyBytes }),
     output: gives<UsagePlan>(),
     effect: 'read',
+    needs: 'usage',
   },
   /** Ranks the entries below a prefix from the last scan, without reading the cluster. Returns null if there is none. */
   'storage.usage': {
@@ -106,6 +107,7 @@ export const STORAGE_STREAMS = {
     input: inCluster({ prefix: keyBytes }),
     output: gives<ScanProgress>(),
     effect: 'read',
+    needs: 'usage',
   },
   /** Measures only the current values below a prefix, page by page. Closing the stream cancels the scan. */
   'storage.space': {

@@ -76,6 +76,12 @@ async function examine(
 
 /** Throws unless the cluster is healthy or a finding explains why it is not. */
 function requireVerdict({ cluster, nodes, diagnosis }: ClusterOverview): void {
+  if (cluster.server === 'kine' && cluster.health === 'healthy') {
+    const message = `${cluster.name} is kine, which serves reads but reports nothing that doctor can examine`;
+    throw new CodedError<ContractErrorCode>('Unsupported', message, {
+      hint: "check its SQL database with that database's own tools",
+    });
+  }
   const problems = diagnosis.findings.filter(isProblem);
   const isExplained =
     cluster.health === 'unreachable'

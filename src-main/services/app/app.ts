@@ -138,6 +138,7 @@ export async function createApp(options: AppOptions): Promise<App> {
         open,
         (id) => clusters.find(id)?.description ?? null,
         (id) => protectedWithSameId(id, clusters.all(), options.protectedElsewhere),
+        (id) => clusters.identify(id),
       ),
       explain: (error, input) => {
         const { clusterId = '' } = (input ?? {}) as { clusterId?: string };

@@ -11,6 +11,7 @@ import { ClusterIdentity, type Survey } from '../../remote/cluster-identity.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { ELECTION_WAIT_MS } from '../../remote/election-wait.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
+import { KINE_CLUSTER_ID } from '../../remote/kine/kine.ts';
 import { EtcdStore } from '../../remote/stores/etcd.ts';
 import type { KeyStore } from '../../remote/stores/key-store.ts';
 import { surveyAddresses } from '../../remote/survey.ts';
@@ -107,7 +108,12 @@ export class Cluster implements Disposable {
       },
     });
     access.identity = this.#identity;
-    this.#traits = () => ({ ...traits(), ...this.#rejection(), ...this.#kubernetes() });
+    this.#traits = () => ({
+      ...traits(),
+      ...this.#server(),
+      ...this.#rejection(),
+      ...this.#kubernetes(),
+    });
     const onRevision = (revision: number) => this.monitor.noteRevision(revision);
     const options = { access, onRevision, electionWaitMs: ELECTION_WAIT_MS };
     this.etcd = this.#disposables.add(new EtcdConnection(endpoints, options));
@@ -289,6 +295,10 @@ export class Cluster implements Disposable {
     // The monitor reads the traits before the finder exists.
     const kubernetes = (this.kubernetes as StoreFinder | undefined)?.store;
     return kubernetes === undefined ? {} : { kubernetes };
+  }
+
+  #server(): Pick<ClusterTraits, 'server'> {
+    return this.#identity.clusterId === KINE_CLUSTER_ID ? { server: 'kine' } : {};
   }
 
   #rejection(): Pick<ClusterTraits, 'wrongCluster'> {

@@ -91,6 +91,17 @@ export class ClustersService {
     return this.#clusters.get(id);
   }
 
+  /**
+   * Contacts a remote server that may be kine, because its capabilities depend on the response. Returns undefined if
+   * there is nothing to wait for.
+   */
+  identify(id: string): Promise<void> | undefined {
+    const cluster = this.find(id);
+    if (cluster?.kind !== 'remote' || cluster instanceof StoreConnection) return undefined;
+    const { etcd, etcdId } = cluster;
+    return etcdId === undefined || etcd.isKine ? etcd.identify() : undefined;
+  }
+
   all(): Cluster[] {
     return this.#clusters.all();
   }

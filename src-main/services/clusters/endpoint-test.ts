@@ -18,6 +18,8 @@ import { testStore } from './store-connection.ts';
 
 const TIMEOUT_MS = 3_000;
 
+type EtcdTest = Omit<EndpointTest, 'endpoint' | 'error' | 'hint'>;
+
 /** Tests whether each endpoint is a working etcd, and reports the step that fails if it is not. */
 export async function testEndpoints(
   endpoints: readonly string[],
@@ -98,16 +100,13 @@ async function testEndpoint(text: string, access: Access, clock: Clock): Promise
   }
 }
 
-async function checkEtcd(
-  endpoint: Endpoint,
-  access: Access,
-  clock: Clock,
-): Promise<Pick<EndpointTest, 'ok' | 'version' | 'latencyMs' | 'problem' | 'isKubernetesStore'>> {
+async function checkEtcd(endpoint: Endpoint, access: Access, clock: Clock): Promise<EtcdTest> {
   const { url } = endpoint;
   const etcd = new EtcdConnection([url], { access });
   try {
     const version = await readVersion(etcd, url);
     await checkUser(etcd, url);
+    if (etcd.isKine) await checkKineLists(etcd);
     // The first calls included connection setup, so this call measures the round trip.
     const startedAtMs = clock.nowMs();
     const mayRead = await checkUser(etcd, url);
@@ -116,7 +115,10 @@ async function checkEtcd(
     const isCertificateUser = access.tokens === null && !mayRead;
     const problem = isOff ? 'authOff' : isCertificateUser ? 'certificateUser' : null;
     const isStore = await isKubernetesStore(etcd, access.tokens?.user ?? null, TIMEOUT_MS);
-    return { ok: true, version, latencyMs, problem, ...(isStore && { isKubernetesStore: true }) };
+    const result: EtcdTest = { ok: true, version, latencyMs, problem };
+    if (isStore) result.isKubernetesStore = true;
+    if (etcd.isKine) result.server = 'kine';
+    return result;
   } catch (error) {
     throw error instanceof EndpointFailure ? error : await diagnoseCall(endpoint, error, access);
   } finally {
@@ -128,6 +130,7 @@ async function checkEtcd(
 async function readVersion(etcd: EtcdConnection, url: string): Promise<string | null> {
   try {
     const { version } = await etcd.status(url, { timeoutMs: TIMEOUT_MS });
+    if (etcd.isKine) return null;
     if (!/^\d+\.\d+/.test(version))
       throw new EndpointFailure('notEtcd', clustersMessage('testNoVersion'));
     if (holdsFor('tellsTooLittle', [[version, version]])) {
@@ -138,6 +141,14 @@ async function readVersion(etcd: EtcdConnection, url: string): Promise<string | 
     if (error instanceof CodedError && error.code === 'PermissionDenied') return null;
     throw error;
   }
+}
+
+async function checkKineLists(etcd: EtcdConnection): Promise<void> {
+  const request = { key: Buffer.from([1]), rangeEnd: Buffer.from([2]), countOnly: true };
+  await etcd.range(request, { timeoutMs: TIMEOUT_MS }).catch((error: unknown) => {
+    if (!(error instanceof CodedError) || error.code !== 'Unsupported') throw error;
+    throw new EndpointFailure('version', error.message, error.hint);
+  });
 }
 
 /** Sends a read that needs a login if authentication is enabled. Returns whether the user has permission for it. */

@@ -23,6 +23,7 @@ import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
 import type { NewEvent } from './event-log.ts';
 import { type ExaminationPlan, examine } from './examination.ts';
+import { composeKineOverview } from './kine-overview.ts';
 import { MemberSampler, type SamplerOptions } from './member-sampler.ts';
 import type { MemberFacts } from './overview-model.ts';
 import { type Interest, PollSchedule } from './poll-schedule.ts';
@@ -82,7 +83,7 @@ export class ClusterMonitor implements Disposable {
       clock,
       wallClockMs,
       snapshot: () => snapshotOf(this.#sources, sampler.facts()),
-      isReady: () => this.#isSurveyed(),
+      isReady: () => this.#isSurveyed() && !sampler.isKine,
       isShown: () => (interest() === null ? null : interest() === 'full'),
       comparisonFile: options.comparisonFile,
       onChange,
@@ -126,7 +127,8 @@ export class ClusterMonitor implements Disposable {
       collector: this.#collector,
       clock: this.#clock,
       isSurveyed: () => this.#isSurveyed(),
-      isDisposed: () => this.#disposed,
+      // kine has nothing to examine beyond whether it responds.
+      isDisposed: () => this.#disposed || (this.#sampler.isKine && this.#isSurveyed()),
       observations: () => this.observations(),
     };
     try {
@@ -257,6 +259,7 @@ export class ClusterMonitor implements Disposable {
     assess: (snapshot: ClusterSnapshot) => Assessment,
   ): ClusterOverview {
     const { snapshot, startFailure } = this.#sources.traits();
+    if (this.#sampler.isKine) return composeKineOverview(this.#sources, members);
     if (snapshot === undefined) {
       return composeOverview(this.#sources, members, assess(snapshotOf(this.#sources, members)));
     }

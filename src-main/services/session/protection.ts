@@ -17,6 +17,7 @@ import { type Declared, type Effect, isWrite } from '../../contract/define.ts';
 import { STREAMS, type StreamName } from '../../contract/streams.ts';
 import type { Confirmed } from '../../contract/wire.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
+import { remoteMessage } from '../../messages/remote.ts';
 import { snapshotsMessage } from '../../messages/snapshots.ts';
 import { storesMessage } from '../../messages/stores.ts';
 import { failure } from '../shared/errors.ts';
@@ -98,19 +99,22 @@ export function protectClusters(
   handlers: Handlers,
   protectionOf: (clusterId: string) => Protection | null,
   protectedWithSameId: (clusterId: string) => Promise<ProtectedCluster[]>,
+  identify?: (clusterId: string) => Promise<void> | undefined,
 ): Handlers {
   const check = async (declared: Declared, input: unknown, confirmed: Confirmed): Promise<void> => {
-    const { effect, needs } = declared;
+    const { effect } = declared;
     const { clusterId } = input as { clusterId: string };
-    const cluster = protectionOf(clusterId);
+    let cluster = protectionOf(clusterId);
     // The handler reports an unknown cluster.
     if (cluster === null) return;
-    if (isWrite(effect)) checkProtection(cluster, effect, confirmed.confirm);
-    if (needs !== undefined && !can(cluster, needs)) {
-      throw cluster.product
-        ? etcdOnly(cluster.name, cluster.product)
-        : unsupported(cluster.name, needs);
+    // A call that fails anyway must not contact the server. kine, however, may have been replaced by etcd.
+    if (cluster.server !== 'kine') checkDeclaration(cluster, declared, confirmed);
+    if (isRefusedByKine(declared)) {
+      await identify?.(clusterId);
+      cluster = protectionOf(clusterId) ?? cluster;
+      if (cluster.server === 'kine') throw kineRefusal(cluster, effect);
     }
+    checkDeclaration(cluster, declared, confirmed);
     if (!isWrite(effect) || changesOnlyConnection(declared, cluster)) return;
     checkSameId(cluster, await protectedWithSameId(clusterId), effect, confirmed);
   };
@@ -152,6 +156,26 @@ export function etcdOnly(name: string, product: StoreProduct): Error {
   return failure('Unsupported', message, storesMessage('etcdOnlyHint'));
 }
 
+function checkDeclaration(cluster: Protection, declared: Declared, confirmed: Confirmed): void {
+  const { effect, needs } = declared;
+  if (isWrite(effect)) checkProtection(cluster, effect, confirmed.confirm);
+  if (needs === undefined || can(cluster, needs)) return;
+  throw cluster.product
+    ? etcdOnly(cluster.name, cluster.product)
+    : unsupported(cluster.name, needs);
+}
+
+function isRefusedByKine(declared: Declared): boolean {
+  const kine = { kind: 'remote', engine: null, server: 'kine' } as const;
+  if (isWrite(declared.effect)) return !changesOnlyConnection(declared, kine);
+  return declared.needs !== undefined && !can(kine, declared.needs);
+}
+
+function kineRefusal({ name }: Protection, effect: Effect): Error {
+  const key = isWrite(effect) ? 'kineReadOnly' : 'kineLacks';
+  return failure('Unsupported', remoteMessage(key, { name }), remoteMessage(`${key}Hint`));
+}
+
 function isChecked({ effect, needs }: Declared): boolean {
   return isWrite(effect) || needs !== undefined;
 }
@@ -174,7 +198,7 @@ function checkProtection(cluster: Protection, effect: Effect, confirm: string | 
   throw failure('Unconfirmed', clustersMessage(key, { name }));
 }
 
-function changesOnlyConnection(declared: Declared, cluster: Protection): boolean {
+function changesOnlyConnection(declared: Declared, cluster: ConnectionType): boolean {
   if (declared === CALLS['clusters.remove']) return !can(cluster, 'processes');
   return declared === CALLS['clusters.unguard'];
 }

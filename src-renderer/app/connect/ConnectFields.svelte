@@ -133,7 +133,7 @@ $effect.pre(() => {
       : null}
     testid="connect-name"
   />
-  {#if form.clusterId === null && fields.product === undefined}
+  {#if form.clusterId === null && fields.product === undefined && !form.isKine}
     <Select
       bind:value={form.changes}
       label={w('changes')}

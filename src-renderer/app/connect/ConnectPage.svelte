@@ -165,6 +165,8 @@ async function save(force = false): Promise<void> {
       <TryResult {form} />
       {#if form.isKubernetesStore}
         <p class="store sm" data-testid="connect-kubernetes-store"><b class="med">{offer('store')}</b> {offer('preselected')}</p>
+      {:else if form.isKine}
+        <p class="store sm" data-testid="connect-kine">{w('kine')}</p>
       {/if}
     </div>
   </div>

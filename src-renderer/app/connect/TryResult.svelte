@@ -93,6 +93,7 @@ function headline({ ok, problem }: EndpointTest): string {
               {:else if step === 'reach' && test.latencyMs !== null}{formatLatency(test.latencyMs)}
               {:else if step === 'handshake' && test.ok}
                 {#if product !== undefined}{test.version ?? ''}
+                {:else if test.server !== undefined}{test.server}
                 {:else}{test.version === null ? w('versionUntold') : w('version', { version: test.version })}{/if}
               {/if}
             </span>

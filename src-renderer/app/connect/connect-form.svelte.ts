@@ -64,7 +64,13 @@ export class ConnectForm {
   /** True if the test of a new connection found Kubernetes objects. */
   get isKubernetesStore(): boolean {
     const { passed, results } = this.test;
-    return this.clusterId === null && passed && results.some((one) => one.isKubernetesStore);
+    const isNewEtcd = this.clusterId === null && !this.isKine;
+    return isNewEtcd && passed && results.some((one) => one.isKubernetesStore);
+  }
+
+  /** True if the test found kine, which is always read-only. */
+  get isKine(): boolean {
+    return this.test.passed && this.test.results.some(({ server }) => server === 'kine');
   }
 
   /** The name used if the field is left empty. It is not taken by another cluster. */
@@ -144,7 +150,8 @@ export class ConnectForm {
         ? await client.call('clusters.addRemote', this.#input())
         : await client.call('profiles.edit', { clusterId: this.#savedId, ...this.#input() });
     this.#savedId = saved.id;
-    if (this.clusterId !== null || this.changes === 'free' || saved.product) return saved;
+    if (this.clusterId !== null || this.changes === 'free' || saved.product || this.isKine)
+      return saved;
     const cluster = { clusterId: saved.id };
     if (this.changes === 'guarded') return client.call('clusters.guard', cluster);
     return client.call('clusters.setReadOnly', { ...cluster, readOnly: true });

@@ -266,3 +266,29 @@ describe('a paste', () => {
     },
   );
 });
+
+describe('a unix socket', () => {
+  it.each([
+    ['unix:///run/kine.sock', ['unix:///run/kine.sock']],
+    ['unix:kine.sock, unix://b.sock', ['unix:kine.sock', 'unix://b.sock']],
+    ['etcdctl --endpoints "unix:///my files/kine.sock" get /a', ['unix:///my files/kine.sock']],
+    ['export ETCDCTL_ENDPOINTS=unixs://kine.sock', ['unixs://kine.sock']],
+    ['kube-apiserver --etcd-servers=unix://kine.sock', ['unix://kine.sock']],
+    ['Kine available at unix:///run/kine.sock today.', ['unix:///run/kine.sock']],
+    ['etcdctl --endpoints unix:///a.sock --cacert /ca.pem get /a', ['unixs:///a.sock']],
+    ['etcdctl --endpoints unix://$DIR/a.sock get /a', []],
+  ])('is pasted from %s', (pasted, endpoints) => {
+    const made = new ConnectForm(new FakeClient().client, () => []);
+    made.paste(pasted);
+    expect(made.fields.input().endpoints).toEqual(endpoints);
+  });
+
+  it('follows the transport, and gives the connection its name', () => {
+    const made = new ConnectForm(new FakeClient().client, () => []);
+    made.fields.setAddresses('unixs:///run/kine.sock unix:2379');
+    expect([made.fields.transport, made.suggestedName]).toEqual(['tls', 'kine']);
+    made.fields.setTransport('plain');
+    expect(made.fields.input().endpoints).toEqual(['unix:///run/kine.sock', 'unix:2379']);
+    expect(addressProblem('unix://')).toMatchObject({ key: 'errAddress' });
+  });
+});

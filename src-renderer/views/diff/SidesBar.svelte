@@ -33,7 +33,7 @@ const options = $derived(
     }
     return {
       value: cluster.id,
-      label: can(cluster, 'write') ? name : w('snapshotOption', { name }),
+      label: can(cluster, 'snapshot') ? w('snapshotOption', { name }) : name,
     };
   }),
 );

@@ -30,7 +30,7 @@ export function requestOf(
   cluster: ClusterSummary,
   clusters: readonly ClusterSummary[],
 ): DiffRequest {
-  const isFrozen = !can(cluster, 'write');
+  const isFrozen = !can(cluster, 'watch');
   const { from = cluster.id, key, rev = '' } = params;
   const wanted = can(cluster, 'history') ? params.mode : undefined;
   const mode = wanted ?? (isFrozen ? 'compare' : 'changes');

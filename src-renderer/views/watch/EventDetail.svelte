@@ -12,7 +12,7 @@ import { displayBytes, equalBytes, plainText } from '../../lib/bytes.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../lib/code/typescript.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatClockMs, formatInteger } from '../../lib/format.ts';
+import { formatBytes, formatClockMs, formatInteger, formatVersion } from '../../lib/format.ts';
 import type { LogEvent } from './event-log.ts';
 import { watchMessages } from './messages.ts';
 
@@ -54,7 +54,7 @@ const read = $derived({
     <div><dt>{w('modRev')}</dt><dd>{formatInteger(event.modRevision)}</dd></div>
     {#if isPut}
       <div><dt>{w('createRev')}</dt><dd>{formatInteger(event.createRevision)}</dd></div>
-      <div><dt>{w('version')}</dt><dd>{formatInteger(event.version)}</dd></div>
+      <div><dt>{w('version')}</dt><dd>{formatVersion(event.version)}</dd></div>
       <div><dt>{w('size')}</dt><dd>{size(event.value)}</dd></div>
     {/if}
     <div><dt>{w('received')}</dt><dd>{formatClockMs(event.receivedAtMs)}</dd></div>

@@ -105,6 +105,7 @@ export const PROGRAMS = {
   curl: { debian: 'curl', probe: { args: ['--version'], prints: /HTTP2/, needs: 'HTTP/2' } },
   etcd: { variable: 'ETCD_PATH', probe: oldEtcd('--version'), debian: 'etcd' },
   etcdctl: { sibling: 'etcd', probe: oldEtcd('version'), debian: 'etcd' },
+  gcc: { isFullOnly: true },
   go: { folders: ['/usr/local/go/bin'] },
   gofmt: { sibling: 'go' },
   h2load: { debian: 'nghttp' },

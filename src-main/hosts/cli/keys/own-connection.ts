@@ -94,7 +94,7 @@ async function savedProtections(
   if ((await readProfiles(dataDir)) === null) {
     const message = `cannot check the protections, because the saved connections in ${dataDir} are damaged`;
     throw new CodedError('DataDir', message, {
-      hint: 'repair or delete remotes.json in that folder',
+      hint: 'repair or delete remotes.json or sockets.json in that folder',
     });
   }
   return withDataFolder({ dataDir }, (client) => client.call('clusters.protected', {}));

@@ -14,7 +14,7 @@ import DiffBody from '../../../components/values/DiffBody.svelte';
 import { decoderOf } from '../../../components/values/decoder-client.svelte.ts';
 import RevealButton from '../../../components/values/RevealButton.svelte';
 import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatInteger } from '../../../lib/format.ts';
+import { formatInteger, formatVersion } from '../../../lib/format.ts';
 import { isTextField } from '../../../lib/keyboard.ts';
 import { undoAction } from '../../../lib/undo-edit.ts';
 import CopyAs from './CopyAs.svelte';
@@ -180,7 +180,7 @@ function onkey(event: KeyboardEvent): void {
               <div class="version" data-testid="history-row" data-kind={item.kind}>
                 <span role="gridcell">{formatInteger(item.revision)}</span>
                 <span role="gridcell" class="num dim">
-                  {item.kind === 'put' ? formatInteger(item.version.version) : ''}
+                  {item.kind === 'put' ? formatVersion(item.version.version) : ''}
                 </span>
                 <span role="gridcell" class="ell" class:t-danger={item.kind === 'delete'}>
                   {change(item)}{#if item.revision === modRevision}<span class="faint">&nbsp;· {w('current')}</span>{/if}

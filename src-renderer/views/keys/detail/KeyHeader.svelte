@@ -12,7 +12,7 @@ import ManifestsButton from '../../../components/ManifestsButton.svelte';
 import { plainText } from '../../../lib/bytes.ts';
 import { deleteIf } from '../../../lib/code/actions.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatInteger, formatTtl } from '../../../lib/format.ts';
+import { formatBytes, formatInteger, formatTtl, formatVersion } from '../../../lib/format.ts';
 import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
 import { keysStoreMessages } from '../store-messages.ts';
@@ -82,13 +82,14 @@ const GRACE_MS = 700;
 
 const slash = $derived(text.lastIndexOf('/', text.length - 2) + 1);
 const lease = $derived(detail?.lease ?? null);
+const hasLeases = $derived(app.cluster === null || can(app.cluster, 'leases'));
 let clock = $state.raw<LeaseClock | null>(null);
 const left = $derived(clock?.secondsLeft(app.nowMs) ?? null);
 const isOver = $derived(clock !== null && (clock.hasEnded || left === 0));
 
 // Poll the lease while its key is shown, because any client can renew it.
 $effect(() => {
-  if (lease === null || isPast) {
+  if (lease === null || isPast || !hasLeases) {
     clock = null;
     return;
   }
@@ -205,7 +206,7 @@ const leaseText = $derived.by(() => {
     </div>
     <div>
       <dt>{viewMessages('version')}</dt>
-      <dd data-testid="key-version">{formatInteger(detail.version)}</dd>
+      <dd data-testid="key-version">{formatVersion(detail.version)}</dd>
     </div>
     <div>
       <dt>{viewMessages('size')}</dt>
@@ -216,6 +217,9 @@ const leaseText = $derived.by(() => {
       <dd>
         {#if lease === null}
           <span class="faint">{viewMessages('noLease')}</span>
+        {:else if !hasLeases}
+          <!-- kine stores the TTL in seconds in place of a lease ID. -->
+          <span data-testid="key-ttl">TTL {formatTtl(Number.parseInt(lease, 16), app.i18n.language)}</span>
         {:else}
           <button
             type="button"

@@ -293,7 +293,7 @@ function choose(next: ViewKind | 'auto'): void {
           {
             value: 'history' as const,
             label: w('tabHistory'),
-            ...(detail === null ? {} : { count: String(detail.version) }),
+            ...(detail?.version ? { count: String(detail.version) } : {}),
           },
         ].filter(({ value }) => hasHistory || value === 'value')}
         end={viewer}

@@ -7,7 +7,7 @@ import Icon from '../../../components/Icon.svelte';
 import TruncatedKey from '../../../components/TruncatedKey.svelte';
 import PreviewText from '../../../components/values/PreviewText.svelte';
 import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatInteger } from '../../../lib/format.ts';
+import { formatBytes, formatInteger, formatVersion } from '../../../lib/format.ts';
 import { keysMessages } from '../messages.ts';
 import { excerptOf } from '../search/query.ts';
 import type { Columns } from './list-mode.svelte.ts';
@@ -82,7 +82,7 @@ const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
     <span role="gridcell" class="num">{valueBytes === undefined ? '' : formatBytes(valueBytes)}</span>
   {/if}
   {#if columns.modRevision}<span role="gridcell" class="num">{formatInteger(item.modRevision)}</span>{/if}
-  {#if columns.version}<span role="gridcell" class="num faint">{formatInteger(item.version)}</span>{/if}
+  {#if columns.version}<span role="gridcell" class="num faint">{formatVersion(item.version)}</span>{/if}
 </div>
 
 <style>

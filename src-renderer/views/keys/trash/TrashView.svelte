@@ -21,7 +21,7 @@ import { useAccess } from '../../../lib/access.svelte.ts';
 import { displayBytes, displayShort, typedBytes } from '../../../lib/bytes.ts';
 import { putIf } from '../../../lib/code/actions.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatInteger } from '../../../lib/format.ts';
+import { formatBytes, formatInteger, formatVersion } from '../../../lib/format.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
 import { undoAction } from '../../../lib/undo-edit.ts';
 import CopyAs from '../detail/CopyAs.svelte';
@@ -205,7 +205,7 @@ async function restore(): Promise<void> {
       {:else if last.kind === 'ready'}
         {@const { detail } = last}
         <dl>
-          <div><dt>{w('version')}</dt><dd>{formatInteger(detail.version)}</dd></div>
+          <div><dt>{w('version')}</dt><dd>{formatVersion(detail.version)}</dd></div>
           <div><dt>{w('size')}</dt><dd>{formatBytes(detail.valueBytes)}</dd></div>
           {#if detail.lease !== null}<div><dt>{w('lease')}</dt><dd class="mono">{detail.lease}</dd></div>{/if}
         </dl>

@@ -1,4 +1,5 @@
 /** Connects to a server on a unix socket: directly, with TLS and through a real sshd. */
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -120,12 +121,25 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
     beforeAll(async () => {
       sshd = await startSshd();
       const config = join(sshd.dir, 'ssh_config');
-      appendFileSync(config, 'Host *\n  StrictHostKeyChecking accept-new\n');
+      const shared = `Host slow\n  ControlPath ${join(sshd.dir, 'master')}\n`;
+      appendFileSync(config, `${shared}Host *\n  StrictHostKeyChecking accept-new\n`);
       // sshd may run as another user.
       chmodSync(dir, 0o755);
       chmodSync(join(dir, 'plain:0'), 0o666);
     });
     afterAll(() => sshd.close());
+
+    it("uses the user's own session, where a login would need a passphrase", async () => {
+      vi.stubEnv('PATH', sshd.path);
+      const ssh = (...args: string[]) =>
+        execFileSync('ssh', [...args, 'slow'], { stdio: 'ignore' });
+      ssh('-fNM', '-o', 'BatchMode=yes', '-i', join(sshd.dir, 'plain'));
+      try {
+        expect(await test({ endpoints: [url], via: via('slow') })).toMatchObject({ ok: true });
+      } finally {
+        ssh('-O', 'exit');
+      }
+    });
 
     it('reads and writes keys, and names a socket that it cannot reach', async () => {
       vi.stubEnv('PATH', sshd.path);

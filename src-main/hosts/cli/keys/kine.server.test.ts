@@ -168,7 +168,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     try {
       const to = ['--to-endpoints', member.address];
       expect((await keys('diff', ...to)).code).toBe(1);
-      await lines('copy', '--prefix', '', ...to);
+      await lines('copy', '--all', ...to);
       expect(allByEtcdctl(member.address)).toEqual(expected);
       await lines('diff', ...to);
       const mixed = await run(`${kine.url},${member.address}`, 'keys', 'list');
@@ -241,6 +241,22 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     const second = await client.call('keys.list', { ...page, after: first.next ?? undefined });
     const names = [...first.rows, ...second.rows].map(({ key }) => text(key));
     expect([names, second.next]).toEqual([['compact_rev_key', 'compact_rev_key_apiserver'], null]);
+  });
+
+  it('reads the history that a compaction has left', async () => {
+    execFileSync(programPath('etcdctl'), [
+      '--endpoints',
+      kine.url,
+      '--command-timeout=60s',
+      'compact',
+      '3000',
+    ]);
+    expect(await client.call('keys.bounds', { clusterId })).toMatchObject({ compactedAt: 3_000 });
+    expect(await lines('list', '--deleted')).toEqual([expect.stringContaining('plain')]);
+    expect((await keys('list', '--rev', '2000')).stderr).toContain('compacted');
+    const inventory = client.open('kubernetesStore.inventory', { clusterId, store: '/registry/' });
+    await until('the inventory ends', () => inventory.ends.length > 0 || undefined);
+    expect(inventory.ends).toEqual([undefined]);
   });
 
   it('is unreachable once it has stopped, and still known as kine after a restart of the app', async () => {

@@ -55,7 +55,7 @@ const FOLDERS = [
   ],
   [
     'src-main/services/',
-    main('services/', 'supervisor/', 'remote/', 'contract/', 'base/', 'proto/'),
+    main('services/', 'supervisor/', 'remote/', 'certificates/', 'contract/', 'base/', 'proto/'),
     ['node:*', 'zod', 'yaml', 'fflate', 'js-yaml', 'csv-parse', '@msgpack/msgpack'],
   ],
   [

@@ -1,6 +1,7 @@
 /** All streams. A stream is declared like a call, and sends items until either side closes it. */
 import type { z } from 'zod';
 import { APP_STREAMS } from './app/app.ts';
+import { CLIENT_ACCESS_STREAMS } from './clusters/client-access.ts';
 import { CLUSTER_STREAMS } from './clusters/clusters.ts';
 import { KUBERNETES_STREAMS } from './clusters/kubernetes.ts';
 import { SECRET_STREAMS } from './clusters/secrets.ts';
@@ -27,6 +28,7 @@ import { WATCH_STREAMS } from './watch/watch.ts';
 export const STREAMS = {
   ...APP_STREAMS,
   ...CLUSTER_STREAMS,
+  ...CLIENT_ACCESS_STREAMS,
   ...SECRET_STREAMS,
   ...SNAPSHOT_STREAMS,
   ...SSH_STREAMS,

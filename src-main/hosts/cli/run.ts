@@ -1,99 +1,28 @@
 /** Implements `raftdeck run`. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { constants } from 'node:os';
-import { isatty } from 'node:tty';
-import { CodedError, systemErrorCode } from '../../base/errors.ts';
-import { processStat } from '../../base/fs/process-stat.ts';
 import type { ClusterOptions } from '../testing/api.d.ts';
 import { TemporaryCluster } from '../testing/cluster.ts';
-import { type Output, printError } from './output.ts';
+import { withChildCommand } from './child-command.ts';
+import type { Output } from './output.ts';
 import { CONTROL_VARIABLE, serveControl } from './run-control.ts';
 
-/** The codes of env(1) and timeout(1), which a command's own failure can be distinguished from. */
-const EXIT_NO_CLUSTER = 125;
-const EXIT_NOT_EXECUTABLE = 126;
-const EXIT_NOT_FOUND = 127;
-const EXIT_SIGNAL_BASE = 128;
-
-const FORWARDED: NodeJS.Signals[] =
-  process.platform === 'win32'
-    ? ['SIGINT', 'SIGTERM']
-    : ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'];
-/** A terminal sends these to the command as well. A second Ctrl-C makes many programs skip their cleanup. */
-const FROM_KEYBOARD: NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];
-/** If one of these ends the command, it ends this process too, so that a calling script stops. None dumps core. */
-const RAISED: NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'];
-
-type Exit = number | NodeJS.Signals;
-
-export async function runCommand(
+export function runCommand(
   command: string,
   args: string[],
   options: ClusterOptions,
   output: Output,
 ): Promise<number> {
-  const starting = new AbortController();
-  let child: ChildProcess | undefined;
-  const forward = (signal: NodeJS.Signals) => {
-    if (child === undefined) starting.abort(signal);
-    else if (!FROM_KEYBOARD.includes(signal) || !isInForeground()) child.kill(signal);
-  };
-  for (const signal of FORWARDED) process.on(signal, forward);
-  let exit: Exit;
-  try {
-    const start = await spawner();
-    const cluster = await TemporaryCluster.start(options, starting.signal);
+  return withChildCommand([command, ...args], output, async (child) => {
+    const cluster = await TemporaryCluster.start(options, child.starting);
     try {
       const control = await serveControl(cluster);
       // This process may be killed before it can report the command's pid.
       await cluster.guard(`${CONTROL_VARIABLE}=${control}`);
-      const env = {
-        ...process.env,
-        ...cluster.env,
-        [CONTROL_VARIABLE]: control,
-      };
-      starting.signal.throwIfAborted();
-      child = start(command, args, { stdio: 'inherit', env });
-      void cluster.guard(child.pid ?? null);
-      exit = await exitOf(child, command, output);
+      const env = { ...process.env, ...cluster.env, [CONTROL_VARIABLE]: control };
+      return await child.run(env, (pid) => void cluster.guard(pid));
     } finally {
       // Not awaited, because a node may hang. The node reads it before it sees the channel close.
       void cluster.guard(null);
       await cluster.stop();
     }
-  } catch (error) {
-    if (!starting.signal.aborted) printError(output, error);
-    exit = starting.signal.reason ?? EXIT_NO_CLUSTER;
-  }
-  for (const signal of FORWARDED) process.off(signal, forward);
-  if (typeof exit === 'number') return exit;
-  if (RAISED.includes(exit)) process.kill(process.pid, exit);
-  return EXIT_SIGNAL_BASE + constants.signals[exit];
-}
-
-/** On Windows, commands such as npm are batch files, whose arguments must be escaped for cmd.exe. */
-async function spawner(): Promise<typeof spawn> {
-  return process.platform === 'win32'
-    ? ((await import('cross-spawn')).spawn as typeof spawn)
-    : spawn;
-}
-
-function exitOf(child: ChildProcess, command: string, output: Output): Promise<Exit> {
-  return new Promise((resolve) => {
-    child.once('exit', (code, signal) => resolve(signal ?? code ?? 0));
-    child.on('error', (error) => {
-      if (child.pid !== undefined) return;
-      const isMissing = systemErrorCode(error) === 'ENOENT';
-      const cause = isMissing ? 'command not found' : (systemErrorCode(error) ?? error.message);
-      const hint = isMissing
-        ? "check its name and PATH; for pipes, variables or several commands, use: -- sh -c '…'"
-        : 'check that it is an executable file';
-      printError(output, new CodedError('Spawn', `cannot run ${command}: ${cause}`, { hint }));
-      resolve(isMissing ? EXIT_NOT_FOUND : EXIT_NOT_EXECUTABLE);
-    });
   });
-}
-
-function isInForeground(): boolean {
-  return processStat(process.pid)?.isForeground ?? [0, 1, 2].some(isatty);
 }

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
 import type { ConnectionType } from '../../contract/clusters/capabilities.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
-import type { ClusterKind, ClusterTraits } from '../../contract/clusters/summary.ts';
+import type { ClusterKind, ClusterTraits, Reach } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { ROOT } from '../../contract/users/rights.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
@@ -244,6 +244,13 @@ export class Cluster implements Disposable {
   /** The user that the client certificate names. Throws if the certificate cannot be read. */
   get certificateUser(): string | null {
     return this.#access.tls().commonName ?? null;
+  }
+
+  /** Returns what another program needs to use this connection. */
+  lender(): { endpoints: readonly string[]; access: Access } & Omit<Reach, 'endpoints'> {
+    const { tls, via } = this.description;
+    const endpoints = this.supervisor === null ? this.#endpoints : runningNodes(this.supervisor);
+    return { endpoints, access: this.#access, tls, via };
   }
 
   async keyStore(): Promise<KeyStore> {

@@ -105,6 +105,13 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
         mode: 'latest',
         open: (_, sink) => clusters.follow((list) => sink.push(list)),
       },
+      'clusters.clientAccess': {
+        mode: 'queue',
+        async open({ clusterId }, sink) {
+          const { openClientAccess } = await import('./client-access.ts');
+          return openClientAccess(clusters.get(clusterId).lender(), sink);
+        },
+      },
       'secrets.follow': {
         mode: 'latest',
         open: ({ passive }, sink) => clusters.secrets.follow((state) => sink.push(state), passive),

@@ -1,0 +1,82 @@
+/** Implements `raftdeck exec`. */
+import { readFile, rm } from 'node:fs/promises';
+import { CodedError } from '../../base/errors.ts';
+import type { ClientAccess } from '../../contract/clusters/client-access.ts';
+import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import type { ContractErrorCode } from '../../contract/errors.ts';
+import { withChildCommand } from './child-command.ts';
+import { shellQuote } from './environment.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
+import type { Output } from './output.ts';
+
+/** The variables that select a server or an identity. Inherited ones could be meant for another cluster. */
+const REPLACED =
+  /^ETCDCTL_(ENDPOINTS?|DISCOVERY_SRV(_NAME)?|CACERT|CERT|KEY|INSECURE_\w+|USER|PASSWORD|AUTH_JWT_TOKEN)$/;
+
+export function execCommand(
+  command: [string, ...string[]],
+  flags: ClusterFlags,
+  output: Output,
+): Promise<number> {
+  return withChildCommand(command, output, (child) => {
+    const onSaved = (cluster: ClusterSummary) => requireConfirmation(cluster, flags.confirm);
+    const connection = { ...flags, onSaved, isLong: true, runsUntilStopped: true };
+    return withCluster(connection, output, async (target) => {
+      child.starting.addEventListener('abort', () => target.client.close());
+      child.starting.throwIfAborted();
+      return child.run(await environmentOf(await borrow(target, output)));
+    });
+  });
+}
+
+/** Another program's requests cannot be checked, so any protection needs the cluster's name. */
+function requireConfirmation(cluster: ClusterSummary, confirm: string | undefined): void {
+  const { name, readOnly, guarded, sharesProtectedId, isDistinct } = cluster;
+  if (confirm === name || !(readOnly || guarded || (sharesProtectedId && !isDistinct))) return;
+  throw new CodedError<ContractErrorCode>(
+    'Unconfirmed',
+    `${name} is protected, and Raftdeck cannot prevent another program from changing it`,
+    { hint: `to run the program anyway, add --confirm ${shellQuote(name)}` },
+  );
+}
+
+/** The settings stay valid until the client is closed. */
+function borrow({ client, clusterId }: Target, output: Output): Promise<ClientAccess> {
+  // A client reconnects many times.
+  const reported = new Set<string>();
+  return new Promise((resolve, reject) => {
+    const following = client.follow('clusters.clientAccess', { clusterId }, (item) => {
+      if (item.kind === 'opened') resolve(item.access);
+      else if (!reported.has(item.endpoint)) {
+        reported.add(item.endpoint);
+        output.err(`raftdeck: cannot reach ${item.endpoint}: ${item.error}\n`);
+      }
+      return false;
+    });
+    following.catch(reject);
+  });
+}
+
+async function environmentOf(access: ClientAccess): Promise<NodeJS.ProcessEnv> {
+  const { endpoints, ca, cert, key, skipVerify, user } = access;
+  const inherited = Object.entries(process.env).filter(([name]) => !REPLACED.test(name));
+  const password = user && (await readFile(user.passwordFile, 'utf8'));
+  if (user !== undefined) await rm(user.passwordFile);
+  if (password === '') {
+    const message = `the password of ${user?.name} is not known`;
+    const hint = 'set ETCDCTL_USER and ETCDCTL_PASSWORD, or log in to this cluster in the app';
+    throw new CodedError<ContractErrorCode>('Unauthenticated', message, { hint });
+  }
+  // A child process does not receive the variables that are undefined.
+  return {
+    ...Object.fromEntries(inherited),
+    ETCDCTL_ENDPOINTS: endpoints.join(),
+    ETCD_ENDPOINTS: endpoints.join(),
+    ETCDCTL_CACERT: ca,
+    ETCDCTL_CERT: cert,
+    ETCDCTL_KEY: key,
+    ETCDCTL_INSECURE_SKIP_TLS_VERIFY: skipVerify ? 'true' : undefined,
+    ETCDCTL_USER: user?.name,
+    ETCDCTL_PASSWORD: password,
+  };
+}

@@ -1,0 +1,96 @@
+/** Lends a connection to another program: its own addresses and files if that program can use them, or else relays. */
+import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Disposable } from '../../base/disposable.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { cleanUpSync } from '../../base/fs/clean-up.ts';
+import { makeCertificate } from '../../certificates/certificate.ts';
+import type { ClientAccess, ClientAccessItem } from '../../contract/clusters/client-access.ts';
+import type { PemView, TlsFacts } from '../../contract/clusters/summary.ts';
+import { parseEndpoint } from '../../remote/endpoint.ts';
+import { Relay, type RelayIdentity } from '../../remote/relay.ts';
+import type { StreamSink } from '../session/stream.ts';
+import { makeScratchFolder } from '../shared/scratch-folder.ts';
+import type { Cluster } from './cluster.ts';
+
+/** The certificates of a relay are useless once it has closed, so they only have to outlast the program. */
+const RELAY_CERTIFICATE_DAYS = 365;
+
+/** Throws FailedPrecondition if the certificates cannot be used, and the errors of a Kubernetes tunnel. */
+export async function openClientAccess(
+  lender: ReturnType<Cluster['lender']>,
+  sink: StreamSink<ClientAccessItem>,
+): Promise<Disposable> {
+  const { endpoints, access, tls, via } = lender;
+  await access.prepare();
+  const usesTls = endpoints.some((url) => parseEndpoint(url).secure);
+  // Loading the certificates reports their problems now, instead of as a failed handshake.
+  if (usesTls) access.tls();
+  const login = access.tokens?.credentials();
+  const folder = await makeScratchFolder();
+  const save = async (name: string, text: string): Promise<string> => {
+    await writeFile(join(folder, name), text, { mode: 0o600 });
+    return join(folder, name);
+  };
+  const relays: Relay[] = [];
+  const dispose = (): void => {
+    for (const relay of relays) relay.dispose();
+    cleanUpSync(folder);
+  };
+  try {
+    let lent = via === undefined ? directAccess(endpoints, usesTls ? tls : undefined) : null;
+    if (lent === null) {
+      const identity = makeIdentity();
+      for (const endpoint of endpoints) {
+        const onError = (error: unknown) =>
+          sink.push({ kind: 'failed', endpoint, error: errorMessage(error) });
+        relays.push(new Relay(parseEndpoint(endpoint), access, identity, onError));
+      }
+      lent = { endpoints: await Promise.all(relays.map((relay) => relay.listen())) };
+      for (const part of usesTls ? (['ca', 'cert', 'key'] as const) : []) {
+        lent[part] = await save(`${part}.pem`, identity[part]);
+      }
+    }
+    if (login !== undefined) {
+      lent.user = { name: login.name, passwordFile: await save('password', login.password) };
+    }
+    sink.push({ kind: 'opened', access: lent });
+    return { dispose };
+  } catch (error) {
+    dispose();
+    throw error;
+  }
+}
+
+/** Returns null if etcdctl could not use the TLS settings: it needs unencrypted PEM files, and has no server name. */
+function directAccess(
+  endpoints: readonly string[],
+  tls: TlsFacts | undefined,
+): ClientAccess | null {
+  if (tls === undefined) return { endpoints: [...endpoints] };
+  const [ca, cert, key] = [tls.ca, tls.cert, tls.key ?? tls.cert].map(plainPemPath);
+  if (ca === null || cert === null || key === null || tls.serverName !== null) return null;
+  return { endpoints: [...endpoints], ca, cert, key, skipVerify: tls.skipVerify };
+}
+
+/** Returns undefined for a part that is not set, and null for one that is not an unencrypted PEM file. */
+function plainPemPath(part: PemView | null): string | null | undefined {
+  if (part === null) return undefined;
+  if (part.kind !== 'file') return null;
+  const text = readFileSync(part.path, 'latin1');
+  return /^-----BEGIN /m.test(text) && !text.includes('ENCRYPTED') ? part.path : null;
+}
+
+/** The relay and its client share one certificate. */
+function makeIdentity(): RelayIdentity {
+  const days = RELAY_CERTIFICATE_DAYS;
+  const issuer = makeCertificate({ commonName: 'Raftdeck relay CA', days, isAuthority: true });
+  const leaf = makeCertificate({
+    commonName: 'Raftdeck relay',
+    hosts: ['127.0.0.1'],
+    days,
+    issuer,
+  });
+  return { ca: issuer.certPem, cert: leaf.certPem, key: leaf.keyPem };
+}

@@ -16,6 +16,7 @@ import { ClusterRegistry } from '../../supervisor/registry.ts';
 import { ClusterAppearances } from '../clusters/cluster-appearances.ts';
 import { ClustersService } from '../clusters/clusters.ts';
 import { protectedWithSameId } from '../clusters/protected-clusters.ts';
+import { passphraseFromFile } from '../clusters/secrets/passphrase-file.ts';
 import type { SecretsOptions } from '../clusters/secrets/profile-secrets.ts';
 import { sweepLeftovers } from '../keys/bulk/leftovers.ts';
 import { NotesExperiments } from '../notes/experiments/service.ts';
@@ -174,14 +175,6 @@ export async function createApp(options: AppOptions): Promise<App> {
     await registry.close();
     throw error;
   }
-}
-
-/** Reads the passphrase for unattended use. It comes from a file because other users may see environment variables. */
-async function passphraseFromFile({
-  RAFTDECK_PASSPHRASE_FILE: file,
-}: NodeJS.ProcessEnv): Promise<{ passphrase?: string }> {
-  if (!file) return {};
-  return { passphrase: (await readFile(file, 'utf8')).replace(/\r?\n$/, '') };
 }
 
 async function openRegistry(

@@ -1,0 +1,107 @@
+/** Implements the `raftdeck connections` commands that change no settings. */
+import { resolve } from 'node:path';
+import { CodedError } from '../../../base/errors.ts';
+import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
+import { shellQuote } from '../environment.ts';
+import { jsonLine } from '../keys/read.ts';
+import { withNewFile } from '../new-file.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
+import { table } from '../table.ts';
+import { accessOf, describe, findSaved, testAccess, withProfile } from './saved.ts';
+import { readTextFile } from './text-file.ts';
+
+export interface CommonFlags extends DataFolderOptions {
+  json?: true;
+}
+
+export async function list(flags: CommonFlags, output: Output): Promise<number> {
+  const all = await withDataFolder(flags, async (client) => {
+    const remote = (await client.call('clusters.list', {})).filter(({ kind }) => kind === 'remote');
+    return Promise.all(remote.map((cluster) => withProfile(client, cluster)));
+  });
+  if (all.length > 0) output.out(describe(all, flags.json === true));
+  else output.err('No connections. To save one: raftdeck connections add NAME --endpoints LIST\n');
+  return EXIT_OK;
+}
+
+export async function test(name: string, flags: CommonFlags, output: Output): Promise<number> {
+  const tests = await withDataFolder({ ...flags, isLong: true }, async (client) => {
+    const { cluster, profile } = await findSaved(client, name);
+    const { id: clusterId, etcdClusterId } = cluster;
+    const access = { ...accessOf(profile), clusterId, etcdClusterId };
+    if (access.user !== undefined && !profile.hasPassword) {
+      access.user.password = process.env.ETCDCTL_PASSWORD || undefined;
+      if (access.user.password === undefined) {
+        const hint = 'set ETCDCTL_PASSWORD, or RAFTDECK_PASSPHRASE_FILE if a passphrase locks it';
+        throw new CodedError('Unauthenticated', `the password of ${profile.user} is not known`, {
+          hint,
+        });
+      }
+    }
+    return testAccess(client, access, output);
+  });
+  const rows = tests.map(({ endpoint, ok, version, latencyMs, error }) => [
+    endpoint,
+    ok ? 'ok' : 'failed',
+    version ?? '-',
+    latencyMs === null ? '-' : `${Math.round(latencyMs)} ms`,
+    error ?? '',
+  ]);
+  const head = ['ENDPOINT', 'RESULT', 'VERSION', 'TIME', ''];
+  output.out(flags.json ? tests.map(jsonLine).join('') : table([head, ...rows]));
+  for (const hint of new Set(tests.map((one) => one.hint))) if (hint) output.err(`hint: ${hint}\n`);
+  return tests.every(({ ok }) => ok) ? EXIT_OK : EXIT_FAILURE;
+}
+
+export interface RemoveFlags extends CommonFlags {
+  yes?: true;
+}
+
+export function remove(wanted: string, flags: RemoveFlags, output: Output): Promise<number> {
+  return withDataFolder(flags, async (client) => {
+    const { id, name, readOnly } = (await findSaved(client, wanted)).cluster;
+    if (readOnly) {
+      const hint = `first run: raftdeck connections edit ${shellQuote(wanted)} --no-read-only`;
+      throw new CodedError('ReadOnly', `${name} is marked read-only`, { hint });
+    }
+    if (!flags.yes) {
+      const message = `the connection ${name} would be removed, with its secrets and undo data`;
+      throw new UsageError(message, 'add --yes to confirm');
+    }
+    await client.call('clusters.remove', { clusterId: id, deleteData: false });
+    output.out(flags.json ? jsonLine({ removed: id }) : `Removed the connection ${name}\n`);
+    return EXIT_OK;
+  });
+}
+
+export interface ExportFlags extends CommonFlags {
+  output?: string;
+}
+
+export async function exportAll(flags: ExportFlags, output: Output): Promise<number> {
+  const { text, count } = await withDataFolder(flags, (client) =>
+    client.call('profiles.export', {}),
+  );
+  if (flags.output === undefined || flags.output === '-') {
+    await output.write(text);
+    return EXIT_OK;
+  }
+  const file = resolve(flags.output);
+  await withNewFile(file, (handle) => handle.writeFile(text));
+  output.out(flags.json ? jsonLine({ file, count }) : `Connections written to ${file}: ${count}\n`);
+  return EXIT_OK;
+}
+
+export async function importAll(file = '-', flags: CommonFlags, output: Output): Promise<number> {
+  const text = await readTextFile(file);
+  const result = await withDataFolder(flags, (client) => client.call('profiles.import', { text }));
+  output.out(
+    flags.json ? jsonLine(result) : result.names.map((name) => `Added ${name}\n`).join(''),
+  );
+  for (const name of result.incomplete) {
+    const command = `raftdeck connections edit ${shellQuote(name)}`;
+    output.err(`Warning: ${name} needs its password or certificates again. Use ${command}.\n`);
+  }
+  output.err('Protections are not exported. Set --read-only and --require-confirmation again.\n');
+  return EXIT_OK;
+}

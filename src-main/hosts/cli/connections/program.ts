@@ -1,0 +1,142 @@
+/** Defines the subcommands and flags of `raftdeck connections`. */
+import { type Command, Option } from 'commander';
+import {
+  addCredentials,
+  addresses,
+  CONFIRM_HELP,
+  DATA_DIR_HELP,
+  folder,
+  integer,
+  nonEmpty,
+} from '../options.ts';
+import type { Output } from '../output.ts';
+import type { CommonFlags, ExportFlags, RemoveFlags } from './commands.ts';
+import type { SaveFlags } from './save.ts';
+
+const HELP = `
+A password comes from --password-file, ETCDCTL_PASSWORD or a prompt, and the passphrase of a key from
+RAFTDECK_KEY_PASSPHRASE. Without the desktop app, they are saved only if RAFTDECK_PASSPHRASE_FILE
+names a file with the passphrase that encrypts them.
+
+Examples:
+  raftdeck connections add prod --endpoints https://10.0.0.1:2379 --cacert ca.crt --user root
+  raftdeck connections add far --endpoints 127.0.0.1:2379 --ssh admin@etcd-1 --read-only
+  raftdeck connections add apisix --kube-context staging --namespace apisix
+  raftdeck connections edit far --no-read-only
+  raftdeck connections export -o connections.json`;
+
+const CLUSTER_HELP = 'id or name of a saved connection';
+
+type Report = (exitCode: number) => void;
+
+export function addConnections(
+  program: Command,
+  output: Output,
+  report: Report,
+  listsByDefault: boolean,
+): void {
+  const connections = program
+    .command('connections')
+    .description('save, change, test and remove connections to remote clusters')
+    .addHelpText('after', HELP);
+  const load = () => import('./commands.ts');
+  common(connections.command('list', { isDefault: listsByDefault }))
+    .description('list the saved connections, without contacting them (default)')
+    .action(async (flags: CommonFlags) => report(await (await load()).list(flags, output)));
+  addEditors(connections, output, report);
+  common(connections.command('test'))
+    .description('test each address of a connection; exit with 1 if one fails')
+    .argument('<cluster>', CLUSTER_HELP)
+    .action(async (name: string, flags: CommonFlags) => {
+      report(await (await load()).test(name, flags, output));
+    });
+  common(connections.command('remove'))
+    .description('remove a connection with its secrets and undo data; the cluster is not changed')
+    .argument('<cluster>', CLUSTER_HELP)
+    .option('--yes', 'confirm; without it, only show what would be removed')
+    .option('--confirm <name>', CONFIRM_HELP)
+    .action(async (name: string, flags: RemoveFlags) => {
+      report(await (await load()).remove(name, flags, output));
+    });
+  common(connections.command('export'))
+    .description('export all connections, without secrets')
+    .option('-o, --output <file>', 'a new file (default: standard output)', nonEmpty)
+    .action(async (flags: ExportFlags) => report(await (await load()).exportAll(flags, output)));
+  common(connections.command('import'))
+    .description('add the connections in an exported file')
+    .argument('[file]', 'the file (default: standard input)', nonEmpty)
+    .action(async (file: string | undefined, flags: CommonFlags) => {
+      report(await (await load()).importAll(file, flags, output));
+    });
+}
+
+function addEditors(connections: Command, output: Output, report: Report): void {
+  const load = () => import('./save.ts');
+  settings(connections.command('add'))
+    .description('test a connection and save it')
+    .argument('<name>', 'name of the connection', nonEmpty)
+    .action(async (name: string, flags: SaveFlags) => {
+      report(await (await load()).add(name, flags, output));
+    });
+  settings(connections.command('edit'))
+    .description('change the given settings of a connection, and keep the others')
+    .argument('<cluster>', CLUSTER_HELP)
+    .option('--name <name>', 'rename the connection', nonEmpty)
+    .option('--no-read-only', 'allow changes again')
+    .option('--no-require-confirmation', 'stop requiring the name; needs --confirm')
+    .option('--no-insecure-skip-tls-verify', "verify the server's certificate again")
+    .addOption(
+      new Option('--unset <settings...>', 'remove these settings').choices([
+        'user',
+        'tls',
+        'route',
+        'metrics',
+        'timeouts',
+      ]),
+    )
+    .option('--confirm <name>', CONFIRM_HELP)
+    .action(async (name: string, flags: SaveFlags) => {
+      report(await (await load()).edit(name, flags, output));
+    });
+}
+
+function settings(command: Command): Command {
+  const route = (flags: string, help: string, ...others: string[]) =>
+    new Option(flags, help).argParser(nonEmpty).conflicts(others);
+  command
+    .option(
+      '--endpoints <list>',
+      'comma-separated addresses of etcd, ZooKeeper or Consul',
+      nonEmpty,
+    )
+    .addOption(route('--discovery-srv <domain>', 'look up the addresses in DNS', 'endpoints'))
+    .addOption(
+      route('--ssh <host>', 'connect through user@host, or a host in ~/.ssh/config', 'proxy'),
+    )
+    .addOption(
+      route('--proxy <url>', 'connect through an http:// or socks5:// proxy', 'kubeContext'),
+    )
+    .addOption(route('--kube-context <name>', 'connect to pods in this Kubernetes context', 'ssh'))
+    .option('--kubeconfig <file>', 'default: $KUBECONFIG, else ~/.kube/config', folder)
+    .option('-n, --namespace <name>', 'the namespace of the pods (default: search all)', nonEmpty)
+    .option('-l, --selector <labels>', 'the labels of the pods (default: detected)', nonEmpty);
+  addCredentials(command)
+    .addOption(
+      route('--password-file <file>', 'read the password from this file, or -', 'password'),
+    )
+    .option('--server-name <name>', "the name in the server's certificate", nonEmpty)
+    .option('--metrics-endpoints <list>', 'addresses that serve /metrics instead', addresses)
+    .option('--timeout <seconds>', 'the request timeout (default: 5)', integer(1, 120))
+    .option('--keepalive <seconds>', 'the keepalive interval (default: 10)', integer(5, 3_600))
+    .option('--read-only', 'reject every change to the cluster')
+    .option('--require-confirmation', "require the cluster's name for destructive actions")
+    .option('--no-test', 'save without contacting the cluster');
+  return common(command);
+}
+
+function common(command: Command): Command {
+  return command
+    .option('--json', 'print JSON lines')
+    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
+    .allowExcessArguments(false);
+}

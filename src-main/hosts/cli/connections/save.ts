@@ -1,0 +1,181 @@
+/** Implements `raftdeck connections add` and `edit`. */
+import { isDeepStrictEqual } from 'node:util';
+import { CodedError } from '../../../base/errors.ts';
+import type { AccessInput } from '../../../contract/clusters/profiles.ts';
+import { readSecretFile } from '../../../contract/clusters/secret-file.ts';
+import type { SecretsState } from '../../../contract/clusters/secrets.ts';
+import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
+import type { ContractErrorCode } from '../../../contract/errors.ts';
+import { withoutPassword } from '../../../services/clusters/profile-access.ts';
+import { passphraseFromFile } from '../../../services/clusters/secrets/passphrase-file.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { withDataFolder } from '../data-folder.ts';
+import { shellQuote } from '../environment.ts';
+import { EXIT_OK, type Output, UsageError } from '../output.ts';
+import type { CommonFlags } from './commands.ts';
+import { findPods, withPodCredentials } from './kubernetes.ts';
+import { accessOf, describe, findSaved, testAccess } from './saved.ts';
+import { applyFlags, type SettingFlags } from './settings.ts';
+
+export interface SaveFlags extends CommonFlags, SettingFlags {
+  name?: string;
+  readOnly?: boolean;
+  requireConfirmation?: boolean;
+  test: boolean;
+}
+
+/** As for other commands, etcdctl's variables count as flags. */
+export function add(name: string, flags: SaveFlags, output: Output): Promise<number> {
+  return withDataFolder({ ...flags, isLong: true }, async (client) => {
+    await requireFreeName(client, name);
+    const access = await settingsOf(client, { endpoints: [] }, flags, process.env, output);
+    if (flags.test) await requireWorking(client, access, output);
+    await prepareSecrets(client, access, output);
+    const added = await client.call('clusters.addRemote', { name, ...access });
+    await protect(client, added, flags);
+    return print(client, added.id, flags, output);
+  });
+}
+
+/** Of the variables, only secrets apply, because the shell's others may be meant for another cluster. */
+export function edit(wanted: string, flags: SaveFlags, output: Output): Promise<number> {
+  const { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE } = process.env;
+  const env = { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE };
+  return withDataFolder({ ...flags, isLong: true }, async (client) => {
+    const { cluster, profile } = await findSaved(client, wanted);
+    const { id: clusterId } = cluster;
+    const { name = cluster.name } = flags;
+    if (name !== cluster.name) await requireFreeName(client, name);
+    const before = accessOf(profile);
+    const access = await settingsOf(client, before, flags, env, output);
+    const isChanged = !isDeepStrictEqual(withoutUndefined(access), withoutUndefined(before));
+    if (isChanged && flags.test) await requireWorking(client, { ...access, clusterId }, output);
+    await unprotect(client, cluster, flags);
+    if (isChanged) {
+      await prepareSecrets(client, access, output);
+      await client.call('profiles.edit', { clusterId, name, ...access });
+    } else if (name !== cluster.name) await client.call('clusters.rename', { clusterId, name });
+    await protect(client, cluster, flags);
+    return print(client, clusterId, flags, output);
+  });
+}
+
+async function settingsOf(
+  client: ContractClient,
+  before: AccessInput,
+  flags: SaveFlags,
+  env: NodeJS.ProcessEnv,
+  output: Output,
+): Promise<AccessInput> {
+  const pods = await findPods(client, flags);
+  if (pods !== null) {
+    const own = { ...env, ETCDCTL_ENDPOINTS: '', ETCDCTL_DISCOVERY_SRV: '' };
+    const access = await applyFlags({ ...before, ...pods }, flags, own, output);
+    return withPodCredentials(client, access, pods.via, output);
+  }
+  const access = await applyFlags(before, flags, env, output);
+  if (access.endpoints.length > 0) return access;
+  throw new UsageError('the connection has no address', 'add --endpoints HOST:PORT');
+}
+
+function withoutUndefined(access: AccessInput): unknown {
+  return JSON.parse(JSON.stringify(access));
+}
+
+/** Commands select a cluster by its name, so a second one would make both ambiguous. */
+async function requireFreeName(client: ContractClient, name: string): Promise<void> {
+  const clusters = await client.call('clusters.list', {});
+  if (!clusters.some((one) => one.name === name.trim() || one.id === name.trim())) return;
+  const hint = `choose another name, or change it: raftdeck connections edit ${shellQuote(name)}`;
+  throw new CodedError<ContractErrorCode>('AlreadyExists', `there is already a cluster ${name}`, {
+    hint,
+  });
+}
+
+/** Throws unless an address works. The others cause warnings. */
+async function requireWorking(
+  client: ContractClient,
+  access: Parameters<typeof testAccess>[1],
+  output: Output,
+): Promise<void> {
+  const tests = await testAccess(client, access, output);
+  const [first] = tests;
+  if (first !== undefined && !tests.some(({ ok }) => ok)) {
+    const hint = [first.hint?.replace(/\.$/, ''), 'to save it anyway, add --no-test'];
+    const message = `nothing was saved, because ${first.endpoint} failed: ${first.error}`;
+    throw new CodedError<ContractErrorCode>('Unavailable', message, {
+      hint: hint.filter(Boolean).join('; '),
+    });
+  }
+  for (const { endpoint, error } of tests)
+    if (error) output.err(`Warning: ${endpoint}: ${error}\n`);
+}
+
+/** Sets up encryption if a secret needs it and a passphrase is available, and otherwise warns that it will be lost. */
+async function prepareSecrets(
+  client: ContractClient,
+  { user, tls, via }: AccessInput,
+  output: Output,
+): Promise<void> {
+  const hasPassword = user?.password !== undefined && readSecretFile(user.password) === null;
+  const hasProxyPassword = via !== undefined && withoutPassword(via).password !== undefined;
+  if (!hasPassword && !hasProxyPassword && !tls?.passphrase) return;
+  const { keeping, isLocked } = await secretsState(client);
+  if (keeping !== 'memory' && !isLocked) return;
+  const { passphrase } = await passphraseFromFile(process.env);
+  if (passphrase !== undefined && keeping !== 'keychain') {
+    if (isLocked) await client.call('secrets.unlock', { passphrase });
+    else await client.call('secrets.keep', { keeping: 'passphrase', passphrase });
+    return;
+  }
+  const advice =
+    keeping === 'keychain'
+      ? 'Open the desktop app, which has the keychain, and run this command again'
+      : 'To save it, set RAFTDECK_PASSPHRASE_FILE for this and later commands';
+  output.err(`Warning: the password is not saved, because it cannot be encrypted. ${advice}.\n`);
+}
+
+async function secretsState(client: ContractClient): Promise<SecretsState> {
+  const states: SecretsState[] = [];
+  await client.follow('secrets.follow', {}, (state) => states.push(state) > 0);
+  return states[0] as SecretsState;
+}
+
+async function unprotect(
+  client: ContractClient,
+  { id: clusterId, name, readOnly, guarded }: ClusterSummary,
+  flags: SaveFlags,
+): Promise<void> {
+  const unguards = guarded && flags.requireConfirmation === false;
+  if (unguards && flags.confirm !== name) {
+    throw new UsageError(`${name} requires confirmation`, `add --confirm ${shellQuote(name)}`);
+  }
+  // A read-only cluster rejects the removal of its guard.
+  if (readOnly && (unguards || flags.readOnly === false)) {
+    await client.call('clusters.setReadOnly', { clusterId, readOnly: false });
+  }
+  if (!unguards) return;
+  await client.call('clusters.unguard', { clusterId }).finally(async () => {
+    if (readOnly && flags.readOnly !== false)
+      await protect(client, { id: clusterId }, { readOnly });
+  });
+}
+
+async function protect(
+  client: ContractClient,
+  { id: clusterId }: Pick<ClusterSummary, 'id'>,
+  { readOnly, requireConfirmation }: Pick<SaveFlags, 'readOnly' | 'requireConfirmation'>,
+): Promise<void> {
+  if (requireConfirmation) await client.call('clusters.guard', { clusterId });
+  if (readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly });
+}
+
+async function print(
+  client: ContractClient,
+  clusterId: string,
+  flags: SaveFlags,
+  output: Output,
+): Promise<number> {
+  output.out(describe([await findSaved(client, clusterId)], flags.json === true));
+  return EXIT_OK;
+}

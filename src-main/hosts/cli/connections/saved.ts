@@ -1,0 +1,116 @@
+/** Finds, describes and tests saved connections. */
+import { CodedError } from '../../../base/errors.ts';
+import type {
+  AccessInput,
+  EndpointTest,
+  ProfileView,
+  Via,
+} from '../../../contract/clusters/profiles.ts';
+import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
+import type { ContractErrorCode } from '../../../contract/errors.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { findCluster } from '../cluster-state.ts';
+import { jsonLine } from '../keys/read.ts';
+import { flagHint } from '../keys/reasons.ts';
+import type { Output } from '../output.ts';
+import { canPrompt, prompt } from '../prompt.ts';
+import { table } from '../table.ts';
+
+export interface Saved {
+  cluster: ClusterSummary;
+  profile: ProfileView;
+}
+
+/** Throws NotFound, InvalidArgument, Unsupported. */
+export async function findSaved(client: ContractClient, wanted: string): Promise<Saved> {
+  const cluster = findCluster(await client.call('clusters.list', {}), wanted);
+  if (cluster.kind === 'remote') return withProfile(client, cluster);
+  throw new CodedError<ContractErrorCode>('Unsupported', `${cluster.name} is a local cluster`, {
+    hint: 'manage it with raftdeck clusters',
+  });
+}
+
+export async function withProfile(client: ContractClient, cluster: ClusterSummary): Promise<Saved> {
+  return { cluster, profile: await client.call('profiles.get', { clusterId: cluster.id }) };
+}
+
+/** Returns the settings that save a connection unchanged. Its secrets are omitted, which keeps the stored ones. */
+export function accessOf(profile: ProfileView): AccessInput {
+  const { endpoints, tls, user, via, keepAliveSeconds, timeoutSeconds, metricsEndpoints } = profile;
+  return {
+    endpoints,
+    tls:
+      tls === null
+        ? undefined
+        : {
+            ca: tls.ca ?? undefined,
+            cert: tls.cert ?? undefined,
+            key: tls.key ?? undefined,
+            serverName: tls.serverName ?? undefined,
+            skipVerify: tls.skipVerify,
+          },
+    user: user === null ? undefined : { name: user },
+    via: via ?? undefined,
+    keepAliveSeconds: keepAliveSeconds ?? undefined,
+    timeoutSeconds: timeoutSeconds ?? undefined,
+    metricsEndpoints,
+  };
+}
+
+export function describe(all: readonly Saved[], isJson: boolean): string {
+  if (isJson) return all.map(toJson).join('');
+  const rows = all.map(({ cluster, profile }) => [
+    cluster.name,
+    cluster.id,
+    profile.endpoints.join(),
+    routeText(profile.via),
+    profile.user ?? '-',
+    [
+      cluster.readOnly && 'read-only',
+      cluster.guarded && 'requires confirmation',
+      cluster.skipsTlsVerification && 'TLS not verified',
+    ]
+      .filter(Boolean)
+      .join(', '),
+  ]);
+  return table([['NAME', 'ID', 'ENDPOINTS', 'ROUTE', 'USER', ''], ...rows]);
+}
+
+function toJson({ cluster, profile }: Saved): string {
+  const { secretsFile: _, ...settings } = profile;
+  const { id, readOnly, guarded: requiresConfirmation } = cluster;
+  return jsonLine({ id, ...settings, readOnly, requiresConfirmation });
+}
+
+function routeText(via: Via | null): string {
+  if (via === null) return 'direct';
+  if (via.kind === 'kubernetes') return `kubernetes ${via.context}/${via.namespace}`;
+  return via.kind === 'ssh' ? `ssh ${via.host}` : `proxy ${via.url}`;
+}
+
+/** Tests each address. On a terminal, ssh may prompt for a host key or a passphrase meanwhile. */
+export async function testAccess(
+  client: ContractClient,
+  access: AccessInput & { clusterId?: string | undefined },
+  output: Output,
+): Promise<EndpointTest[]> {
+  if (access.via?.kind === 'ssh' && canPrompt()) await relaySshPrompts(client, output);
+  const tests = await client.call('clusters.testEndpoints', access);
+  return tests.map((one) => ({ ...one, hint: flagHint(one.problem) ?? one.hint }));
+}
+
+/** Resolves once the app knows that someone listens, because ssh does not prompt otherwise. */
+function relaySshPrompts(client: ContractClient, output: Output): Promise<void> {
+  const handled = new Set<string>();
+  return new Promise((resolve, reject) => {
+    const following = client.follow('ssh.questions', {}, async (questions) => {
+      resolve();
+      for (const { id, text, isSecret } of questions.filter((one) => !handled.has(one.id))) {
+        handled.add(id);
+        await client.call('ssh.answer', { id, text: await prompt(text, output, isSecret) });
+      }
+      return false;
+    });
+    following.catch(reject);
+  });
+}

@@ -1,0 +1,32 @@
+/** Prompts on the terminal. */
+import { createInterface } from 'node:readline';
+import { Writable } from 'node:stream';
+import type { Output } from './output.ts';
+
+export function canPrompt(): boolean {
+  return process.stdin.isTTY === true && process.stderr.isTTY === true;
+}
+
+/** Resolves with the line that the user typed, or null after Ctrl-C or Ctrl-D. A secret is not echoed. */
+export async function prompt(
+  question: string,
+  output: Output,
+  isSecret = false,
+): Promise<string | null> {
+  // In terminal mode, readline turns off the echo and prints the input itself.
+  const discard = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const lines = createInterface({ input: process.stdin, output: discard, terminal: isSecret });
+  output.err(question);
+  try {
+    for await (const line of lines) return line;
+    return null;
+  } finally {
+    lines.close();
+    if (isSecret) output.err('\n');
+  }
+}
+
+export async function confirmOnTerminal(plan: string, output: Output): Promise<boolean> {
+  const response = await prompt(`${plan}Continue? (yes/no) `, output);
+  return /^y(es)?$/i.test(response?.trim() ?? '');
+}

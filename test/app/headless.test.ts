@@ -1,0 +1,113 @@
+/** A server without a browser: connections, exec and the recovery of a full database, all on the command line. */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
+import { hasSshd, startSshd } from '../../src-main/remote/testing/sshd.ts';
+import { TestCluster } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
+import { programPath } from '../support/programs/find.mjs';
+import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+
+beforeAll(requireBuild);
+
+async function shell() {
+  const [dir, sshd] = await Promise.all([tempDir(), startSshd()]);
+  onTestFinished(() => sshd.close());
+  const known = `Host *\n  StrictHostKeyChecking accept-new\n${readFileSync(join(sshd.dir, 'ssh_config'))}`;
+  writeFileSync(join(sshd.dir, 'ssh_config'), known);
+  writeFileSync(join(dir, 'passphrase'), 'long enough');
+  const env = {
+    PATH: sshd.path,
+    RAFTDECK_DATA_DIR: join(dir, 'data'),
+    RAFTDECK_PASSPHRASE_FILE: join(dir, 'passphrase'),
+    ETCDCTL_API: '3',
+  };
+  const start = (line: string, ...more: string[]) => raftdeck([...line.split(' '), ...more], env);
+  const run = (line: string, ...more: string[]) => start(line, ...more).exit;
+  const etcdctl = (line: string, flags = '') =>
+    run(
+      `exec --cluster far ${flags}--`,
+      programPath('etcdctl'),
+      '--dial-timeout=20s',
+      ...line.split(' '),
+    );
+  return { dir, start, run, etcdctl };
+}
+
+describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
+  it(
+    'saves a connection, backs it up, runs etcdctl and recovers from NOSPACE',
+    inFull,
+    async () => {
+      const flags = ['--quota-backend-bytes', String(4 * 1024 ** 2)];
+      const cluster = await TestCluster.start({ engine: 'etcd', count: 3, flags });
+      onTestFinished(() => cluster.dispose());
+      const { dir, run, etcdctl } = await shell();
+      const endpoints = cluster.members.map(({ clientUrl }) => clientUrl).join();
+      expect((await run(`connections add far --ssh bastion --endpoints ${endpoints}`)).code).toBe(
+        0,
+      );
+      expect((await etcdctl('put kept value')).stdout).toBe('OK\n');
+      expect((await run('backup --cluster far --to', join(dir, 'backups'))).code).toBe(0);
+      expect(readdirSync(join(dir, 'backups'))).toHaveLength(1);
+
+      const fill = async (keyOf: (i: number) => string) => {
+        for (let i = 0; ; i++) await cluster.at(0).client.put(keyOf(i), 'v'.repeat(100_000));
+      };
+      await expect(fill(() => 'churn')).rejects.toThrow('database space exceeded');
+      const leader = await cluster.leader();
+      const plan = JSON.parse((await run('storage reclaim --cluster far --dry-run --json')).stdout);
+      expect(plan).toMatchObject({ disarms: true, skipped: [] });
+      expect(plan.members.indexOf(leader.name)).toBe(2);
+      expect(await etcdctl('put kept new')).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('space'),
+      });
+      const reclaimed = await run('storage reclaim --cluster far');
+      expect(reclaimed).toMatchObject({ code: 0, stdout: expect.stringContaining('Disarmed') });
+      expect((await etcdctl('alarm list')).stdout).toBe('');
+      expect((await etcdctl('put kept new')).code).toBe(0);
+
+      await expect(fill((i) => `/live/${i}`)).rejects.toThrow('database space exceeded');
+      const full = await run('storage reclaim --cluster far');
+      expect(full.stderr).toContain('still uses');
+    },
+  );
+
+  it("verifies the member's own name, lends the login, and cleans up", async () => {
+    const etcd = await SecureEtcd.start();
+    onTestFinished(() => etcd.dispose());
+    etcd.enableAuth();
+    const server = await etcd.authority.sign('inner', 'DNS:etcd.internal,IP:127.0.0.9');
+    await etcd.restart({ server, demandsCertificate: true });
+    const { run, start, etcdctl } = await shell();
+    const { authority, client } = etcd;
+    const add = `connections add far --ssh bastion --endpoints ${etcd.url} --user root:secret --read-only`;
+    const tls = ['--cacert', authority.ca, '--cert', client.cert, '--key', client.key];
+    expect((await run(`${add} --server-name etcd.internal`, ...tls)).code).toBe(0);
+
+    expect(await etcdctl('user list')).toMatchObject({ code: 125, stdout: '' });
+    const users = await etcdctl('user list', '--confirm far ');
+    expect(users).toMatchObject({ code: 0, stdout: 'root\nsomebody\n' });
+
+    const script = 'echo "$ETCDCTL_KEY"; trap "exit 7" TERM; while :; do sleep 0.1; done';
+    const running = start('exec --cluster far --confirm far -- sh -c', script);
+    const key = await running.firstLine();
+    expect(existsSync(key)).toBe(true);
+    running.process.kill();
+    expect((await running.exit).code).toBe(7);
+    expect(existsSync(key)).toBe(false);
+
+    await run('connections edit far --server-name other.internal --no-test');
+    const wrong = await run(
+      'exec --cluster far --confirm far --',
+      programPath('etcdctl'),
+      'user',
+      'list',
+    );
+    expect(wrong.code).not.toBe(0);
+    expect(wrong.stderr).toMatch(/cannot reach .*other\.internal/);
+  });
+});

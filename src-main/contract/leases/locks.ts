@@ -9,6 +9,8 @@ export interface LockList {
   leases: number;
   /** Some locks may be missing: the user cannot read them, or they exceed a limit. */
   isPartial: boolean;
+  /** Some leases or locks have not been read yet. */
+  isLoading?: true;
 }
 
 export interface Lock {

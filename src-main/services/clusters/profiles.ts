@@ -21,8 +21,8 @@ import { ProfileSecrets, type SecretsOptions } from './secrets/profile-secrets.t
 import type { Secrets } from './secrets/secrets-files.ts';
 
 /** Each newer type of address has its own file, because earlier releases cannot start with such an address. */
-const FILES = ['remotes.json', 'stores.json', 'sockets.json'] as const;
-type FileName = (typeof FILES)[number];
+export const ALL_PROFILE_FILES = ['remotes.json', 'stores.json', 'sockets.json'] as const;
+type FileName = (typeof ALL_PROFILE_FILES)[number];
 const MAX_REMOTES = 200;
 
 const pemRef = z.discriminatedUnion('kind', [
@@ -73,10 +73,13 @@ export interface ProfilesOptions extends SecretsOptions {
   ssh?: Ssh;
 }
 
-/** Reads the etcd profiles without opening their secrets. Returns null if a file is invalid. */
-export async function readProfiles(dataDir: string): Promise<RemoteProfile[] | null> {
+/** Reads profiles, by default etcd's, without opening their secrets. Returns null if a file is invalid. */
+export async function readProfiles(
+  dataDir: string,
+  files: readonly FileName[] = ['remotes.json', 'sockets.json'],
+): Promise<RemoteProfile[] | null> {
   const profiles: RemoteProfile[] = [];
-  for (const name of ['remotes.json', 'sockets.json'] as const) {
+  for (const name of files) {
     const saved = await fileOf(dataDir, silentLogger, name).peek();
     if (saved === 'invalid') return null;
     profiles.push(...(saved?.clusters ?? []));
@@ -114,7 +117,7 @@ export class RemoteProfiles {
 
   private constructor(dataDir: string, logger: Logger, secrets: ProfileSecrets, ssh: Ssh) {
     this.#ssh = ssh;
-    this.#files = new Map(FILES.map((name) => [name, fileOf(dataDir, logger, name)]));
+    this.#files = new Map(ALL_PROFILE_FILES.map((name) => [name, fileOf(dataDir, logger, name)]));
     this.secrets = secrets;
   }
 

@@ -93,7 +93,8 @@ export class LockTracker {
     const locks = [...this.#locks.values()].flatMap((tracked) => this.#describe(tracked) ?? []);
     locks.sort((a, b) => compareBytes(a.name, b.name));
     const leases = this.#leases.size;
-    return { locks, checked: leases - this.#unread, leases, isPartial: this.#isPartial };
+    const list = { locks, checked: leases - this.#unread, leases, isPartial: this.#isPartial };
+    return this.isCatchingUp ? { ...list, isLoading: true } : list;
   }
 
   async #listLeases(): Promise<void> {

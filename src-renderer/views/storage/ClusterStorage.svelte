@@ -2,6 +2,7 @@
 import { onMount, tick, untrack } from 'svelte';
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import { defragOrder } from '../../../src-main/contract/storage/defrag-order.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
@@ -18,7 +19,6 @@ import CompactDialog from './CompactDialog.svelte';
 import CorruptNotice from './CorruptNotice.svelte';
 import DatabaseSize from './DatabaseSize.svelte';
 import DefragDialog from './DefragDialog.svelte';
-import { defragOrder } from './defrag-run.svelte.ts';
 import ForecastLine from './ForecastLine.svelte';
 import GrowthSection from './GrowthSection.svelte';
 import HistorySection from './HistorySection.svelte';

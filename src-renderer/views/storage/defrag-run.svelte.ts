@@ -1,5 +1,6 @@
 import type { CallOutput } from '../../../src-main/contract/calls.ts';
 import type { Voter } from '../../../src-main/contract/members/quorum.ts';
+import { defragOrder } from '../../../src-main/contract/storage/defrag-order.ts';
 import type { StorageMember } from '../../../src-main/contract/storage/view.ts';
 import { DefragCheck } from './defrag-check.svelte.ts';
 
@@ -19,18 +20,6 @@ export type Defragment = (
   node: string,
   insist: boolean,
 ) => Promise<CallOutput<'storage.defragment'>>;
-
-/**
- * Orders followers before the leader, because a member is unavailable while it is defragmented. Learners are excluded,
- * because etcd does not defragment them.
- */
-export function defragOrder(members: readonly StorageMember[]): StorageMember[] {
-  const voters = members.filter(({ role }) => role !== 'learner');
-  return voters.sort(
-    (a, b) =>
-      Number(a.role === 'leader') - Number(b.role === 'leader') || a.name.localeCompare(b.name),
-  );
-}
 
 /** Defragments one member at a time and stops at the first failure, so that at most one member is unavailable. */
 export class DefragRun {

@@ -27,6 +27,7 @@ export type ProgramName =
   | 'sshd'
   | 'strace'
   | 'zookeeper'
+  | 'fish'
   | 'zsh';
 
 /** Returns the program's path, or undefined. Throws if its variable names a file that cannot be run. */

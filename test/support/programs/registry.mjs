@@ -129,6 +129,7 @@ export const PROGRAMS = {
     debian: 'postgres',
     conda: ['postgresql', 'postgresql'],
   },
+  fish: { conda: ['fish', 'fish'], isFullOnly: true },
   powershell: { file: 'pwsh', conda: ['powershell', 'powershell'] },
   prlimit: {},
   ps: {},

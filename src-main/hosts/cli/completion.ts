@@ -1,0 +1,76 @@
+/** Finds the completions of a partly typed command line, from the command definitions and the saved clusters. */
+import type { Argument, Command, Option } from 'commander';
+import { hasHidden } from '../../contract/escapes.ts';
+import { ALL_PROFILE_FILES, readProfiles } from '../../services/clusters/profiles.ts';
+import { defaultDataDir } from '../../supervisor/data-dir.ts';
+import { readClusters } from '../../supervisor/registry.ts';
+
+const CLUSTER_VALUES = ['cluster', 'to-cluster', 'confirm', 'distinct-from'];
+
+interface Place {
+  command: Command;
+  operands: string[];
+  /** The option whose value comes next. */
+  option: Option | undefined;
+  dataDir: string | undefined;
+}
+
+/** The last word is the one being typed. */
+export async function candidatesFor(program: Command, words: readonly string[]): Promise<string[]> {
+  // bash splits --flag=value into three words, and passes the quotes and backslashes as they were typed.
+  const typed = words.filter((word, i) => word !== '=' || i === words.length - 1);
+  const last = (typed.at(-1) ?? '').replace(/^[ =]$|^["']|\\(?=.)/g, '');
+  const [, flag] = /^(--[\w-]+)=/.exec(last) ?? [];
+  const before = [...typed.slice(0, -1), ...(flag === undefined ? [] : [flag])];
+  const values = before.includes('--') ? [] : await valuesAt(placeAfter(program, before), last);
+  const all = values.map((value) => (flag === undefined ? value : `${flag}=${value}`));
+  return [...new Set(all)].filter((one) => one.startsWith(last) && !hasHidden(one));
+}
+
+function placeAfter(program: Command, words: readonly string[]): Place {
+  const place: Place = { command: program, operands: [], option: undefined, dataDir: undefined };
+  for (const word of words) {
+    const { command, option } = place;
+    place.option = undefined;
+    if (option?.long === '--data-dir') place.dataDir = word;
+    if (option !== undefined) continue;
+    const below = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+    if (below !== undefined) place.command = below;
+    else if (word.startsWith('-')) place.option = optionNamed(command, word);
+    else place.operands.push(word);
+  }
+  return place;
+}
+
+/** Returns an option that takes a value. It may belong to a subcommand, because flags can stand before its name. */
+function optionNamed(command: Command, flag: string): Option | undefined {
+  const own = command.options.find(({ long, short }) => flag === long || flag === short);
+  if (own !== undefined) return own.required ? own : undefined;
+  return command.commands.map((below) => optionNamed(below, flag)).find(Boolean);
+}
+
+async function valuesAt(place: Place, last: string): Promise<readonly string[]> {
+  const { command, operands, option } = place;
+  if (option !== undefined) return valuesOf(option, place);
+  const help = command.createHelp();
+  if (last.startsWith('-')) return help.visibleOptions(command).flatMap(({ long }) => long ?? []);
+  if (command.commands.length > 0) return help.visibleCommands(command).map((one) => one.name());
+  const argument = command.registeredArguments[operands.length];
+  return argument === undefined ? [] : valuesOf(argument, place);
+}
+
+/** Reads the files without their lock, so that it never waits for an app. */
+async function valuesOf(slot: Option | Argument, place: Place): Promise<readonly string[]> {
+  const name = slot.name();
+  if (name !== 'node' && !CLUSTER_VALUES.includes(name)) return slot.argChoices ?? [];
+  const { command, operands, dataDir = defaultDataDir() } = place;
+  const { clusters } = await readClusters(dataDir);
+  if (name === 'node') {
+    const cluster = clusters.find((one) => one.name === operands[0] || one.id === operands[0]);
+    return cluster?.nodes.map((node) => node.name) ?? [];
+  }
+  const group = command.parent?.parent ? command.parent.name() : command.name();
+  const isLocalOnly = ['clusters', 'nodes', 'fault'].includes(group) && command.name() !== 'status';
+  const remote = isLocalOnly ? [] : ((await readProfiles(dataDir, ALL_PROFILE_FILES)) ?? []);
+  return [...(group === 'connections' ? [] : clusters), ...remote].map((one) => one.name);
+}

@@ -1,0 +1,31 @@
+/** Defines the flags of `raftdeck keys watch`. */
+import { type Command, Option } from 'commander';
+import { integer, nonEmpty } from '../options.ts';
+import type { Output } from '../output.ts';
+import { decoding } from './decode-options.ts';
+import type { WatchFlags } from './watch.ts';
+
+const HELP = `
+Prints PUT or DELETE, the key and the value of each change, as etcdctl does. It reconnects without
+losing a change, and exits with 1 if changes were compacted before it could read them.
+
+Examples:
+  raftdeck keys watch /app/config --diff
+  raftdeck keys watch --prefix /registry/pods/ --decode yaml --diff
+  raftdeck keys watch --prefix /app/ --json --resume app.position`;
+
+/** `command` already has the flags that select a cluster and its keys. */
+export function addWatch(command: Command, output: Output, report: (code: number) => void): void {
+  const resume = new Option('--resume <file>', 'record the position in this file, and start there');
+  decoding(command)
+    .description('print the changes of a key, a prefix or a range until Ctrl-C')
+    .option('--rev <revision>', 'start at this revision', integer(0, Number.MAX_SAFE_INTEGER))
+    .addOption(resume.argParser(nonEmpty))
+    .option('--diff', 'print the lines that changed instead of the value')
+    .addOption(new Option('--prev-kv', 'also print the previous value').conflicts('diff'))
+    .addHelpText('after', HELP)
+    .action(async (args: string[], flags: WatchFlags) => {
+      const { watchKeys } = await import('./watch.ts');
+      report(await watchKeys(args, flags, output));
+    });
+}

@@ -1,0 +1,113 @@
+/** Formats the events of `raftdeck keys watch`. */
+import { structuredPatch } from 'diff';
+import { utf8Decode } from '../../../contract/escapes.ts';
+import type { DecodedValue } from '../../../contract/values/decoded.ts';
+import type { WatchEventView } from '../../../contract/watch/watch.ts';
+import { asText } from '../../../services/keys/files/entry.ts';
+import type { Output } from '../output.ts';
+import type { Target } from './cluster.ts';
+import { decodedJson, decoderFor, notesOf } from './decode.ts';
+import type { DecodeFlags } from './decode-options.ts';
+import { jsonLine, rowJson } from './read.ts';
+import { formatBytes, type Spelling, valueLine } from './spelling.ts';
+
+/** The cost of a diff grows quadratically, so texts that differ more are shown as one replacement. */
+const MAX_EDITS = 1_500;
+
+export interface EventFlags extends DecodeFlags, Spelling {
+  diff?: true;
+  prevKv?: true;
+  json?: true;
+}
+
+/** A value as it is stored, and its decoded form if it has one. */
+interface Version {
+  value: Uint8Array;
+  decoded: DecodedValue | null;
+}
+
+/** Returns a function that prints events, and resolves with false once the reader has gone. */
+export async function eventPrinter(
+  target: Target,
+  flags: EventFlags,
+  output: Output,
+): Promise<(events: readonly WatchEventView[]) => Promise<boolean>> {
+  const decode = flags.decode === undefined ? null : await decoderFor(target, flags);
+  const notes = new Set(['']);
+  const versionOf = async (key: Uint8Array, value: Uint8Array | null): Promise<Version | null> => {
+    if (value === null) return null;
+    const [decoded = null] = (await decode?.([{ key, value }])) ?? [];
+    const note = notesOf([decoded]);
+    if (!notes.has(note)) output.err(note);
+    notes.add(note);
+    return { value, decoded };
+  };
+  return async (events) => {
+    const parts: Buffer[] = [];
+    let json = '';
+    for (const event of events) {
+      const before = await versionOf(event.key, event.prevValue);
+      const after = await versionOf(event.key, event.value);
+      if (flags.json) json += toJson(event, before, after, flags);
+      else parts.push(...toLines(event, before, after, flags));
+    }
+    return output.write(json || Buffer.concat(parts));
+  };
+}
+
+function toLines(
+  event: WatchEventView,
+  before: Version | null,
+  after: Version | null,
+  flags: EventFlags,
+): Buffer[] {
+  const [type, key] = [event.type.toUpperCase(), formatBytes(event.key, flags)];
+  if (flags.diff) {
+    const head = `${type} ${key} (revision ${event.modRevision})\n`;
+    return [Buffer.from(head + diffOf(event, before, after))];
+  }
+  const entry = (version: Version | null) => [
+    Buffer.from(`${key}\n`),
+    version?.decoded
+      ? Buffer.from(`${textOf(version).trimEnd()}\n`)
+      : valueLine(version?.value ?? new Uint8Array(), flags),
+  ];
+  return [Buffer.from(`${type}\n`), ...(before === null ? [] : entry(before)), ...entry(after)];
+}
+
+function toJson(
+  event: WatchEventView,
+  before: Version | null,
+  after: Version | null,
+  { diff }: EventFlags,
+): string {
+  const fields = (version: Version | null) =>
+    version && (version.decoded ? decodedJson(version.decoded) : asText('value', version.value));
+  const { type, key, modRevision } = event;
+  const row = after === null ? { ...asText('key', key), modRevision } : rowJson(event);
+  return jsonLine({
+    type,
+    ...row,
+    ...fields(after),
+    previous: fields(before) ?? undefined,
+    diff: diff && diffOf(event, before, after),
+  });
+}
+
+/** Returns the hunks of a unified diff. */
+function diffOf(event: WatchEventView, before: Version | null, after: Version | null): string {
+  if (before === null && event.version !== 1) return '(the previous value has been compacted)\n';
+  const [old = '', now = ''] = [before, after].map((one) =>
+    one ? `${textOf(one).replace(/\n$/, '')}\n` : '',
+  );
+  const patch = structuredPatch('', '', old, now, '', '', { context: 3, maxEditLength: MAX_EDITS });
+  if (patch === undefined) return old.replace(/^(?=.*\n)/gm, '-') + now.replace(/^(?=.*\n)/gm, '+');
+  if (patch.hunks.length === 0) return '(no visible change)\n';
+  return patch.hunks.map(({ lines }) => `${lines.join('\n')}\n`).join('…\n');
+}
+
+/** A value that was recognized but not decoded stays hidden, because it may hold secrets. */
+function textOf({ value, decoded }: Version): string {
+  if (decoded !== null) return decoded.text ?? `(${decoded.title}: cannot be decoded)`;
+  return utf8Decode(value) ?? formatBytes(value, { escapes: true });
+}

@@ -1,0 +1,101 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  removeDir,
+  startMember,
+  type TestMember,
+  tempDir,
+} from '../../../../test/support/cluster.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { etcdctl } from '../../../remote/testing/etcdctl.ts';
+import { run } from '../main.ts';
+
+describe.skipIf(!hasEtcd)('raftdeck keys watch', () => {
+  let member: TestMember;
+  let dir: string;
+  beforeAll(async () => {
+    dir = tempDir();
+    member = await startMember('etcd');
+  });
+  afterAll(async () => {
+    await member.dispose();
+    removeDir(dir);
+  });
+
+  const ctl = (...args: string[]) => etcdctl('--endpoints', member.clientUrl, ...args);
+  const put = (key: string, value: string): number =>
+    JSON.parse(ctl('put', key, value, '-w', 'json')).header.revision;
+
+  /** Watches until the output contains `last`, and then closes the pipe. */
+  function watch(line: string, last: string) {
+    const seen = { stdout: '', stderr: '' };
+    const args = ['keys', 'watch', ...line.split(' '), '--endpoints', member.clientUrl];
+    const exit = run([...args, '--data-dir', join(dir, 'data')], {
+      out() {},
+      err(text) {
+        seen.stderr += text;
+      },
+      async write(data) {
+        seen.stdout += Buffer.from(data).toString();
+        return !seen.stdout.includes(last);
+      },
+    });
+    const isOpen = () => expect.poll(() => seen.stderr).toContain('Watching from');
+    return { isOpen, ended: exit.then((code) => ({ code, ...seen })) };
+  }
+
+  it("prints one key's changes in etcdctl's format", async () => {
+    const rev = put('/a', 'one');
+    put('/ab', 'other');
+    ctl('del', '/a');
+    const { code, stdout } = await watch(`/a --rev ${rev} --prev-kv`, 'DELETE').ended;
+    expect({ code, stdout }).toEqual({ code: 0, stdout: 'PUT\n/a\none\nDELETE\n/a\none\n/a\n\n' });
+  });
+
+  it('prints the lines that changed', async () => {
+    put('/d/x', 'a: 1\nb: 2\n');
+    const rev = put('/d/x', 'a: 1\nb: 3\n');
+    const { stdout } = await watch(`/d/ --prefix --diff --rev ${rev}`, 'b: 3').ended;
+    expect(stdout).toBe(`PUT /d/x (revision ${rev})\n a: 1\n-b: 2\n+b: 3\n`);
+  });
+
+  it('misses nothing across a restart of the server or of the command', async () => {
+    const file = join(dir, 'position');
+    const line = `--prefix /r/ --json --resume ${file}`;
+    const first = watch(line, 'three');
+    await first.isOpen();
+    put('/r/1', 'one');
+    await member.kill();
+    await member.start();
+    const rev = put('/r/2', 'two');
+    await expect.poll(() => readFileSync(file, 'utf8')).toBe(`${rev + 1}\n`);
+    put('/r/3', 'three');
+    const values = (text: string) =>
+      text
+        .trim()
+        .split('\n')
+        .map((one) => JSON.parse(one).value);
+    expect(values((await first.ended).stdout)).toEqual(['one', 'two', 'three']);
+    put('/r/4', 'four');
+    // The reader had gone, so it may not have received the last change.
+    expect(values((await watch(line, 'four').ended).stdout)).toEqual(['three', 'four']);
+  });
+
+  it('fails if changes were compacted, or if the position is ahead of the cluster', async () => {
+    const rev = put('/c', 'new');
+    ctl('compact', String(rev));
+    const compacted = await watch('--all --rev 1', 'PUT').ended;
+    expect(compacted).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining(`--rev ${rev}`),
+    });
+    const file = join(dir, 'ahead');
+    writeFileSync(file, '9999\n');
+    expect((await watch(`--all --resume ${file}`, 'PUT').ended).code).toBe(1);
+    writeFileSync(file, 'notes');
+    expect((await watch(`--all --resume ${file}`, 'PUT').ended).code).toBe(2);
+    expect(readFileSync(file, 'utf8')).toBe('notes');
+  });
+});

@@ -1,0 +1,140 @@
+/** Implements `raftdeck leases`. */
+import { startsWith } from '../../base/bytes.ts';
+import { CodedError } from '../../base/errors.ts';
+import type { Lock, LockList } from '../../contract/leases/locks.ts';
+import { asText } from '../../services/keys/files/entry.ts';
+import { inParallel } from '../../services/shared/parallel.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
+import { jsonLine } from './keys/read.ts';
+import { formatBytes, parseArgument, type Spelling } from './keys/spelling.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
+import { table } from './table.ts';
+
+const CONCURRENCY = 16;
+
+export interface LeasesFlags extends ClusterFlags, Spelling {
+  prefix?: string;
+  json?: true;
+}
+
+interface Lease {
+  id: string;
+  ttl: number;
+  grantedTtl: number;
+  /** null if the user may not read them. */
+  keys: Uint8Array[] | null;
+}
+
+/** A lease's place in the queue of a lock or election. The holder is at position 0. */
+interface Claim {
+  lock: Lock;
+  position: number;
+}
+
+/** Fails after printing if leases or locks may be missing. */
+export function listLeases(flags: LeasesFlags, output: Output): Promise<number> {
+  const prefix = flags.prefix === undefined ? null : parseArgument(flags.prefix, flags);
+  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+    const { ids, total } = await readIds(target);
+    const [all, { locks, isPartial }] = await Promise.all([
+      readLeases(target, ids),
+      readLocks(target),
+    ]);
+    const leases = all.filter(
+      ({ keys }) => prefix === null || keys?.some((key) => startsWith(key, prefix)),
+    );
+    const claims = claimsByLease(locks);
+    const claimsOf = ({ id }: Lease) => claims.get(id) ?? [];
+    if (flags.json) await output.write(leases.map((one) => toJson(one, claimsOf(one))).join(''));
+    else if (leases.length === 0) output.err('No leases.\n');
+    else {
+      const rows = leases.map((lease) => toRow(lease, claimsOf(lease), flags));
+      await output.write(
+        table([['LEASE', 'TTL', 'GRANTED', 'KEYS', 'FIRST KEY', 'LOCKS'], ...rows]),
+      );
+    }
+    if (ids.length < total) output.err(`Only ${ids.length} of ${total} leases are listed.\n`);
+    if (isPartial) {
+      output.err('Some keys and locks are missing, because of permissions or their number.\n');
+    }
+    return ids.length < total || isPartial ? EXIT_FAILURE : EXIT_OK;
+  });
+}
+
+async function readIds({ client, clusterId }: Target): Promise<{ ids: string[]; total: number }> {
+  let found = { ids: [] as string[], total: 0 };
+  await client.follow('leases.follow', { clusterId, read: 'seen' }, ({ added, total }) => {
+    found = { ids: added.split(' ').filter(Boolean), total };
+    return true;
+  });
+  return found;
+}
+
+/** Returns the leases that still exist, the first to expire first. */
+async function readLeases({ client, clusterId }: Target, ids: string[]): Promise<Lease[]> {
+  const leases: Lease[] = [];
+  await inParallel(ids, CONCURRENCY, async (id) => {
+    try {
+      leases.push({ id, ...(await client.call('leases.keys', { clusterId, id })) });
+    } catch (error) {
+      const code = error instanceof CodedError ? error.code : null;
+      if (code === 'NotFound') return;
+      if (code !== 'PermissionDenied') throw error;
+      const left = await client.call('leases.ttl', { clusterId, id });
+      if (left !== null) leases.push({ id, ...left, keys: null });
+    }
+  });
+  return leases.sort((a, b) => a.ttl - b.ttl || a.id.localeCompare(b.id));
+}
+
+async function readLocks({
+  client,
+  clusterId,
+}: Target): Promise<Pick<LockList, 'locks' | 'isPartial'>> {
+  let found = { locks: [] as Lock[], isPartial: true };
+  await client.follow('leases.locks', { clusterId }, (list) => {
+    found = list;
+    return list.isLoading !== true;
+  });
+  const hasUnlisted = found.locks.some(({ waiters, waiting }) => waiters.length < waiting);
+  return { locks: found.locks, isPartial: found.isPartial || hasUnlisted };
+}
+
+function claimsByLease(locks: readonly Lock[]): Map<string | null, Claim[]> {
+  const claims = new Map<string | null, Claim[]>();
+  for (const lock of locks) {
+    for (const [position, { lease }] of [lock.holder, ...lock.waiters].entries()) {
+      claims.set(lease, [...(claims.get(lease) ?? []), { lock, position }]);
+    }
+  }
+  return claims;
+}
+
+function toJson({ id, ttl, grantedTtl, keys }: Lease, claims: readonly Claim[]): string {
+  const locks = claims.map(({ lock, position }) => ({
+    ...asText('name', lock.name),
+    kind: lock.kind,
+    isHolder: position === 0,
+    position,
+    waiting: lock.waiting,
+  }));
+  return jsonLine({
+    id,
+    ttl,
+    grantedTtl,
+    keys: keys?.map((key) => asText('key', key)) ?? null,
+    locks,
+  });
+}
+
+function toRow(lease: Lease, claims: readonly Claim[], spelling: Spelling): string[] {
+  const { id, ttl, grantedTtl, keys } = lease;
+  const locks = claims.map(({ lock, position }) => {
+    const name = formatBytes(lock.name, spelling);
+    if (position > 0) return `waits for ${name} (position ${position})`;
+    const waiting = lock.waiting === 0 ? '' : ` (${lock.waiting} waiting)`;
+    return `${lock.kind === 'lock' ? 'holds' : 'leads'} ${name}${waiting}`;
+  });
+  const first = keys?.[0] === undefined ? '-' : formatBytes(keys[0], spelling);
+  return [id, `${ttl} s`, `${grantedTtl} s`, String(keys?.length ?? '?'), first, locks.join(', ')];
+}

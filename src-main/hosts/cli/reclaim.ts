@@ -1,0 +1,180 @@
+/** Implements `raftdeck storage reclaim`. */
+import { CodedError } from '../../base/errors.ts';
+import type { ContractErrorCode } from '../../contract/errors.ts';
+import { formatSize } from '../../contract/sizes.ts';
+import { defragOrder } from '../../contract/storage/defrag-order.ts';
+import { WARN_SHARE } from '../../contract/storage/quota-warning.ts';
+import type { StorageMember, StorageView } from '../../contract/storage/view.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
+import { jsonLine } from './keys/read.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
+import { canPrompt, confirmOnTerminal } from './prompt.ts';
+
+/** The members report a disarmed alarm with their next status. */
+const DISARM_WAIT_MS = 15_000;
+/** Members have the same data, so one that stays this much larger had not finished its compaction. */
+const UNEVEN_FACTOR = 1.5;
+
+export interface ReclaimFlags extends ClusterFlags {
+  keepRevisions: number;
+  yes?: true;
+  json?: true;
+}
+
+interface Plan {
+  /** null if the history is already compacted that far. */
+  compactTo: number | null;
+  members: StorageMember[];
+  /** The members that cannot be defragmented from here. */
+  skipped: { name: string; reason: string }[];
+  alarms: StorageView['alarms'];
+}
+
+interface Resized {
+  name: string;
+  beforeBytes: number;
+  afterBytes: number;
+  quotaBytes: number | null;
+}
+
+/** Resolves with exit code 1 if a member was skipped. Throws if a step fails or the database stays full. */
+export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<number> {
+  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+    // The overview is otherwise incomplete just after a start.
+    await target.client.call('diagnosis.run', { clusterId: target.clusterId, depth: 'progress' });
+    const plan = planOf(await viewWhere(target, () => true), flags.keepRevisions, target.again);
+    const { compactTo, skipped } = plan;
+    for (const { name, reason } of skipped) output.err(`Warning: skipping ${name}: ${reason}\n`);
+    const code = skipped.length === 0 ? EXIT_OK : EXIT_FAILURE;
+    if (flags.dryRun) {
+      const members = plan.members.map(({ name }) => name);
+      const result = { dryRun: true, compactTo, members, skipped, disarms: plan.alarms.length > 0 };
+      output.out(flags.json ? jsonLine(result) : planText(plan));
+      return code;
+    }
+    if (!flags.yes && canPrompt() && !(await confirmOnTerminal(planText(plan), output))) {
+      throw new CodedError<ContractErrorCode>('Cancelled', 'nothing was changed');
+    }
+    const report = (line: string) => (flags.json ? output.err : output.out)(`${line}\n`);
+    if (compactTo !== null) report(await compact(target, compactTo));
+    const members = await defragment(target, plan.members, report);
+    requireFreeSpace(members, target.again, output);
+    const disarmed = plan.alarms.length > 0;
+    if (disarmed) report(await disarm(target, plan.alarms));
+    if (flags.json) output.out(jsonLine({ compactedTo: compactTo, members, skipped, disarmed }));
+    return code;
+  });
+}
+
+function planOf(view: StorageView, keepRevisions: number, again: string): Plan {
+  if (view.alarms.some(({ type }) => type === 'CORRUPT')) {
+    const message = 'the CORRUPT alarm is active, and compaction would delete the evidence';
+    const hint = `find the member that differs: raftdeck doctor${again}`;
+    throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+  }
+  const revision = view.revision - keepRevisions;
+  const hasFiles = view.store !== 'database';
+  const learners = view.members.filter(({ role }) => role === 'learner');
+  const skipped = [
+    ...view.unreachable.flatMap(({ name, error, why }) =>
+      why === 'notStarted' ? [] : { name, reason: error },
+    ),
+    ...learners.map(({ name }) => ({ name, reason: 'etcd does not defragment a learner' })),
+  ];
+  return {
+    compactTo: revision > Math.max(1, view.compactRevision ?? 0) ? revision : null,
+    members: hasFiles ? defragOrder(view.members) : [],
+    skipped: hasFiles ? skipped : [],
+    alarms: view.alarms,
+  };
+}
+
+function planText({ compactTo, members, alarms }: Plan): string {
+  const steps = [
+    ...(compactTo === null ? [] : [`compact: delete the history before revision ${compactTo}`]),
+    ...members.map(
+      ({ name, role, dbSizeBytes }) => `defragment ${name} (${role}, ${formatSize(dbSizeBytes)})`,
+    ),
+    ...(alarms.length === 0 ? [] : ['disarm the NOSPACE alarm']),
+  ];
+  return steps.map((step) => `Would ${step}\n`).join('') || 'There is nothing to reclaim.\n';
+}
+
+async function compact({ client, clusterId }: Target, revision: number): Promise<string> {
+  try {
+    await client.call('storage.compact', { clusterId, revision, physical: true });
+    return `Compacted to revision ${revision}`;
+  } catch (error) {
+    if (!(error instanceof CodedError) || error.code !== 'Compacted') throw error;
+    return `Already compacted to revision ${revision}`;
+  }
+}
+
+/** Stops at the first failure, so that at most one member is unavailable. */
+async function defragment(
+  { client, clusterId }: Target,
+  members: readonly StorageMember[],
+  report: (line: string) => void,
+): Promise<Resized[]> {
+  const once = async (node: string) => {
+    const { beforeBytes, afterBytes } = await client.call('storage.defragment', {
+      clusterId,
+      node,
+    });
+    report(`Defragmented ${node}: ${formatSize(beforeBytes)} to ${formatSize(afterBytes)}`);
+    return { beforeBytes, afterBytes };
+  };
+  const resized: Resized[] = [];
+  for (const { name, quotaBytes } of members)
+    resized.push({ name, ...(await once(name)), quotaBytes });
+  const smallest = Math.min(...resized.map(({ afterBytes }) => afterBytes));
+  for (const member of resized.filter(({ afterBytes }) => afterBytes > UNEVEN_FACTOR * smallest)) {
+    member.afterBytes = (await once(member.name)).afterBytes;
+  }
+  return resized;
+}
+
+/** Throws if a member would raise the alarm again with the next write. */
+function requireFreeSpace(members: readonly Resized[], again: string, output: Output): void {
+  for (const { name, afterBytes, quotaBytes } of members) {
+    if (quotaBytes === null) {
+      output.err(`Warning: the quota of ${name} is unknown, so it may still be full.\n`);
+      continue;
+    }
+    const use = `${name} still uses ${formatSize(afterBytes)} of its quota of ${formatSize(quotaBytes)}`;
+    if (afterBytes >= quotaBytes) {
+      const hint = `delete keys or raise the quota, and run this again; to find large keys: raftdeck keys usage${again}`;
+      throw new CodedError<ContractErrorCode>('NoSpace', use, { hint });
+    }
+    if (afterBytes >= WARN_SHARE * quotaBytes) output.err(`Warning: ${use}.\n`);
+  }
+}
+
+async function disarm(target: Target, alarms: Plan['alarms']): Promise<string> {
+  const { client, clusterId, again } = target;
+  // A member may have raised its own alarm meanwhile.
+  const current = await viewWhere(target, () => true);
+  for (const memberId of new Set([...alarms, ...current.alarms].map((one) => one.memberId))) {
+    await client.call('storage.disarm', { clusterId, memberId, type: 'NOSPACE' });
+  }
+  const deadlineMs = performance.now() + DISARM_WAIT_MS;
+  const isClear = (view: StorageView) => view.alarms.length === 0 && view.members.length > 0;
+  const after = await viewWhere(target, (view) => isClear(view) || performance.now() > deadlineMs);
+  if (isClear(after)) return 'Disarmed the NOSPACE alarm';
+  throw new CodedError<ContractErrorCode>('NoSpace', 'the NOSPACE alarm was raised again', {
+    hint: `find the member that is full: raftdeck doctor${again}`,
+  });
+}
+
+async function viewWhere(
+  { client, clusterId }: Target,
+  holds: (view: StorageView) => boolean,
+): Promise<StorageView> {
+  let last: StorageView | undefined;
+  await client.follow('storage.follow', { clusterId }, (view) => {
+    last = view;
+    return holds(view);
+  });
+  if (last !== undefined) return last;
+  throw new CodedError<ContractErrorCode>('Unavailable', 'the app did not report the storage');
+}

@@ -1,0 +1,65 @@
+/** Runs the completion scripts in the real shells. */
+import { execFile } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { said } from '../../src-main/hosts/cli/testing/in-process.ts';
+import { inFull } from '../support/full.ts';
+import { has, programPath } from '../support/programs/find.mjs';
+import { appEnv, removeDir, tempDir } from '../support/tools.ts';
+import { BIN } from './raftdeck.ts';
+
+const dir = tempDir();
+const dataDir = join(dir, 'data');
+
+beforeAll(async () => {
+  symlinkSync(BIN, join(dir, 'raftdeck'));
+  await said(['clusters', 'create', 'dev', '--no-start', '--data-dir', dataDir]);
+  const remote = ['--endpoints', '127.0.0.1:1', '--no-test', '--data-dir', dataDir];
+  await said(['connections', 'add', 'prod $(eu)', ...remote]);
+});
+afterAll(() => removeDir(dir));
+
+it.each([
+  ['con', ['connections']],
+  ['keys wa', ['watch']],
+  ['keys get --dec', ['--decode']],
+  ['keys get --decode ', ['yaml', 'json']],
+  ['keys get --cluster ', ['dev', 'prod $(eu)']],
+  ['keys get --cluster=p', ['--cluster=prod $(eu)']],
+  ['keys get --cluster = d', ['dev']],
+  ['--cluster d', ['dev']],
+  ['clusters stop ', ['dev']],
+  ['connections edit ', ['prod $(eu)']],
+  ['nodes kill dev ', ['n1', 'n2', 'n3']],
+  ['keys import ', []],
+  ['exec --cluster dev -- ke', []],
+])('completes "%s"', async (line, expected) => {
+  const words = ['--data-dir', dataDir, ...line.split(' ')];
+  const { stdout } = await said(['__complete', '--', ...words]);
+  expect(stdout.split('\n').slice(0, -1)).toEqual(expected);
+});
+
+describe('the script completes a cluster name without running it', inFull, () => {
+  const LINE = 'raftdeck keys list --cluster ';
+  const SHELLS = {
+    bash: `source <(raftdeck completion bash); COMP_WORDS=(${LINE} ""); COMP_CWORD=4
+      _raftdeck raftdeck; eval "printf '%s\\n' \${COMPREPLY[*]}"`,
+    zsh: `compdef() { :; }; compadd() { shift; print -l -- "$@"; }; source <(raftdeck completion zsh)
+      words=(${LINE} ""); CURRENT=5; _raftdeck`,
+    fish: `raftdeck completion fish | source; complete -C '${LINE}'`,
+    powershell: `raftdeck completion powershell | Out-String | Invoke-Expression
+      (TabExpansion2 '${LINE}' ${LINE.length}).CompletionMatches | % { Invoke-Expression "echo $($_.CompletionText)" }`,
+  };
+  for (const [shell, script] of Object.entries(SHELLS)) {
+    const name = shell as 'zsh' | 'fish' | 'powershell';
+    it.runIf(shell === 'bash' || has(name))(`in ${shell}`, async () => {
+      const PATH = [dir, process.env.PATH].join(delimiter);
+      const env = { ...appEnv(), PATH, HOME: dir, RAFTDECK_DATA_DIR: dataDir };
+      const program = shell === 'bash' ? 'bash' : programPath(name);
+      const { stdout } = await promisify(execFile)(program, ['-c', script], { env });
+      expect(stdout).toBe('dev\nprod $(eu)\n');
+    });
+  }
+});

@@ -35,7 +35,7 @@ interface Result extends NewBackup {
 export async function runBackup(flags: BackupFlags, output: Output): Promise<number> {
   const startedMs = Date.now();
   let savedId: string | undefined;
-  const onSaved = (id: string): void => {
+  const onSaved = ({ id }: { id: string }): void => {
     savedId = id;
   };
   const record = async (change: Partial<BackupRecord>): Promise<void> => {

@@ -1,6 +1,9 @@
 import { CommanderError } from 'commander';
+import { CodedError } from '../../base/errors.ts';
 import { BUNDLED_NODE_ENTRY } from '../../supervisor/launcher.ts';
 import { replaceWithNode } from '../../supervisor/node-runtime.ts';
+import { requestsJson, withCommandFirst } from './conventions.ts';
+import { escaped } from './escaped-output.ts';
 import { markable } from './marked-output.ts';
 import {
   EXIT_FAILURE,
@@ -14,7 +17,9 @@ import {
 import { buildProgram } from './program.ts';
 
 /** Runs one command line, given without the program name. Resolves with the exit code and never throws. */
-export async function run(args: string[], output: Output = processOutput()): Promise<number> {
+export async function run(given: string[], plain: Output = processOutput()): Promise<number> {
+  const args = withCommandFirst(given);
+  const output = escaped(plain, requestsJson(args));
   try {
     // A node parses its own etcd-style flags, and starts without loading the rest of the command line.
     if (args[0] === 'node') {
@@ -31,7 +36,11 @@ export async function run(args: string[], output: Output = processOutput()): Pro
     return marked.exitCode(exitCode);
   } catch (error) {
     // Commander has already printed its message. It exits with 0 only for help and the version.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
+    if (error instanceof CommanderError) {
+      if (error.exitCode === 0) return EXIT_OK;
+      output.failed?.(new CodedError('Usage', error.message.replace(/^error: /, '')));
+      return EXIT_USAGE;
+    }
     printError(output, error);
     return error instanceof UsageError ? EXIT_USAGE : EXIT_FAILURE;
   }

@@ -8,8 +8,8 @@ export function markable(plain: Output): { output: Output; exitCode(reported: nu
     marksLines ? text.split('\n').map(markLine).join('\n') : text;
   return {
     output: {
+      ...plain,
       out: (text) => plain.out(mark(text)),
-      err: (text) => plain.err(text),
       write: (data) => plain.write(typeof data === 'string' ? mark(data) : data),
       markDamaged(isJsonLines) {
         isDamaged = true;

@@ -1,10 +1,14 @@
 /** Flags and value parsers that several commands share. */
 import { resolve } from 'node:path';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { readAddress } from '../../contract/clusters/address.ts';
 
 export const DATA_DIR_HELP =
   "data folder (default: $RAFTDECK_DATA_DIR, else the system's application data folder)";
 export const CONFIRM_HELP = 'name of the cluster, if it requires confirmation';
+export const ESCAPES_HELP = 'read and print keys and values with \\n, \\t, \\\\ and \\xNN escapes';
+const MS_PER_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const MAX_DURATION_MS = 2 ** 31 - 1;
 
 /** Rejects the empty string that a shell substitutes for an unset variable. */
 export function nonEmpty(value: string): string {
@@ -25,6 +29,55 @@ export function addCredentials(command: Command): Command {
     .option('--cert <file>', 'client certificate', nonEmpty)
     .option('--key <file>', 'key of the client certificate', nonEmpty)
     .option('--insecure-skip-tls-verify', "do not verify the server's certificate");
+}
+
+/** Adds the flags that select a cluster and log in to it. */
+export function addSelection(command: Command): Command {
+  const endpoints = new Option('--endpoints <list>', 'comma-separated addresses of any etcd');
+  command
+    .option('--cluster <cluster>', 'id or name of a saved cluster', nonEmpty)
+    .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'));
+  return addTimeouts(addCredentials(command))
+    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
+    .allowExcessArguments(false);
+}
+
+/** Also adds the flags that satisfy the cluster's protections. */
+export function addConnection(command: Command): Command {
+  return addSelection(command)
+    .option('--confirm <name>', CONFIRM_HELP)
+    .option(
+      '--distinct-from <cluster>',
+      'ignore the protections of a different saved cluster that has the same ID',
+      severalNonEmpty,
+    );
+}
+
+export function severalNonEmpty(value: string, before: string[] = []): string[] {
+  return [...before, nonEmpty(value)];
+}
+
+/** Adds etcdctl's timeouts. */
+export function addTimeouts(command: Command): Command {
+  const help = 'fail if the command takes longer, as in 5s or 1m30s';
+  return command
+    .option('--command-timeout <duration>', help, durationMs)
+    .addOption(new Option('--dial-timeout <duration>').argParser(durationMs).hideHelp());
+}
+
+/** Parses a duration as Go does. */
+function durationMs(text: string): number {
+  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];
+  const ms = parts.reduce((sum, [, n, unit = '']) => sum + Number(n) * (MS_PER_UNIT[unit] ?? 0), 0);
+  const isComplete = parts.map(([part]) => part).join('') === text;
+  if (isComplete && ms > 0) return Math.min(Math.ceil(ms), MAX_DURATION_MS);
+  throw new InvalidArgumentError('It must be a duration such as 500ms, 5s or 1m30s.');
+}
+
+export function addresses(value: string): string[] {
+  const list = value.split(',').map((text) => text.trim());
+  if (list.every((text) => readAddress(text) !== null)) return list;
+  throw new InvalidArgumentError('It must be a list such as http://10.0.0.1:2381,10.0.0.2:2381.');
 }
 
 export function integer(min: number, max: number): (value: string) => number {

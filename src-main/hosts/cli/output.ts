@@ -13,6 +13,10 @@ export interface Output {
   err(text: string): void;
   /** Writes part of a long result, with backpressure. Resolves with false once the reader has gone. */
   write(data: string | Uint8Array): Promise<boolean>;
+  /** Replaces the progress line on a terminal. An empty text removes it. */
+  progress?(text: string): void;
+  /** Receives the error that ends the command, after it has been printed. */
+  failed?(error: unknown): void;
   /** Marks the results as read from a damaged snapshot: in the exit code, and in each line if they are JSON lines. */
   markDamaged?(isJsonLines: boolean): void;
 }
@@ -25,6 +29,7 @@ export function processOutput(): Output {
   return {
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
+    progress: (text) => void process.stderr.write(`\r\x1b[K${text}`),
     write: (data) =>
       new Promise((resolve) => {
         process.stdout.write(data, (error) => resolve(error == null));
@@ -45,4 +50,11 @@ export function printError(output: Output, error: unknown): void {
   if (error instanceof CodedError && error.hint !== undefined) {
     output.err(`hint: ${error.hint}\n`);
   }
+  output.failed?.(error);
+}
+
+/** Returns the line of JSON that describes a failure. */
+export function failureJson(error: unknown): string {
+  const { code = 'Internal', hint } = error instanceof CodedError ? error : {};
+  return `${JSON.stringify({ ok: false, error: { code, message: errorMessage(error), hint } })}\n`;
 }

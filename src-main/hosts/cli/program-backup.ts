@@ -1,7 +1,7 @@
 /** Defines the flags of `raftdeck backup`. */
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import type { BackupFlags } from './backup.ts';
-import { addCredentials, DATA_DIR_HELP, folder, integer, nonEmpty } from './options.ts';
+import { addSelection, folder, integer } from './options.ts';
 import type { Output } from './output.ts';
 
 const DEFAULT_TIMEOUT_SECONDS = 3_600;
@@ -19,16 +19,13 @@ Examples:
 Exit codes: 0 success, 1 no backup was made, 2 invalid usage, 3 backup made with a warning.`;
 
 export function addBackup(program: Command, output: Output, report: (code: number) => void): void {
-  const endpoints = new Option('--endpoints <list>', 'comma-separated addresses of any etcd');
   const command = program
     .command('backup')
     .description('save a verified snapshot to a folder, and delete old backups')
     .requiredOption('--to <dir>', 'the folder for backups; created if necessary', folder)
     .option('--keep <n>', 'number of backups to keep (default: all)', integer(1, 1_000_000))
-    .option('--accept-new-history', 'after a deliberate restore or wipe, let older backups expire')
-    .option('--cluster <cluster>', 'id or name of a saved cluster', nonEmpty)
-    .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'));
-  addCredentials(command)
+    .option('--accept-new-history', 'after a deliberate restore or wipe, let older backups expire');
+  addSelection(command)
     .option(
       '--timeout <seconds>',
       'fail after this time',
@@ -36,8 +33,6 @@ export function addBackup(program: Command, output: Output, report: (code: numbe
       DEFAULT_TIMEOUT_SECONDS,
     )
     .option('--json', 'print the result or the error as one line of JSON')
-    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
-    .allowExcessArguments(false)
     .addHelpText('after', BACKUP_HELP)
     .action(async (flags: BackupFlags) => {
       const { runBackup } = await import('./backup.ts');

@@ -14,6 +14,7 @@ import type {
 } from './clusters.ts';
 import {
   addCredentials,
+  addTimeouts,
   CONFIRM_HELP,
   DATA_DIR_HELP,
   folder,
@@ -76,7 +77,7 @@ export function addClusters(
     .action(async (options: ListOptions) => {
       report(await (await load()).listClusters(options, output));
     });
-  addCredentials(common(clusters.command('status')))
+  addTimeouts(addCredentials(common(clusters.command('status'))))
     .description('show the nodes and the findings of a cluster')
     .argument('[cluster]', 'id or name of a local or remote cluster')
     .option('--endpoints <list>', 'comma-separated addresses of any etcd', nonEmpty)

@@ -1,8 +1,7 @@
 /** Defines the flags of `raftdeck doctor`. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
-import { readAddress } from '../../contract/clusters/address.ts';
+import type { Command } from 'commander';
 import type { DoctorFlags } from './doctor.ts';
-import { addCredentials, DATA_DIR_HELP, folder, nonEmpty } from './options.ts';
+import { addresses, addSelection } from './options.ts';
 import type { Output } from './output.ts';
 
 const DOCTOR_HELP = `
@@ -17,28 +16,17 @@ Examples:
 Exit codes: 0 no warning or critical finding, 1 such a finding, 2 the cluster could not be examined.`;
 
 export function addDoctor(program: Command, output: Output, report: (code: number) => void): void {
-  const endpoints = new Option('--endpoints <list>', 'comma-separated addresses of any etcd');
   const command = program
     .command('doctor')
     .description('examine a cluster, and name the cause of each problem')
-    .option('--cluster <cluster>', 'id or name of a saved cluster', nonEmpty)
-    .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'))
     .option('--metrics-endpoints <list>', 'addresses that serve /metrics instead', addresses)
     .option('--hash', "compare the members' data at any size (default: up to 100 MiB)")
     .option('--no-hash', "do not compare the members' data")
     .option('--json', 'print the result or the error as one line of JSON');
-  addCredentials(command)
-    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
-    .allowExcessArguments(false)
+  addSelection(command)
     .addHelpText('after', DOCTOR_HELP)
     .action(async (flags: DoctorFlags) => {
       const { runDoctor } = await import('./doctor.ts');
       report(await runDoctor(flags, output));
     });
-}
-
-function addresses(value: string): string[] {
-  const list = value.split(',').map((text) => text.trim());
-  if (list.every((text) => readAddress(text) !== null)) return list;
-  throw new InvalidArgumentError('It must be a list such as http://10.0.0.1:2381,10.0.0.2:2381.');
 }

@@ -1,6 +1,6 @@
 /** Defines the flags of `raftdeck run` and `raftdeck fault`. */
 import { Argument, type Command, Option } from 'commander';
-import { IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
+import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
 import { FAILURES } from '../../contract/raft/failures.ts';
 import { MAX_NODES } from '../../supervisor/limits.ts';
 import type { ClusterOptions } from '../testing/api.d.ts';
@@ -36,6 +36,7 @@ Examples:
 
 export function addRun(program: Command, output: Output, report: (exitCode: number) => void): void {
   const format = new Option('--seed-format <name>', 'format of the seed (default: detected)');
+  const encoding = new Option('--seed-encoding <name>', 'its text encoding (default: detected)');
   program
     .command('run')
     .description('run a command with a fresh temporary cluster')
@@ -45,6 +46,7 @@ export function addRun(program: Command, output: Output, report: (exitCode: numb
     .option('--nodes <n>', 'number of nodes (default: 1)', integer(1, MAX_NODES))
     .option('--seed <file>', 'a snapshot, or any file that "keys import" reads', nonEmpty)
     .addOption(format.choices(IMPORT_FORMATS))
+    .addOption(encoding.choices(IMPORT_ENCODINGS))
     .passThroughOptions()
     .addHelpText('after', RUN_HELP)
     .action(async (command: string, args: string[], options: ClusterOptions) => {

@@ -1,15 +1,20 @@
 import type { Command } from 'commander';
 import { DEFAULT_NODES, MAX_NODES } from '../../supervisor/limits.ts';
+import { addConnections } from './connections/program.ts';
+import { applyConventions } from './conventions.ts';
 import { addKeys } from './keys/program.ts';
 import { DATA_DIR_HELP, folder, integer } from './options.ts';
 import type { Output } from './output.ts';
 import { addBackup } from './program-backup.ts';
+import { addExec, addLeases, addStorage } from './program-cluster-tools.ts';
 import { addClusters, addNodes } from './program-clusters.ts';
+import { addCompletion } from './program-completion.ts';
 import { addDoctor } from './program-doctor.ts';
 import { addOpen } from './program-open.ts';
 import { addRun } from './program-run.ts';
 import { StrictCommand } from './strict-command.ts';
 import { addClusterOptions, type ClusterFlags, clusterSettings } from './up-options.ts';
+import { usageError } from './usage-hints.ts';
 import { packageVersion } from './version.ts';
 
 const EXAMPLES = `
@@ -22,6 +27,8 @@ Examples:
   raftdeck node --name n1           run one node with etcd's flags
   raftdeck clusters                 list the local clusters
   raftdeck keys list /app/          list keys in a local or remote cluster
+  raftdeck connections add prod --endpoints 10.0.0.1:2379 --ssh bastion
+  raftdeck exec --cluster prod -- etcdctl member list
   raftdeck doctor --cluster prod    find out what is wrong with a cluster
   raftdeck backup --to DIR          save a verified snapshot, for cron
 
@@ -60,7 +67,7 @@ export function buildProgram(
   output: Output,
   report: (exitCode: number) => void,
 ): Command {
-  const program = new StrictCommand('raftdeck')
+  const program: Command = new StrictCommand('raftdeck')
     .description("Run local Raft clusters that serve etcd's v3 API, and inspect any etcd cluster.")
     .version(packageVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show help')
@@ -70,7 +77,7 @@ export function buildProgram(
     .configureOutput({
       writeOut: output.out,
       writeErr: output.err,
-      outputError: (text, write) => write(usageError(text, helpFor(args[0]))),
+      outputError: (text, write) => write(usageError(text, args, helpFor(program, args[0]))),
     })
     .addHelpText('after', EXAMPLES);
   addApp(program, output, report, isNoCommand(args[0]));
@@ -80,13 +87,19 @@ export function buildProgram(
   addRun(program, output, report);
   addClusters(program, output, report, isNoCommand(args[1]));
   addNodes(program, output, report);
+  addConnections(program, output, report, isNoCommand(args[1]));
   addKeys(program, output, report);
+  addLeases(program, output, report);
+  addStorage(program, output, report);
+  addExec(program, output, report);
   addDoctor(program, output, report);
   addBackup(program, output, report);
+  addCompletion(program, output, report);
   // `run` handles this command before the parser is built. It is listed here only for the help.
   program
     .command('node')
     .description("run one node in the foreground with etcd's flags (see raftdeck node --help)");
+  applyConventions(program);
   return program;
 }
 
@@ -167,33 +180,7 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
   });
 }
 
-const COMMANDS = [
-  'app',
-  'open',
-  'serve',
-  'up',
-  'run',
-  'fault',
-  'clusters',
-  'nodes',
-  'keys',
-  'doctor',
-  'backup',
-];
-
-function helpFor(first: string | undefined): string {
-  return first !== undefined && COMMANDS.includes(first)
-    ? `raftdeck ${first} --help`
-    : 'raftdeck --help';
-}
-
-/** Reformats Commander's error and its "Did you mean" suggestion as our error line and hint. */
-function usageError(text: string, help: string): string {
-  const [message = '', ...rest] = text
-    .trim()
-    .replace(/^error: /, '')
-    .split('\n');
-  const suggestion = /^\(Did you mean (.+)\?\)$/.exec(rest.join(' '))?.[1];
-  const hint = suggestion === undefined ? `see ${help}` : `did you mean ${suggestion}?`;
-  return `raftdeck: ${message}\nhint: ${hint}\n`;
+function helpFor(program: Command, first: string | undefined): string {
+  const isCommand = program.commands.some((command) => command.name() === first);
+  return isCommand ? `raftdeck ${first} --help` : 'raftdeck --help';
 }

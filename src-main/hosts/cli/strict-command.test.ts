@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { FLAGS } from '../../node/config/flags.ts';
 import { parseNodeFlags } from '../../node/config.ts';
+import { withCommandFirst } from './conventions.ts';
 import { UsageError } from './output.ts';
 import { buildProgram } from './program.ts';
 
@@ -21,7 +22,7 @@ function parse(line: string): unknown {
       parsed = { args: command.processedArgs.flat(), ...command.opts() };
     });
   }
-  program.parse(line.split(' '), { from: 'user' });
+  program.parse(withCommandFirst(line.split(' ')), { from: 'user' });
   return parsed;
 }
 
@@ -72,6 +73,26 @@ it.each<[string, object]>([
   ['keys manifests /a --prefix', { args: [], prefix: '/a' }],
   ['keys list --prefix /a --separator --', { args: ['/a'], separator: '--' }],
   ['keys get /a --prefix --password -x7Tq', { args: ['/a'], prefix: true, password: '-x7Tq' }],
+  ['keys delete /a --prefix -w json', { args: [], prefix: ['/a'], json: true }],
+  ['keys del /a --prefix -wjson', { args: [], prefix: ['/a'], json: true }],
+  ['keys get /a -w=json', { args: ['/a'], json: true }],
+  ['keys list --prefix=/a', { args: ['/a'] }],
+  ['keys get --prefix=/a', { args: ['/a'], prefix: true }],
+  ['keys search --prefix /a text', { args: ['text', '/a'] }],
+  ['keys search text /a --prefix', { args: ['text', '/a'] }],
+  ['keys get /a --command-timeout 1m1.5s', { commandTimeout: 61_500 }],
+  ['clusters stop --cluster dev', { args: ['dev'] }],
+  ['nodes kill n1 --cluster dev', { args: ['dev', 'n1'] }],
+  ['fault heal --cluster dev', { args: ['heal', 'dev'] }],
+  [
+    '--endpoints a --user=u:p keys --insecure-skip-tls-verify get /a',
+    { endpoints: 'a', user: 'u:p' },
+  ],
+  [
+    '--cluster keys exec -- etcdctl --user u',
+    { args: ['etcdctl', '--user', 'u'], cluster: 'keys' },
+  ],
+  ['--data-dir /d', { dataDir: '/d' }],
   ['keys put -- --ttl --json', { args: ['--ttl', '--json'] }],
   ['run --nodes 3 make --seed --nodes', { args: ['make', '--seed', '--nodes'], nodes: 3 }],
 ])('parses %s', (line, expected) => {
@@ -85,8 +106,7 @@ it.each([
   'keys delete /a --prefix --all',
   'keys delete /a --prefix=true',
   'keys delete /a --prefix --dryrun',
-  'keys delete /a --prefix -w json',
-  'keys delete /a --prefix -wjson',
+  'keys list /a --prefix=true',
   'keys delete /a --confirm -dry-run',
   'keys delete /a --prefix —dry-run',
   'keys delete /a –dry-run',

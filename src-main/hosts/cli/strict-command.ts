@@ -19,11 +19,14 @@ export class StrictCommand extends Command {
   }
 
   /** Throws UsageError. */
-  override parseOptions(args: string[]): ParseOptionsResult {
-    if (this.commands.length > 0) return super.parseOptions(args);
-    if (this.#takesKeys) this.#rejectTypographicDashes(args);
+  override parseOptions(given: string[]): ParseOptionsResult {
+    if (this.commands.length > 0) return super.parseOptions(given);
+    if (this.#takesKeys) this.#rejectTypographicDashes(given);
+    const { rest: args, prefix: ownPrefix } = this.#withoutPrefixValue(given);
     const switches = this.#checkValues(args);
     const parsed = super.parseOptions(args.filter((_, i) => !switches.includes(i)));
+    if (ownPrefix !== undefined) parsed.operands.push(ownPrefix);
+    this.#addClusterOperand(parsed.operands);
     if (!this.#takesKeys || parsed.unknown.length > 0) return parsed;
     const keys = parsed.operands.slice(this.registeredArguments.length - 1);
     const { prefix, start, all } = this.opts<{ prefix?: unknown; start?: unknown; all?: true }>();
@@ -44,6 +47,28 @@ export class StrictCommand extends Command {
 
   get #takesKeys(): boolean {
     return this.registeredArguments.at(-1)?.name() === 'keys';
+  }
+
+  /** If --prefix is a switch for the last argument, a value that is given with it becomes that argument. */
+  #withoutPrefixValue(args: string[]): { rest: string[]; prefix?: string } {
+    const option = this.#find(PREFIX);
+    const at = args.findIndex((arg) => arg === '--' || arg.split('=')[0] === PREFIX);
+    const [arg = '--', next] = [args[at], args[at + 1]];
+    if (option === undefined || option.required || arg === '--') return { rest: args };
+    if (arg !== PREFIX) {
+      rejectAmbiguousPrefix([arg]);
+      return { rest: args.with(at, PREFIX), prefix: arg.slice(PREFIX.length + 1) };
+    }
+    // With a single argument, the value is already in its place.
+    const isValue = this.registeredArguments.length > 1 && next?.startsWith('-') === false;
+    return isValue ? { rest: args.toSpliced(at + 1, 1), prefix: next } : { rest: args };
+  }
+
+  /** Accepts --cluster in place of the argument of that name. */
+  #addClusterOperand(operands: string[]): void {
+    const at = this.registeredArguments.findIndex((argument) => argument.name() === 'cluster');
+    const { cluster } = this.opts<{ cluster?: string }>();
+    if (at >= 0 && cluster !== undefined) operands.splice(at, 0, cluster);
   }
 
   /** Editors and chat apps replace `--` with a long dash, which would turn a pasted --dry-run into a key. */

@@ -1,5 +1,6 @@
 /** Connects a command to the cluster that it names, with the credentials that it gives. */
 
+import { settlesWithin } from '../../../base/clock.ts';
 import { CodedError } from '../../../base/errors.ts';
 import { can } from '../../../contract/clusters/capabilities.ts';
 import { productOf, type StoreProduct } from '../../../contract/clusters/store-address.ts';
@@ -30,10 +31,11 @@ import {
   withOwnConnection,
 } from './own-connection.ts';
 import { withReadableKeys } from './readable-keys.ts';
-import { separateAccess } from './saved-access.ts';
+import { detachedAccess, separateAccess } from './saved-access.ts';
 import { clusterAt, isAnySaved, onlyCluster } from './saved-clusters.ts';
 import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
 import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
+import { prepareStore } from './store-reads.ts';
 
 export interface ClusterFlags
   extends OwnConnectionOptions,
@@ -50,8 +52,8 @@ export interface ClusterFlags
   isScan?: boolean;
   /** The ETCDCTL_ variables. Defaults to those of the process. */
   env?: NodeJS.ProcessEnv;
-  /** Called with the id of the saved cluster that the flags select, before connecting to it. */
-  onSaved?: (clusterId: string) => void;
+  /** Called with the saved cluster that the flags select, before connecting to it. */
+  onSaved?: (cluster: ClusterSummary) => void;
 }
 
 export interface Target {
@@ -136,8 +138,8 @@ async function onSaved<T>(
   const given =
     product === undefined
       ? etcdCredentials(flags, cluster.endpoints, cluster)
-      : storeCredentials(product, flags);
-  flags.onSaved?.(id);
+      : storeCredentials(product, { ...flags, savedStore: cluster });
+  flags.onSaved?.(cluster);
   const word = shellQuote(flags.cluster ?? id) + dataDirArgument(flags);
   const endpoints = can(cluster, 'processes')
     ? runningEndpoints(await currentOverview(client, id))
@@ -151,7 +153,11 @@ async function onSaved<T>(
   }
   const again = ` --cluster ${word}${credentialArguments(flags, given)}`;
   const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
-  const access = await separateAccess({ ...request, cluster: { ...cluster, endpoints } });
+  const running = { ...cluster, endpoints };
+  const access =
+    (await separateAccess({ ...request, cluster: running })) ??
+    // Holding the data folder would keep the app from starting for as long as the command runs.
+    (isOwn && flags.runsUntilStopped ? await detachedAccess(client, running, given) : null);
   if (access !== null) {
     const connection = {
       access,
@@ -196,7 +202,25 @@ function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): 
   const explain = async (error: unknown): Promise<never> => {
     throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;
   };
-  return work(target).catch(explain).finally(report);
+  const working = target.product ? prepareStore(target).then(() => work(target)) : work(target);
+  const limitMs = flags.runsUntilStopped ? undefined : flags.commandTimeout;
+  return withinCommandTimeout(target, limitMs, working).catch(explain).finally(report);
+}
+
+/** Closing the client fails the pending request, and the command then cleans up as after any other failure. */
+async function withinCommandTimeout<T>(
+  { client }: Target,
+  limitMs: number | undefined,
+  working: Promise<T>,
+): Promise<T> {
+  if (limitMs === undefined) return working;
+  if (await settlesWithin(limitMs, working)) return working;
+  client.close();
+  await working.catch(() => {});
+  const message = `the command did not finish within ${limitMs / 1_000} s`;
+  const hint =
+    'raise --command-timeout; a write may have been applied, so check before you repeat it';
+  throw new CodedError<ContractErrorCode>('Timeout', message, { hint });
 }
 
 function etcdCredentials(

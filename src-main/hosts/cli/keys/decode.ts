@@ -13,7 +13,6 @@ import { messageTypesOf, ValueDecoder } from '../../../services/values/value-dec
 import { UsageError } from '../output.ts';
 import type { Target } from './cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
-import { showValue } from './spelling.ts';
 
 const MAX_LISTED_TYPES = 10;
 
@@ -61,7 +60,7 @@ async function readSmallFile(path: string): Promise<Buffer> {
 
 /** Returns the decoded text, with a final line break. Throws if the value cannot be shown. */
 export function requireText(decoded: DecodedValue, flags: DecodeFlags): string {
-  if (decoded.text !== null) return printable(decoded.text);
+  if (decoded.text !== null) return withNewline(decoded.text);
   const { encryption, isMasked, problems } = decoded;
   if (encryption !== null && encryption.provider !== 'kms' && !flags.encryptionConfig) {
     const message = `the value is encrypted with the ${encryption.provider} key "${encryption.keyName}"`;
@@ -74,9 +73,8 @@ export function requireText(decoded: DecodedValue, flags: DecodeFlags): string {
   throw new CodedError('InvalidArgument', `cannot decode ${what}: ${reasons}`, { hint });
 }
 
-export function printable(text: string): string {
-  const lines = text.endsWith('\n') ? text : `${text}\n`;
-  return process.stdout.isTTY ? showValue(Buffer.from(lines)) : lines;
+export function withNewline(text: string): string {
+  return text.endsWith('\n') ? text : `${text}\n`;
 }
 
 /** Returns the notes for standard error about values that were masked or only partly decoded. */
@@ -85,7 +83,7 @@ export function notesOf(values: readonly (DecodedValue | null)[]): string {
     ...(value?.problems ?? []).map(({ message }) => `Warning: ${message}`),
     ...(value?.isMasked ? ['Secret data is masked. Add --reveal to show it.'] : []),
   ]);
-  return [...new Set(notes)].map((note) => `${showValue(Buffer.from(note))}\n`).join('');
+  return [...new Set(notes)].map((note) => `${note}\n`).join('');
 }
 
 /** The fields that replace `value` in a JSON line. */

@@ -4,7 +4,11 @@ import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { BulkScope } from '../../../contract/keys/bulk.ts';
-import { type ExportFormat, exportFormatOf } from '../../../contract/keys/file-formats.ts';
+import {
+  EXPORT_FORMATS,
+  type ExportFormat,
+  exportFormatOf,
+} from '../../../contract/keys/file-formats.ts';
 import { namedKeys } from '../../../services/keys/bulk/bulk-plan.ts';
 import { nameOf } from '../../../services/keys/key-lookup.ts';
 import { withNewFile } from '../new-file.ts';
@@ -42,6 +46,9 @@ export function exportKeys(
   if (decode !== undefined && flags.format !== undefined && flags.format !== 'decoded') {
     const message = `--format ${flags.format} writes the stored bytes, and does not decode them`;
     throw new UsageError(message, 'remove --format, or the flags that decode');
+  }
+  if (EXPORT_FORMATS.some((one) => one === name)) {
+    output.err(`Warning: -o names a file. For that format, use --format ${name}.\n`);
   }
   const format = flags.format ?? exportFormatOf(name.replace(/\.gz$/i, ''));
   return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {

@@ -7,12 +7,13 @@ import type { KeyDetail } from '../../../contract/keys/rows.ts';
 import { wholeCharacters } from '../../../contract/values/preview.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
 import { decodedEntry } from '../../../services/keys/files/write-decoded.ts';
+import { showValue } from '../escaped-output.ts';
 import { EXIT_OK, type Output } from '../output.ts';
 import { table } from '../table.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { jsonLine, noSuchKey, OLDER_MISSING } from './read.ts';
-import { formatBytes, parseArgument, type Spelling, showValue } from './spelling.ts';
+import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
 
 const DEFAULT_VERSIONS = 20;
 const SHOWN_BYTES = 60;
@@ -49,7 +50,7 @@ async function printDecoded(
   flags: HistoryFlags,
   output: Output,
 ): Promise<void> {
-  const { decodedJson, decoderFor, notesOf, printable } = await import('./decode.ts');
+  const { decodedJson, decoderFor, notesOf, withNewline } = await import('./decode.ts');
   const decode = await decoderFor(target, flags);
   const notes = new Set<string>();
   for (const event of events) {
@@ -62,7 +63,7 @@ async function printDecoded(
       text = was === null ? eventJson(key, event) : decodedEntry(was, decoded, 'json');
     else if (was === null) text = `--- # revision ${revision}: deleted\n`;
     else if (decoded?.text === null) text = `--- # revision ${revision}: cannot be decoded\n`;
-    else text = `--- # revision ${revision}\n${printable(decoded?.text ?? showValue(was.value))}`;
+    else text = `--- # revision ${revision}\n${withNewline(decoded?.text ?? showValue(was.value))}`;
     if (!(await output.write(text))) break;
   }
   output.err([...notes].join(''));

@@ -52,9 +52,11 @@ const NEXT_STEPS: Partial<Record<ManifestNote['id'], string>> = {
 /** Resolves with exit code 1 if an object was skipped that the cluster will not re-create. */
 export async function exportManifests(
   args: readonly string[],
-  flags: ManifestFlags,
+  given: ManifestFlags,
   output: Output,
 ): Promise<number> {
+  const flags = { ...given };
+  if (flags.output === '-') delete flags.output;
   if (flags.json === true && flags.output === undefined) {
     throw new UsageError('--json prints a report instead of the manifests', 'add --output FILE');
   }

@@ -1,10 +1,10 @@
 /** Implements the bulk commands `raftdeck keys copy`, `move`, `delete` and `lease`. */
 
-import { createInterface } from 'node:readline';
 import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '../../../contract/keys/bulk.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
+import { canPrompt, confirmOnTerminal } from '../prompt.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
 import { countKeys, runOperation, StatusLine } from './operation.ts';
@@ -149,12 +149,8 @@ async function checked(
 /** Prompts on a terminal, and otherwise requires --yes. Throws UsageError. */
 async function confirmed(plan: Plan, flags: ManyFlags, output: Output): Promise<void> {
   if (flags.yes === true) return;
-  if (process.stdin.isTTY && process.stderr.isTTY) {
-    output.err(`${planText(plan, flags)}Continue? (yes/no) `);
-    for await (const answer of createInterface({ input: process.stdin, terminal: false })) {
-      if (/^y(es)?$/i.test(answer.trim())) return;
-      break;
-    }
+  if (canPrompt()) {
+    if (await confirmOnTerminal(planText(plan, flags), output)) return;
     throw new CodedError<ContractErrorCode>('Cancelled', 'nothing was deleted');
   }
   throw new UsageError(`${countKeys(plan.check.changes)} would be deleted`, 'add --yes to confirm');

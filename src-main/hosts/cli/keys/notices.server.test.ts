@@ -42,6 +42,20 @@ describe.runIf(hasEtcd)('notices', () => {
     expect((await keys('list', '/b/')).stdout).toBe('/b/config\n');
   });
 
+  it('previews the readings of an unclear file, and writes nothing until one is chosen', async () => {
+    const file = join(dir, 'unclear');
+    writeFileSync(file, Buffer.from('city/a:Wroc\xb3aw\ncity/b:Bern\n', 'latin1'));
+    const first = await keys('import', file, '--skip-errors');
+    expect(first).toMatchObject({ code: 2, stdout: '' });
+    expect(first.stderr).toContain('--encoding windows-1250 (2 keys)\n      city/a = Wrocław\n');
+    const second = await keys('import', file, '--encoding', 'windows-1250');
+    expect(second.code).toBe(2);
+    expect(second.stderr).toMatch(/--format pairs .*\n +city\/a = Wrocław\n/);
+    expect((await keys('list', 'city/')).stdout).toBe('');
+    await keys('import', file, '--encoding', 'windows-1250', '--format', 'pairs');
+    expect((await keys('get', 'city/a')).stdout).toBe('Wrocław\n');
+  });
+
   it('warns if a restored key had a lease', async () => {
     ctl('del', '--prefix', '/app/');
     expect((await keys('restore', '/app/lock')).stderr).toContain('does not expire');

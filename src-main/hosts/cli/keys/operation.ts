@@ -37,11 +37,11 @@ export class StatusLine {
     if (!process.stderr.isTTY || performance.now() - this.#shownAtMs < SHOW_EVERY_MS) return;
     this.#shownAtMs = performance.now();
     const share = total ? `, ${Math.floor((100 * done) / total)} %` : '';
-    this.#output.err(`\r\x1b[K${what}${share}`);
+    this.#output.progress?.(what + share);
   }
 
   clear(): void {
-    if (this.#shownAtMs > 0) this.#output.err('\r\x1b[K');
+    if (this.#shownAtMs > 0) this.#output.progress?.('');
   }
 }
 

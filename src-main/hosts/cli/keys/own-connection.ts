@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '../../../base/errors.ts';
 import { cleanUp, cleanUpSync } from '../../../base/fs/clean-up.ts';
-import type { AccessInput } from '../../../contract/clusters/profiles.ts';
+import { type AccessInput, MAX_TIMEOUT_SECONDS } from '../../../contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { parseEndpoint } from '../../../remote/endpoint.ts';
@@ -41,6 +41,11 @@ export interface OwnConnection {
 export interface OwnConnectionOptions extends DataFolderOptions {
   /** Keep operations for later commands. Otherwise the private app uses a temporary folder. */
   keeps?: boolean;
+  /** The command runs until a signal arrives, and handles that signal itself. */
+  runsUntilStopped?: boolean;
+  /** etcdctl's timeouts, in milliseconds. They also raise or lower the timeout of each request. */
+  commandTimeout?: number;
+  dialTimeout?: number;
 }
 
 /** Returns the folder of an unsaved cluster. Existing folders depend on this hash, so it must not change. */
@@ -58,10 +63,11 @@ export function savedFolder(clusterId: string): string {
 }
 
 export async function withOwnConnection<T>(
-  connection: OwnConnection,
+  given: OwnConnection,
   options: OwnConnectionOptions,
   work: (client: ContractClient, clusterId: string) => Promise<T>,
 ): Promise<T> {
+  const connection = { ...given, access: withTimeout(given.access, options) };
   const protectedElsewhere = () => savedProtections(connection, options);
   const inFolder = (dataDir: string) => {
     const prepare = (client: ContractClient) => configure(client, connection, dataDir);
@@ -78,11 +84,19 @@ export async function withOwnConnection<T>(
       },
     );
   };
-  if (options.keeps !== true || connection.folder === null) return inTemporaryFolder(inFolder);
+  if (options.keeps !== true || connection.folder === null) {
+    return inTemporaryFolder(inFolder, options.runsUntilStopped);
+  }
   const { dataDir = defaultDataDir() } = options;
   // The marker file lets the app accept this data folder later.
   await prepareDataDir(dataDir, 'app');
   return inFolder(join(dataDir, connection.folder));
+}
+
+function withTimeout(access: AccessInput, options: OwnConnectionOptions): AccessInput {
+  const ms = Math.max(options.commandTimeout ?? 0, options.dialTimeout ?? 0);
+  if (ms === 0) return access;
+  return { ...access, timeoutSeconds: Math.min(Math.ceil(ms / 1_000), MAX_TIMEOUT_SECONDS) };
 }
 
 /** Opens the user's data folder only if it has protections, so that other commands do not wait for its lock. */
@@ -155,17 +169,20 @@ async function requireSameAccess(
 }
 
 /** A command that keeps nothing does not have to wait for the lock of a shared folder. */
-export async function inTemporaryFolder<T>(work: (dataDir: string) => Promise<T>): Promise<T> {
+export async function inTemporaryFolder<T>(
+  work: (dataDir: string) => Promise<T>,
+  handlesSignals = false,
+): Promise<T> {
   const dataDir = await makeScratchFolder();
-  const shutdown = new Shutdown();
-  void shutdown.requested.then(() => {
+  const shutdown = handlesSignals ? null : new Shutdown();
+  void shutdown?.requested.then(() => {
     cleanUpSync(dataDir);
     process.exit(EXIT_FAILURE);
   });
   try {
     return await work(dataDir);
   } finally {
-    shutdown.dispose();
+    shutdown?.dispose();
     await cleanUp(dataDir);
   }
 }

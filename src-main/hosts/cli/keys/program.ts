@@ -6,14 +6,7 @@ import {
   IMPORT_FORMATS,
 } from '../../../contract/keys/file-formats.ts';
 import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '../../../contract/storage/usage.ts';
-import {
-  addCredentials,
-  CONFIRM_HELP,
-  DATA_DIR_HELP,
-  folder,
-  integer,
-  nonEmpty,
-} from '../options.ts';
+import { addConnection, ESCAPES_HELP, integer, nonEmpty, severalNonEmpty } from '../options.ts';
 import { type Output, UsageError } from '../output.ts';
 import { addSnapshotFlag } from '../program-open.ts';
 import { decoding } from './decode-options.ts';
@@ -24,6 +17,7 @@ import type { ManyFlags, RenameFlags } from './many.ts';
 import type { OperationFlags } from './operations.ts';
 import { defineDiff, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
+import { addWatch } from './program-watch.ts';
 import type { PutFlags } from './put.ts';
 import type { GetFlags, ListFlags } from './read.ts';
 import type { Piece } from './scope.ts';
@@ -37,11 +31,13 @@ ETCDCTL_KEY.
 
 --endpoints also takes zookeeper://host:2181[/chroot] and consul://host:8500[?dc=name], which can be
 read, compared and copied from. Log in with --user and ZOOKEEPER_PASSWORD, or with CONSUL_HTTP_TOKEN.
+Consul's TLS and token variables apply, and consul:// alone stands for CONSUL_HTTP_ADDR.
 
 Examples:
   raftdeck keys list /app/
   raftdeck keys get /app/config --cluster dev
   raftdeck keys put /app/config < config.json
+  raftdeck keys watch --prefix /app/ --diff
   raftdeck keys search --values password
   raftdeck keys copy --prefix /app/ --to /backup/ --dry-run
   raftdeck keys delete --prefix /backup/ --yes
@@ -62,10 +58,11 @@ type Report = (exitCode: number) => void;
 export function addKeys(program: Command, output: Output, report: Report): void {
   const keys = program
     .command('keys')
-    .description('read, write, copy, move, delete, export and restore keys in any cluster')
+    .description('read, write, watch, copy, move, delete, export and restore keys in any cluster')
     .addHelpText('after', KEYS_HELP);
   addReaders(keys, output, report);
   defineDiff(prefixed(common(keys.command('diff'))), output, report);
+  addWatch(scoped(common(keys.command('watch'))), output, report);
   addWriters(keys, output, report);
   addMany(keys, output, report);
   addFiles(keys, output, report);
@@ -114,7 +111,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
         throw new UsageError('the key must not be empty', 'check for an unset variable');
       report(await (await load()).getKey(key, flags, output));
     });
-  decoding(ranged(common(keys.command('search'))))
+  decoding(ranged(prefixed(common(keys.command('search')))))
     .description('find keys that contain a text')
     .argument('<text>', 'the text to search for')
     .argument('[prefix]', PREFIX_HELP)
@@ -211,10 +208,14 @@ function addMany(keys: Command, output: Output, report: Report): void {
       command.addOption(new Option('--include-ephemeral', help).conflicts('skipLeased'));
     }
   }
-  many(keys.command('delete'))
+  many(keys.command('delete').alias('del'))
     .description('delete keys')
     .option('--yes', 'delete several keys without prompting')
     .action(async (args: string[], flags: ManyFlags) => {
+      if (keys.args[0] === 'del' && args.length === 2) {
+        const hint = 'use --start KEY --end KEY for a range, or keys delete for two keys';
+        throw new UsageError('etcdctl reads two keys as a range, and Raftdeck does not', hint);
+      }
       report(await (await load()).deleteKeys(args, flags, output));
     });
   many(keys.command('lease').argument('<id>', 'a lease id, or "none"', lease))
@@ -265,7 +266,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     .option('--skip-errors', 'import the valid entries of a file that has errors')
     .addOption(new Option('--skip-faults').implies({ skipErrors: true }).hideHelp())
     .option('--overwrite', 'replace existing values')
-    .option('--except <key>', 'invert --overwrite for this key; may be repeated', severalKeys)
+    .option('--except <key>', 'invert --overwrite for this key; may be repeated', severalNonEmpty)
     .option('--dry-run', DRY_RUN_HELP)
     .action(async (file: string | undefined, flags: ImportFlags) => {
       report(await (await load()).importKeys(file, flags, output));
@@ -315,27 +316,15 @@ function addOperations(keys: Command, output: Output, report: Report): void {
 
 /** Adds the flags that select a cluster, its credentials and the output format. */
 function common(command: Command): Command {
-  const endpoints = new Option('--endpoints <list>', 'comma-separated addresses of any etcd');
-  command
-    .option('--cluster <cluster>', 'id or name of a saved cluster', nonEmpty)
-    .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'));
-  return addCredentials(command)
-    .option('--confirm <name>', CONFIRM_HELP)
-    .option(
-      '--distinct-from <cluster>',
-      'ignore the protections of a different saved cluster that has the same ID',
-      severalKeys,
-    )
-    .option('--escapes', 'read and print keys and values with \\n, \\t, \\\\ and \\xNN escapes')
-    .option('--json', 'print JSON lines, as in exported files')
-    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
-    .allowExcessArguments(false);
+  return addConnection(command)
+    .option('--escapes', ESCAPES_HELP)
+    .option('--json', 'print JSON lines, as in exported files');
 }
 
-/** Accepts etcdctl's --prefix switch in a command whose only argument is a prefix. */
+/** Accepts --prefix in a command whose last argument is a prefix, with its own value or as etcdctl's switch. */
 function prefixed(command: Command): Command {
   return command.addOption(new Option('--prefix').hideHelp()).hook('preAction', () => {
-    if (!command.opts().prefix || command.args.length > 0) return;
+    if (!command.opts().prefix || command.args.length >= command.registeredArguments.length) return;
     throw new UsageError(
       '--prefix was given without a prefix',
       'add the prefix, or remove --prefix',
@@ -357,10 +346,6 @@ function many(command: Command): Command {
 
 function several(value: string, before: string[] = []): string[] {
   return [...before, value];
-}
-
-function severalKeys(value: string, before?: string[]): string[] {
-  return several(nonEmpty(value), before);
 }
 
 /** Adds --start and --end. The command is rebuilt for each run, so `pieces` never holds ranges of an earlier one. */

@@ -26,6 +26,11 @@ const REASONS: Partial<Record<EndpointProblem, [message: string, hint: string]>>
   ],
 };
 
+/** Returns the fix for a failed test of an endpoint, if a flag provides it. */
+export function flagHint(problem: EndpointProblem | null): string | undefined {
+  return problem === null ? undefined : REASONS[problem]?.[1];
+}
+
 /** Returns a more specific error if a probe of the endpoints finds one, and otherwise `error`. */
 export async function reasonOf(
   error: unknown,

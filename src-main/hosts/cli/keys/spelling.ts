@@ -27,21 +27,8 @@ export function formatBytes(bytes: Uint8Array, { escapes }: Spelling): string {
   return escapes === true ? text : text.replaceAll('\\\\', '\\');
 }
 
-/** Formats a value for a terminal, keeping its newlines and tabs. */
-export function showValue(value: Uint8Array): string {
-  const parts = Buffer.from(value)
-    .toString('latin1')
-    .split(/([\n\t])/);
-  return parts
-    .map((part) =>
-      part === '\n' || part === '\t' ? part : formatBytes(Buffer.from(part, 'latin1'), {}),
-    )
-    .join('');
-}
-
-/** Returns a value with a newline. Its bytes are unchanged unless it goes to a terminal or --escapes is set. */
+/** Returns a value with a newline. Its bytes are unchanged unless --escapes is set. */
 export function valueLine(value: Uint8Array, spelling: Spelling): Buffer {
   if (spelling.escapes === true) return Buffer.from(`${formatBytes(value, spelling)}\n`);
-  if (process.stdout.isTTY) return Buffer.from(`${showValue(value)}\n`);
   return Buffer.concat([value, Buffer.from('\n')]);
 }

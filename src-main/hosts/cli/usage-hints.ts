@@ -1,0 +1,71 @@
+/** Turns Commander's errors into our error line and hint, and names the equivalents of etcdctl's commands and flags. */
+
+const KEYS_COMMANDS = ['get', 'put', 'del', 'watch'];
+const THROUGH_EXEC = [
+  'auth',
+  'check',
+  'elect',
+  'lock',
+  'make-mirror',
+  'member',
+  'move-leader',
+  'role',
+  'txn',
+  'user',
+];
+const RECLAIM = 'use raftdeck storage reclaim, which compacts, defragments and disarms';
+const COMMAND_HINTS: Readonly<Record<string, string>> = {
+  alarm: RECLAIM,
+  compaction: RECLAIM,
+  defrag: RECLAIM,
+  endpoint: 'use raftdeck clusters status, or raftdeck doctor',
+  lease: `use raftdeck leases to list them, or: ${throughExec('lease')}`,
+  snapshot: 'use raftdeck backup --to DIR, or raftdeck clusters restore FILE NAME',
+  version: 'use raftdeck --version',
+};
+const OPTION_HINTS: Readonly<Record<string, string>> = {
+  '--count-only': 'count the lines of raftdeck keys list PREFIX',
+  '--from-key': 'use --start KEY with keys list, export, delete or watch',
+  '--hex': 'use --escapes, which prints other bytes as \\xNN',
+  '--ignore-lease': 'omit it: keys put keeps the lease unless you add --lease',
+  '--ignore-value': 'to change only the lease, use raftdeck keys lease ID KEY',
+  '--keys-only': 'use raftdeck keys list PREFIX',
+  '--limit': 'use raftdeck keys list PREFIX --limit N',
+  '--prev-kv': 'use raftdeck keys history KEY, or keys watch --diff',
+  '--print-value-only': 'keys get KEY prints only the value; omit it',
+};
+const ETCDCTL_ONLY =
+  /^--(consistency|order|sort-by|(min|max)-(mod|create)-rev|interactive|progress-notify)$/;
+
+function throughExec(command: string): string {
+  return `raftdeck exec --cluster NAME -- etcdctl ${command} …`;
+}
+
+/** `args` start with the names of the command. */
+export function usageError(text: string, args: readonly string[], help: string): string {
+  const [message = '', ...rest] = text
+    .trim()
+    .replace(/^error: /, '')
+    .split('\n');
+  const suggestion = /^\(Did you mean (.+)\?\)$/.exec(rest.join(' '))?.[1];
+  const fallback = suggestion === undefined ? `see ${help}` : `did you mean ${suggestion}?`;
+  return `raftdeck: ${message}\nhint: ${etcdctlHint(message, args) ?? fallback}\n`;
+}
+
+function etcdctlHint(message: string, [group, name = '']: readonly string[]): string | undefined {
+  const command = /^unknown command '([^']+)'/.exec(message)?.[1];
+  if (command !== undefined) {
+    if (KEYS_COMMANDS.includes(command)) return `use raftdeck keys ${command}`;
+    if (THROUGH_EXEC.includes(command)) return `use ${throughExec(command)}`;
+    return Object.hasOwn(COMMAND_HINTS, command) ? COMMAND_HINTS[command] : undefined;
+  }
+  if (group !== 'keys') return undefined;
+  if (name === 'lease' && /value '(grant|revoke|list|timetolive|keep-alive)'/.test(message)) {
+    return COMMAND_HINTS.lease;
+  }
+  if (name === 'get' && message.startsWith('too many arguments')) {
+    return 'for a range, use raftdeck keys export --start KEY --end KEY';
+  }
+  const option = /^unknown option '(--[\w-]+)/.exec(message)?.[1] ?? '';
+  return ETCDCTL_ONLY.test(option) ? `use ${throughExec(name)}` : OPTION_HINTS[option];
+}

@@ -9,7 +9,7 @@ import {
   type RangeResponse,
   ResponseHeader,
 } from '../proto/etcd/rpc.ts';
-import type { Method } from './channel.ts';
+import type { Method } from './call-parts.ts';
 
 /** Protobuf tags, which combine the field number and the wire type. */
 const HEADER = 0x0a;

@@ -21,7 +21,7 @@ test('opens kine on a socket read-only, with the views that apply', inFull, asyn
     await page.getByTestId('connect-save').click();
     await healthy(page);
 
-    await expect(page.getByTestId('keys-say')).toHaveText('1,254 keys');
+    await expect(page.getByTestId('keys-say')).toContainText('1,254 keys');
     await expect(page.getByTestId('read-only')).toBeVisible();
     await expect(page.getByTestId('nav-kubernetes')).toBeVisible();
     for (const view of ['overview', 'leases', 'storage', 'raft', 'database', 'users']) {
@@ -32,9 +32,10 @@ test('opens kine on a socket read-only, with the views that apply', inFull, asyn
     await expect(page.locator('body')).not.toContainText(/leader|quorum|candidate|expired/i);
     await screenshots(page, 'kine-keys');
     await goTo(page, 'kubernetes');
-    await expect(page.getByText('deployments').first()).toBeVisible();
+    await expect(page.getByTestId('kubernetes-summary')).toContainText('52 objects');
     await screenshots(page, 'kine-kubernetes');
     await goTo(page, 'diff');
+    await page.getByRole('radio', { name: 'All history' }).click();
     await expect(page.getByText('/leased').first()).toBeVisible();
     await screenshots(page, 'kine-changes');
   } finally {

@@ -41,10 +41,6 @@ export const diagnosisMessage = defineMessages('diagnosis', {
     en: 'The leader has received nothing from it for {seconds} s, so it is frozen or cut off.',
     zh: '领导者已有 {seconds} 秒没有收到该成员的任何消息，它已卡死或被隔离。',
   },
-  'evidence.silentAtAddress': {
-    en: 'It does not respond at its advertised address, although the other members do at theirs: {error}',
-    zh: '该成员在其公布的地址上没有响应，而其他成员均有响应：{error}',
-  },
   'evidence.unstarted': {
     en: 'It is in the member list, but has never joined the cluster.',
     zh: '该成员在成员列表中，但从未加入集群。',
@@ -52,6 +48,10 @@ export const diagnosisMessage = defineMessages('diagnosis', {
   'evidence.isolated': {
     en: 'It has had no leader for more than 2 s, while other members serve requests.',
     zh: '该成员已超过 2 秒没有领导者，而其他成员仍在处理请求。',
+  },
+  'evidence.statusHangs': {
+    en: 'It serves its metrics, but its Status requests time out after {seconds} s.',
+    zh: '该成员能提供指标，但其 Status 请求在 {seconds} 秒后超时。',
   },
   'evidence.stalled': {
     en: 'It responds and names a leader, but its linearizable reads time out after {seconds} s.',
@@ -293,6 +293,7 @@ export const diagnosisMessage = defineMessages('diagnosis', {
     zh: '各成员的压缩进度不同',
   },
   'reason.hashLate': { en: 'the time ran out', zh: '时间已用完' },
+  'reason.notHttp': { en: 'the port serves only gRPC', zh: '该端口只提供 gRPC' },
   'reason.otherServer': {
     en: 'the address serves the metrics of another server',
     zh: '该地址提供的是其他服务器的指标',

@@ -111,6 +111,14 @@ export const INCIDENTS: Record<string, Incident> = {
       return [`member-down ${frozen.name}`];
     },
   },
+  'a frozen member whose address was not given': {
+    async cause(scene) {
+      const [seen, frozen] = scene.followers;
+      scene.endpoints = [seen.clientUrl];
+      frozen.signal('SIGSTOP');
+      return [`member-down ${frozen.name}`];
+    },
+  },
   'a lost quorum': {
     async cause({ followers }) {
       await Promise.all(followers.map((member) => member.kill()));

@@ -60,7 +60,6 @@ function memberOf(member: MemberFacts, leader: Leadership | null): MemberSnapsho
     reach: member.reach,
     url: member.clientUrl,
     advertisedUrls: member.advertisedUrls ?? [],
-    advertisedError: member.advertisedError ?? null,
     error: member.error,
     isSlow: member.isSlow,
     isDefragmenting: member.isDefragmenting === true,

@@ -105,8 +105,6 @@ export class MemberSampler implements Disposable {
         isLearner,
         isUnstarted: address.isUnstarted === true,
         advertisedUrls: address.urls,
-        advertisedError:
-          response.reach === 'unseen' ? this.#statuses.advertisedError(address) : null,
         process,
         clientUrl: url,
         ...response,

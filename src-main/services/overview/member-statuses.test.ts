@@ -50,6 +50,17 @@ test('sees one of three through a forwarded port, and calls the others unseen', 
   expect(asked.filter((url) => url !== GIVEN)).toHaveLength(3);
 });
 
+test('expects a member at its advertised address once a quorum responds at theirs', async () => {
+  const urls = [1, 2, 3].map((id) => `http://10.0.0.${id}:2379`) as [string, string, string];
+  const members = urls.map((url, i) => member(i + 1, url));
+  const one = looking({ [urls[0]]: [1] }, [urls[0]]);
+  await one.look(members);
+  expect(one.reach(members)).toEqual(['answers', 'unseen', 'unseen']);
+  const two = looking({ [urls[0]]: [1], [urls[1]]: [2] }, [urls[0]]);
+  await two.look(members);
+  expect(two.reach(members)).toEqual(['answers', 'answers', 'silent']);
+});
+
 test('takes nobody for another one that all advertise the same address', async () => {
   const members = [1, 2, 3].map((id) => member(id, GIVEN));
   const { look, reach } = looking({ [GIVEN]: [3] });

@@ -75,6 +75,9 @@ export class MemberStatuses {
   readonly #addresses = new Map<string, AddressState>();
   /** Incremented whenever the cached responses become stale. */
   #age = 0;
+  #members: readonly MemberAddress[] = [];
+  /** A quorum has responded at its advertised addresses, so every member is expected to respond at its own. */
+  #isRoutable = false;
 
   constructor(etcd: Pick<EtcdConnection, 'status'>, given: () => readonly string[], clock: Clock) {
     this.#etcd = etcd;
@@ -84,6 +87,7 @@ export class MemberStatuses {
 
   clear(): void {
     this.#addresses.clear();
+    this.#isRoutable = false;
   }
 
   /** Drops the responses of a process that has exited, but remembers which member uses the address. */
@@ -117,6 +121,7 @@ export class MemberStatuses {
    * Polls every address at which a member may respond. The requests are independent, so one that hangs delays no other.
    */
   poll(members: readonly MemberAddress[], onResponse: (hasChanged: boolean) => void): void {
+    this.#members = members;
     const given = this.#given();
     const advertised = members
       .filter(({ memberId }) => !given.some((url) => this.#respondsAt(url, memberId)))
@@ -132,14 +137,9 @@ export class MemberStatuses {
       candidates.find((entry) => this.#respondsAt(entry, memberId)) ??
       candidates.find((entry) => this.#addresses.get(entry)?.lastId === memberId) ??
       // If the user entered this member's own address, the member is expected to respond there.
-      given.find((entry) => urls.includes(entry) && this.#addresses.get(entry)?.lastId === null);
+      given.find((entry) => urls.includes(entry) && this.#addresses.get(entry)?.lastId === null) ??
+      urls.find((entry) => this.#isRoutable && this.#hasOnlyFailed(entry));
     return url === undefined ? { ...UNSEEN, memberId } : this.#statusAt(url, memberId);
-  }
-
-  /** Returns why the member's advertised addresses failed; null unless all of them have. */
-  advertisedError({ urls }: MemberAddress): string | null {
-    const failures = urls.map((url) => this.#addresses.get(url)?.failure);
-    return failures.every(Boolean) ? (failures[0]?.message ?? null) : null;
   }
 
   /** Returns the given addresses that do not respond, and that none of the members uses or advertises. */
@@ -180,6 +180,22 @@ export class MemberStatuses {
     });
   }
 
+  #hasOnlyFailed(url: string): boolean {
+    const entry = this.#addresses.get(url);
+    return entry?.lastId === null && entry.failure !== null;
+  }
+
+  #hasRoutableQuorum(): boolean {
+    const voters = this.#members.filter(
+      ({ isLearner, memberId }) => !isLearner && memberId !== null,
+    );
+    const routable = voters.filter(({ urls, memberId }) =>
+      urls.some((url) => this.#respondsAt(url, memberId)),
+    );
+    // A single address proves nothing, because it may be a forwarded port with the same number.
+    return routable.length > Math.max(1, voters.length / 2);
+  }
+
   #respondersAt(url: string): string[] {
     const entry = this.#addresses.get(url);
     if (entry === undefined || entry.failure !== null) return [];
@@ -196,6 +212,7 @@ export class MemberStatuses {
   #shouldPoll(url: string, memberId: string | null): boolean {
     const entry = this.#addresses.get(url);
     if (entry === undefined || entry.lastId === memberId) return true;
+    if (this.#isRoutable && entry.lastId === null) return true;
     return this.#clock.nowMs() - entry.requestedAtMs >= RETRY_MS;
   }
 
@@ -247,6 +264,7 @@ export class MemberStatuses {
       entry.lastId = idToHex(status.header?.memberId ?? 0n);
       entry.samples.set(entry.lastId, { status, latencyMs: atMs - entry.requestedAtMs, atMs });
       entry.failure = null;
+      this.#isRoutable ||= this.#hasRoutableQuorum();
     } catch (error) {
       entry.failure = toRemoteError(error, { endpoint: url, method: 'Status' });
       if (entry.failure.code === 'Timeout') entry.timeout.observe(TIMEOUT_MS);

@@ -26,7 +26,6 @@ export interface MemberFacts {
   /** The member was added, but has never joined. */
   isUnstarted?: boolean;
   advertisedUrls?: string[];
-  advertisedError?: string | null;
   /** The last response; null if the last request failed. */
   status: StatusResponse | null;
   latencyMs: number | null;

@@ -121,7 +121,7 @@ async function configure(
   dataDir: string,
 ): Promise<void> {
   const { access, protectedAs, isSaved } = connection;
-  const name = protectedAs?.name ?? access.endpoints.join(',').slice(0, MAX_NAME_CHARS);
+  const name = protectedAs?.name ?? nameOf(access.endpoints.join(','));
   const [known] = await client.call('clusters.list', {});
   const { id: clusterId, ...marks } =
     known === undefined
@@ -136,6 +136,11 @@ async function configure(
   const { guarded, readOnly } = protectedAs ?? {};
   if (guarded) await client.call('clusters.guard', { clusterId });
   if (readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly });
+}
+
+function nameOf(addresses: string): string {
+  if (addresses.length <= MAX_NAME_CHARS) return addresses;
+  return `${addresses.slice(0, MAX_NAME_CHARS - 1).replace(/,[^,]*$/, ',')}…`;
 }
 
 /**

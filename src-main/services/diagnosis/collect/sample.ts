@@ -1,6 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/disposable.ts';
+import { systemErrorCode } from '../../../base/errors.ts';
+import { diagnosisMessage } from '../../../messages/diagnosis.ts';
 import { remoteMessage } from '../../../messages/remote.ts';
 import type { Access } from '../../../remote/access.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
@@ -204,7 +206,9 @@ export class Sample implements Disposable {
     try {
       return await readText(url, path, access, request.signal);
     } catch (error) {
-      throw request.signal.aborted ? new Error(String(remoteMessage('timedOut'))) : error;
+      if (request.signal.aborted) throw new Error(String(remoteMessage('timedOut')));
+      const isNotHttp = systemErrorCode(error) === 'HPE_INVALID_CONSTANT';
+      throw isNotHttp ? new Error(String(diagnosisMessage('reason.notHttp'))) : error;
     } finally {
       cancel();
       this.#abort.signal.removeEventListener('abort', abort);

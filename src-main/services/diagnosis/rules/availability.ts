@@ -107,7 +107,7 @@ function downForApp(seen: Observations, member: Member): Verdict {
 
 function downForPeers(seen: Observations, member: Member): Verdict {
   const links = linksTo(seen, member);
-  if (links.length === 0) return downAtItsAddress(seen, member);
+  if (links.length === 0) return notExamined(member);
   if (links.some(({ isUp }) => isUp)) {
     const silentMs = silenceOf(seen, member) ?? 0;
     const isCut = links.some(({ from, isUp }) => from === leaderOf(seen) && !isUp);
@@ -121,16 +121,6 @@ function downForPeers(seen: Observations, member: Member): Verdict {
   if (member === leaderOf(seen)) return suspect(member.name);
   const names = namesOf(links.map(({ from }) => from));
   return down(seen, member, diagnosisMessage('evidence.downForPeers', { names }), null);
-}
-
-/** If a quorum responds at its advertised addresses, those of the other members are taken to be routable too. */
-function downAtItsAddress(seen: Observations, member: Member): Verdict {
-  const { advertisedError: error } = member;
-  const routable = votersOf(seen).filter(
-    (one) => isRunning(one) && one.advertisedUrls.includes(one.url),
-  );
-  if (!error || routable.length < Math.max(2, quorumSize(seen))) return notExamined(member);
-  return down(seen, member, diagnosisMessage('evidence.silentAtAddress', { error }), null);
 }
 
 function down(

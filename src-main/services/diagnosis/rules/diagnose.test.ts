@@ -116,26 +116,13 @@ describe('missing evidence', () => {
 describe('a member that is not routable', () => {
   const FROZEN = "a frozen member of an idle cluster, seen through the leader's port";
 
-  it('counts as working only if the leader hears from it', () => {
+  it('never counts as working, and fails once the leader hears nothing from it', () => {
     const progress = (seen: Observations) => diagnose(seen).members.map((one) => one.isWorking);
-    expect(progress(changed(FROZEN)).toSorted()).toEqual([false, true, true]);
+    expect(progress(changed(FROZEN)).toSorted()).toEqual([false, null, true]);
     const early = changed(FROZEN, ({ members }) => {
       for (const member of members) member.scrapes = member.scrapes.slice(-2);
     });
-    expect(progress(early).toSorted()).toEqual([null, true, true]);
-  });
-
-  it('is down without metrics if the other members respond at their advertised addresses', () => {
-    const seen = changed('a dead member', ({ members }) => {
-      for (const member of members) {
-        member.metricsError = 'HTTP 415';
-        if (member.reach !== 'silent') continue;
-        Object.assign(member, { reach: 'unseen', url: '', advertisedError: member.error });
-      }
-    });
-    expect(causes(seen)).toEqual(readRecording('a dead member').causes);
-    for (const member of seen.members) member.advertisedUrls = ['http://10.0.0.1:2379'];
-    expect(causes(seen)).toEqual([]);
+    expect(progress(early).toSorted()).toEqual([null, null, true]);
   });
 });
 

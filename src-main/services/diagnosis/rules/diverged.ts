@@ -2,8 +2,8 @@
 import type { Message } from '../../../base/message.ts';
 import { diagnosisMessage } from '../../../messages/diagnosis.ts';
 import { namesOf } from './availability.ts';
-import { trailing } from './members.ts';
-import type { Comparison, MemberObservations, Observations } from './observations.ts';
+import { trailing, votersOf } from './members.ts';
+import type { Comparison, MemberObservations, Observations, Probe } from './observations.ts';
 import { failed, formatCount, PASSED, type Rule, skipped, type Verdict } from './verdict.ts';
 
 type Member = MemberObservations;
@@ -85,7 +85,7 @@ export function compareRevisions(seen: Observations): Comparison | null {
   const ahead = members.filter((high) => behind.some((low) => lacksRevisionOf(low, high)));
   if (behind.length === 0) return null;
   const idsOf = (some: readonly Member[]) => some.flatMap(({ id }) => id ?? []);
-  const [minority = []] = [behind, ahead].toSorted((a, b) => a.length - b.length);
+  const [minority = [], majority = []] = [behind, ahead].toSorted((a, b) => a.length - b.length);
   return {
     unixMs,
     clusterId,
@@ -93,13 +93,17 @@ export function compareRevisions(seen: Observations): Comparison | null {
     isEqual: false,
     revision: Math.max(...ahead.map(({ probes }) => probes.at(-1)?.position?.revision ?? 0)),
     memberIds: [...new Set(idsOf([...behind, ...ahead]))],
-    minorityIds: behind.length === ahead.length ? [] : idsOf(minority),
+    minorityIds: 2 * majority.length > votersOf(seen).length ? idsOf(minority) : [],
   };
 }
 
 function lacksRevisionOf(low: Member, high: Member): boolean {
-  const probe = low.probes.at(-1);
-  if (low.id === high.id || probe?.read !== 'served' || probe.position === null) return false;
+  // The other member's probe of the newest round may still be in flight.
+  return low.id !== high.id && low.probes.slice(-2).some((probe) => isBehind(probe, high));
+}
+
+function isBehind(probe: Probe, high: Member): boolean {
+  if (probe.read !== 'served' || probe.position === null) return false;
   const { leaderId, term, commitIndex, revision } = probe.position;
   // A restore or a wipe also lowers the revision, but it interrupts the probes and starts another log.
   const run = trailing(

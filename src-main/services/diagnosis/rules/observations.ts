@@ -71,8 +71,6 @@ export interface MemberSnapshot {
   /** The address at which the member responds or should respond; empty if there is none. */
   url: string;
   advertisedUrls: string[];
-  /** For a member that has never responded: why the request to its advertised address failed. */
-  advertisedError: string | null;
   /** Why the last Status request failed. */
   error: string | null;
   /** The last Status request timed out, so the member may only be slow. */

@@ -31,14 +31,19 @@ function isWorkingForPeers(seen: Observations, member: Member): boolean | null {
   const fromLeader = links.find(({ from }) => from === leaderOf(seen));
   if (fromLeader?.isUp === false) return false;
   if (links.length > 0 && !links.some(({ isUp }) => isUp)) return false;
-  const silentMs = silenceOf(seen, member);
-  if (backlogOf(seen, member) !== null || (silentMs ?? 0) >= MAX_SILENCE_MS) return false;
-  // In an idle cluster, a frozen member keeps its connections and has all entries.
-  if (silentMs !== 0) return null;
+  const isSilent = (silenceOf(seen, member) ?? 0) >= MAX_SILENCE_MS;
+  // A member whose database file hangs still responds to the leader and stores entries, so nothing proves progress.
+  return isSilent || backlogOf(seen, member) !== null ? false : null;
+}
+
+/** Returns whether the leader hears from a member and has replicated its entries to it; null if it does not say. */
+export function isReplicating(seen: Observations, member: Member): boolean | null {
   const [newest, previous = newest] = seen.replication.toReversed();
   const matchIndex = newest?.matchIndexes[member.id ?? ''];
-  if (fromLeader === undefined || previous === undefined || matchIndex === undefined) return null;
-  return matchIndex >= previous.commitIndex ? true : null;
+  const isConnected = linksTo(seen, member).some(({ isUp }) => isUp);
+  if (previous === undefined || matchIndex === undefined || !isConnected) return null;
+  // In an idle cluster, a frozen member keeps its connections and has all entries.
+  return matchIndex >= previous.commitIndex && silenceOf(seen, member) === 0;
 }
 
 /**

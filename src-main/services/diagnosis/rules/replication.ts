@@ -11,7 +11,15 @@ import {
   withoutMetrics,
 } from './members.ts';
 import type { MemberObservations, Observations } from './observations.ts';
-import { backlogOf, cutFrom, hasQuorum, isWorking, linksBetween, linksTo } from './progress.ts';
+import {
+  backlogOf,
+  cutFrom,
+  hasQuorum,
+  isReplicating,
+  isWorking,
+  linksBetween,
+  linksTo,
+} from './progress.ts';
 import {
   failed,
   formatCount,
@@ -85,10 +93,10 @@ function stalledInReads(seen: Observations, member: Member): Verdict {
   const committed = seen.members.map((one) => one.probes.at(-1)?.position?.commitIndex ?? 0);
   const behind = newest.position ? Math.max(...committed) - newest.position.appliedIndex : 0;
   const seconds = Math.round(newest.readMs / 1_000);
-  const summary =
-    behind > 0
-      ? diagnosisMessage('evidence.stalledBehind', { seconds, entries: formatCount(behind) })
-      : diagnosisMessage('evidence.stalled', { seconds });
+  const evidence = behind > 0 ? 'evidence.stalledBehind' : 'evidence.stalled';
+  const summary = newest.hasResponded
+    ? diagnosisMessage(evidence, { seconds, entries: formatCount(behind) })
+    : diagnosisMessage('evidence.statusHangs', { seconds });
   const forMs = newest.endedAtMs - (timeouts[0]?.startedAtMs ?? 0);
   return stalled(seen, member, forMs, summary);
 }
@@ -99,10 +107,12 @@ function stalledInLog(seen: Observations, member: Member): Verdict {
   if (backlog === null) {
     const progress = isWorking(seen, member);
     if (progress !== null) return progress ? PASSED : notExamined(member);
-    const isReported = seen.replication.at(-1)?.matchIndexes[member.id ?? ''] !== undefined;
-    const isConnected = linksTo(seen, member).some(({ isUp }) => isUp);
-    return isReported && isConnected ? sampling(member.name) : notExamined(member);
+    return isReplicating(seen, member) === false ? sampling(member.name) : notExamined(member);
   }
+  // A member that has lost all its connections is down, and falls behind only as a result.
+  const links = linksTo(seen, member);
+  if (!isRunning(member) && links.length > 0 && !links.some(({ isUp }) => isUp))
+    return notExamined(member);
   if (backlog.forMs < RECOVERY_MS) return suspect(member.name);
   const entries = formatCount(backlog.entries);
   return stalled(seen, member, backlog.forMs, diagnosisMessage('evidence.backlog', { entries }));

@@ -82,6 +82,18 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
     await expect(
       test({ endpoints: ['unix://kine.sock'], via: { kind: 'ssh', host: 'bastion' } }),
     ).rejects.toMatchObject({ message: expect.stringContaining('absolute path') });
+    const add = [
+      'connections',
+      'add',
+      'far',
+      '--endpoints',
+      'unix://kine.sock',
+      '--ssh',
+      'bastion',
+    ];
+    expect((await said([...add, '--data-dir', join(dir, 'cli')])).stderr).toContain(
+      'absolute path',
+    );
     const proxy = { kind: 'proxy', url: `http://127.0.0.1:${await freePorts(1)}` } as const;
     await expect(test({ endpoints: [url], via: proxy })).rejects.toMatchObject({
       code: 'InvalidArgument',

@@ -2,7 +2,7 @@
 import type { AccessInput, PemInput } from '../../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../../contract/clusters/secret-file.ts';
 import { productOf, withStoreTls } from '../../../contract/clusters/store-address.ts';
-import { addressOf } from '../keys/address.ts';
+import { type AddressFlags, addressOf } from '../keys/address.ts';
 import {
   type CredentialFlags,
   type Credentials,
@@ -41,7 +41,8 @@ export async function applyFlags(
 ): Promise<AccessInput> {
   const kept = withoutUnset(before, flags);
   const login = await loginFlags(kept, flags, env, output);
-  const endpoints = (await endpointsOf(flags, login, env)) ?? kept.endpoints;
+  const isTunnelled = (flags.ssh ?? flags.proxy ?? kept.via) !== undefined;
+  const endpoints = (await endpointsOf(flags, { ...login, isTunnelled }, env)) ?? kept.endpoints;
   const product = productOf(endpoints[0] ?? '');
   if (product === undefined) requireTls(login, endpoints);
   const given =
@@ -77,7 +78,7 @@ function withoutUnset(before: AccessInput, { unset = [] }: SettingFlags): Access
 /** Returns null if no address is given. */
 async function endpointsOf(
   { endpoints, discoverySrv }: SettingFlags,
-  login: CredentialFlags,
+  login: AddressFlags,
   env: NodeJS.ProcessEnv,
 ): Promise<string[] | null> {
   if (endpoints === undefined) {

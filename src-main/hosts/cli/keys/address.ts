@@ -7,6 +7,8 @@ import { booleanOf, type CredentialFlags } from './credentials.ts';
 
 export interface AddressFlags extends CredentialFlags {
   endpoints?: string;
+  /** The addresses are behind a tunnel, so a socket is not relative to the working directory. */
+  isTunnelled?: boolean;
 }
 
 export interface Addresses {
@@ -33,7 +35,8 @@ export async function addressOf(
     booleanOf(env, 'ETCDCTL_INSECURE_TRANSPORT') === false ||
     Boolean(flags.cacert || flags.cert || env.ETCDCTL_CACERT || env.ETCDCTL_CERT);
   const typed = given.map((text) => (isSecure ? withTls(text) : text));
-  const urlOf = (text: string) => parseEndpoint(text).url;
+  const urlOf = (text: string) =>
+    flags.isTunnelled && readSocket(text) !== null ? text : parseEndpoint(text).url;
   return {
     endpoints: typed.map(urlOf),
     schemeless: typed.filter((text) => readAddress(text)?.scheme === null).map(urlOf),

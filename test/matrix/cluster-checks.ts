@@ -18,8 +18,11 @@ const MIB = 1024 * 1024;
 /** Longer than both the write timeout and the time for which the app avoids a failed member. */
 const HANGING_MS = 12_000;
 
+/** The diagnosis warns about etcd 3.5.4, which can corrupt data. */
+const healthOf = ({ server, way }: Scene) => (server.name === '3.5.4' ? 'degraded' : way.health);
+
 function overviewOf(scene: Scene): Promise<ClusterOverview> {
-  const { health } = scene.way;
+  const health = healthOf(scene);
   // Some releases report their status, which includes the leader, only to root.
   const isRight = ({ cluster, leader, nodes }: ClusterOverview) =>
     cluster.health === health && (leader !== null || nodes.every((n) => n.reach === 'refuses'));
@@ -33,7 +36,7 @@ const reachesOf = ({ nodes }: ClusterOverview) =>
     .join(' ');
 
 async function tellsHealth(scene: Scene): Promise<void> {
-  const { health, reach, spare } = scene.way;
+  const [health, { reach, spare }] = [healthOf(scene), scene.way];
   await overviewOf(scene);
   // The cluster may be reported healthy before every member has been polled.
   const isAsked = (overview: ClusterOverview) => reach.test(reachesOf(overview));
@@ -102,7 +105,9 @@ async function freesSpace(scene: Scene): Promise<void> {
   const heard = nodes.filter(({ reach }) => reach === 'answers');
   expect(heard).not.toEqual([]);
   for (const node of heard) {
-    const defragment = () => scene.call('storage.defragment', { node: node.name });
+    // With a paused member, defragmenting another one costs the quorum.
+    const insist = scene.wayName === 'paused';
+    const defragment = () => scene.call('storage.defragment', { node: node.name, insist });
     const refusal = refusalOf(scene, node);
     if (refusal !== null) {
       const said = () => defragment().then(String, ({ message }: Error) => message);

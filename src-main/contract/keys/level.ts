@@ -39,11 +39,11 @@ export const KEY_LEVEL_CALLS = {
 
 /**
  * A folder is a prefix that ends with the separator and has at least one key. Passing its `first` key as `from` saves
- * the server from counting all of its keys.
+ * the server from counting all of its keys. ZooKeeper gives the prefix as `first`, and the number of the node's `children`.
  */
 export type KeyLevelEntry =
   | { kind: 'key'; row: KeyRow }
-  | { kind: 'folder'; prefix: Uint8Array; first: Uint8Array };
+  | { kind: 'folder'; prefix: Uint8Array; first: Uint8Array; children?: number };
 
 export interface KeyLevel {
   entries: KeyLevelEntry[];

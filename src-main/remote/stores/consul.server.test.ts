@@ -125,13 +125,11 @@ describe.skipIf(!hasConsul)('on a server', inFull, () => {
     expect(await values(store, 'app/a')).toEqual(['1']);
   });
 
-  it('lists a large tree by folder, in a bounded number of parts', async () => {
-    const keys = Array.from({ length: 2_000 }, (_, i) => `tree/${i % 10}/${i}/key`);
-    await consul.put(Object.fromEntries(keys.map((key) => [key, ''])));
-    const sizes: number[] = [];
-    for await (const batch of asRoot().list(Buffer.from('tree/'), signal))
-      sizes.push(batch.keys.length);
-    expect(sizes.filter((size) => size > 0)).toEqual(Array(10).fill(200));
+  it('lists a folder whose name Consul rejects in a URL', async () => {
+    const key = 'spaces/my\u00a0team/k';
+    await consul.put({ [key]: 'v', 'spaces/other': '' });
+    expect((await listed(asRoot(), 'spaces/')).keys).toEqual([key, 'spaces/other']);
+    expect((await listed(asRoot(), 'spaces/my\u00a0team/')).keys).toEqual([key]);
   });
 
   it('reads key by key from an agent that accepts no PUT from this address', async () => {
@@ -158,7 +156,7 @@ describe('on a stand-in for a newer agent', () => {
       { token: 'secret' },
     );
     expect(await listed(store, 'app/')).toEqual({ keys: ['app/a'], unreadable: ['app/'] });
-    expect(seen).toEqual([['/v1/kv/app/?keys&separator=/', 'secret']]);
+    expect(seen).toEqual([['/v1/kv/app/?keys', 'secret']]);
   });
 
   it('reports a key that a transaction rejects for its ACL', async () => {

@@ -2,9 +2,16 @@
 import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
 import { batches } from '../../base/batches.ts';
+import { startsWith } from '../../base/bytes.ts';
 import { type Clock, systemClock } from '../../base/clock.ts';
 import { driverMessage } from '../../messages/store-drivers.ts';
-import { ConsulHttp, type ConsulResponse, MAX_CONNECTIONS, unexpected } from './consul-http.ts';
+import {
+  ConsulHttp,
+  type ConsulRequest,
+  type ConsulResponse,
+  MAX_CONNECTIONS,
+  unexpected,
+} from './consul-http.ts';
 import type {
   ConsulOptions,
   KeyBatch,
@@ -19,10 +26,11 @@ import { failure, groupsOf } from './store-link.ts';
 /** A transaction takes 64 operations (128 since Consul 1.14) and 512 KiB. JSON may need six bytes for one of a key. */
 const TXN_KEYS = 64;
 const TXN_KEY_BYTES = 64 * 1024;
-/** Consul cannot page a list, so a tree is listed by folder, in at most this many parts. */
-const LIST_PARTS = 64;
 /** Any key will do, because the probe needs only the status. */
 const PROBE_KEY = 'raftdeck-probe';
+/** The agent logs every denial as an error. It filters a list instead, unless it has `enable_key_list_policy`. */
+const LIST_PROBE: ConsulRequest = { path: `kv/${PROBE_KEY}`, query: ['keys'] };
+const SESSION_PROBE: ConsulRequest = { path: 'session/info/00000000-0000-0000-0000-000000000000' };
 
 const Pair = z.object({
   Key: z.string(),
@@ -42,17 +50,13 @@ const TxnResponse = z.object({
 const AgentSelf = z.object({ Config: z.object({ Version: z.string() }) });
 
 interface Listing {
+  /** The requested prefix, or the folder around it if Consul cannot take that prefix in a URL. */
+  prefix: string;
   names: string[];
   /** Whether ACLs hid some or all names. Consul reports a partial list since 1.11, and only to a caller with a token. */
   isFiltered: boolean;
   /** Names that are not UTF-8. Consul replaces their bytes in JSON, so these keys cannot be read. */
   garbled: string[];
-}
-
-/** A prefix that remains to be listed, in at most `parts` parts. */
-interface Subtree {
-  prefix: string;
-  parts: number;
 }
 
 export class ConsulStore implements KeyStore {
@@ -61,6 +65,7 @@ export class ConsulStore implements KeyStore {
   #version: string | null | undefined;
   /** False once a transaction was rejected for being a PUT, by `allow_write_http_from` or a proxy. */
   #allowsTxn = true;
+  #repeatedProbe = LIST_PROBE;
 
   constructor(options: ConsulOptions, clock: Clock = systemClock) {
     this.#http = new ConsulHttp(options, clock);
@@ -68,39 +73,30 @@ export class ConsulStore implements KeyStore {
   }
 
   async probe(signal: AbortSignal): Promise<StoreInfo> {
-    await this.#isDenied('', signal);
     if (this.#version === undefined) {
+      await this.#isDenied('', signal);
       // This needs the permission agent:read.
       const response = await this.#http.send({ path: 'agent/self' }, signal);
       this.#version = response.status === 200 ? parse(AgentSelf, response).Config.Version : null;
+    } else {
+      const response = await this.#http.send(this.#repeatedProbe, signal);
+      if (isDenial(response)) this.#repeatedProbe = SESSION_PROBE;
+      else if (response.status !== 200 && !isAbsence(response)) throw unexpected(response);
     }
     return { version: this.#version };
   }
 
+  /** Sends one request, as `consul kv get -keys` does. A request per folder fails for names that Consul rejects in a URL. */
   async *list(prefix: Buffer, signal: AbortSignal): AsyncIterable<KeyBatch> {
     const matching = (names: string[]) =>
-      names
-        .map((name) => Buffer.from(name))
-        .filter((key) => key.subarray(0, prefix.length).equals(prefix));
-    const unlisted: Subtree[] = [{ prefix: addressablePart(prefix), parts: LIST_PARTS }];
-    let wasFiltered = false;
-    let isEmpty = true;
-    while (unlisted.length > 0) {
-      const subtrees = unlisted.splice(-MAX_CONNECTIONS);
-      const listings = await Promise.all(
-        subtrees.map((subtree) => this.#listPart(subtree, unlisted, signal)),
-      );
-      for (const { names, garbled, isFiltered } of listings) {
-        const unreadable = [...matching(garbled), ...(isFiltered && !wasFiltered ? [prefix] : [])];
-        wasFiltered ||= isFiltered;
-        isEmpty &&= names.length === 0;
-        yield { keys: matching(names), unreadable };
-      }
-    }
+      names.map((name) => Buffer.from(name)).filter((key) => startsWith(key, prefix));
+    const listing = await this.#names(addressablePart(prefix), ['keys'], signal);
     // Consul lists a prefix that may not be read as empty.
-    if (isEmpty && !wasFiltered && (await this.#isDenied(addressablePart(prefix), signal))) {
-      yield { keys: [], unreadable: [prefix] };
-    }
+    const isHidden =
+      listing.isFiltered ||
+      (listing.names.length === 0 && (await this.#isDenied(listing.prefix, signal)));
+    const unreadable = [...matching(listing.garbled), ...(isHidden ? [prefix] : [])];
+    yield { keys: matching(listing.names), unreadable };
   }
 
   async read(keys: readonly Buffer[], { signal }: ReadOptions): Promise<ReadResult[]> {
@@ -120,43 +116,27 @@ export class ConsulStore implements KeyStore {
 
   /** Returns whether the ACLs deny reading below a prefix. Throws Unauthenticated if no key is visible without a token. */
   async #isDenied(prefix: string, signal: AbortSignal): Promise<boolean> {
-    const isDenied = (await this.#get(prefix + PROBE_KEY, signal)) === 'denied';
-    if (isDenied && !this.#hasToken && (await this.#names('', true, signal)).names.length === 0) {
-      throw failure('Unauthenticated', driverMessage('tokenNeeded'), driverMessage('tokenHint'));
-    }
-    return isDenied;
+    if ((await this.#get(prefix + PROBE_KEY, signal)) !== 'denied') return false;
+    if (this.#hasToken) return true;
+    if ((await this.#names('', ['keys', 'separator=/'], signal)).names.length > 0) return true;
+    throw failure('Unauthenticated', driverMessage('tokenNeeded'), driverMessage('tokenHint'));
   }
 
-  /** Lists the keys directly under a prefix and adds its folders to `unlisted`, or else lists the entire subtree. */
-  async #listPart(
-    { prefix, parts }: Subtree,
-    unlisted: Subtree[],
-    signal: AbortSignal,
-  ): Promise<Listing> {
-    if (parts > 1) {
-      const level = await this.#names(prefix, true, signal);
-      const isFolder = (name: string) => name.endsWith('/') && name !== prefix;
-      const folders = level.names.filter(isFolder);
-      if (folders.length <= parts && folders.every(isAddressable) && level.garbled.length === 0) {
-        for (const folder of folders)
-          unlisted.push({ prefix: folder, parts: parts / folders.length });
-        return { ...level, names: level.names.filter((name) => !isFolder(name)) };
-      }
-    }
-    return this.#names(prefix, false, signal);
-  }
-
-  async #names(prefix: string, oneLevel: boolean, signal: AbortSignal): Promise<Listing> {
-    const query = oneLevel ? ['keys', 'separator=/'] : ['keys'];
+  async #names(prefix: string, query: string[], signal: AbortSignal): Promise<Listing> {
     const response = await this.#http.send({ path: kvPath(prefix), query }, signal);
+    // The characters that Consul rejects in a path depend on its version, and keys may have them anyway.
+    if (response.status === 400 && prefix !== '') {
+      return this.#names(parentOf(Buffer.from(prefix)).toString(), query, signal);
+    }
     // With `enable_key_list_policy`, listing needs its own permission.
-    if (isDenial(response)) return { names: [], garbled: [], isFiltered: true };
+    if (isDenial(response)) return { prefix, names: [], garbled: [], isFiltered: true };
     const names = isAbsence(response) ? [] : [...new Set(parse(Names, response))];
     // Go escapes the replacement character only where it stands for an invalid byte.
     const garbled = response.text.includes('\\ufffd')
       ? names.filter((name) => name.includes('\ufffd'))
       : [];
     return {
+      prefix,
       names,
       garbled,
       isFiltered: response.headers['x-consul-results-filtered-by-acls'] === 'true',
@@ -222,10 +202,13 @@ function isAddressable(name: string): boolean {
 /** Returns the prefix, or else its longest run of folders, that can be put in a URL. */
 function addressablePart(prefix: Buffer): string {
   let part = prefix;
-  while (!isUtf8(part) || !isAddressable(part.toString())) {
-    part = part.subarray(0, part.subarray(0, -1).lastIndexOf('/') + 1);
-  }
+  while (!isUtf8(part) || !isAddressable(part.toString())) part = parentOf(part);
   return part.toString();
+}
+
+/** Returns the folder that contains a key or a folder. */
+function parentOf(name: Buffer): Buffer {
+  return name.subarray(0, name.subarray(0, -1).lastIndexOf('/') + 1);
 }
 
 function parse<T>(schema: z.ZodType<T>, response: ConsulResponse, otherStatus?: number): T {

@@ -3,9 +3,9 @@
  *
  * Keys are bytes, as the store names them. A ZooKeeper key is the path of a node below the chroot, such as "/app/db".
  * Every node is a key, even if it has children or no data, except for the root "/" without data and the server's own
- * "/zookeeper" subtree. A Consul key has no leading slash.
+ * "/zookeeper" subtree, which can be read but is never listed. A Consul key has no leading slash.
  *
- * No method promises a consistent read of more than one key. Failures are CodedErrors with a contract error code
+ * ZooKeeper is synced before every read. No method promises a consistent read of more than one key. Failures are CodedErrors with a contract error code
  * (Unavailable, Timeout, Unauthenticated, PermissionDenied, NotFound for a missing chroot or datacenter) and a hint.
  * A store connects on first use, and again on the next call after it lost the connection.
  */
@@ -22,6 +22,20 @@ export interface KeyStore {
   read(keys: readonly Buffer[], options: ReadOptions): Promise<ReadResult[]>;
   /** Closes all connections and fails the calls in progress. */
   close(): void;
+}
+
+/** A store whose keys are the nodes of a tree, so that one level can be read without the levels below it. */
+export interface TreeStore extends KeyStore {
+  /** Lists the keys that start with `prefix` and have no further slash. The empty prefix stands for "/". */
+  level(prefix: Buffer, signal: AbortSignal): Promise<KeyBatch>;
+  /** Returns the number of children of each key, in the same order. */
+  childCounts(keys: readonly Buffer[], signal: AbortSignal): Promise<ChildCount[]>;
+}
+
+export type ChildCount = number | 'missing' | 'denied';
+
+export function isTree(store: KeyStore): store is TreeStore {
+  return 'level' in store;
 }
 
 export interface StoreInfo {

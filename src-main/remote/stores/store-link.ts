@@ -113,9 +113,10 @@ export class StoreLink {
   }
 
   async #secure(socket: Duplex): Promise<Duplex> {
-    const { host } = this.#server;
+    const { servername: host = this.#server.host, ...options } = this.#options.tls ?? {};
+    // The certificate is checked against `host`. SNI cannot carry an IP address.
     const servername = isIP(host) === 0 ? { servername: host } : {};
-    const secure = connect({ ...servername, ...this.#options.tls, socket, host });
+    const secure = connect({ ...servername, ...options, socket, host });
     secure.on('error', () => {});
     await once(secure, 'secureConnect').catch((error: Error) => {
       throw error instanceof CodedError ? error : this.#tlsFailed(error);

@@ -19,9 +19,16 @@ interface ConnectionManager {
     /** Schedules the next ping. */
     setTimeout(delayMs: number, ping: () => void): void;
   };
+  queue(request: RawRequest, done: (error: unknown) => void): void;
   setState(state: number): void;
   onSocketConnected(): void;
   onSocketData(packet: Buffer): void;
+}
+
+/** The library assigns `xid` before it serializes the request, and decodes the response by `type`. */
+interface RawRequest {
+  header: { xid: number; type: number };
+  toBuffer(): Buffer;
 }
 
 // The library's ACL class throws for an entry without permissions, which ZooKeeper allows. Keep the plain records.
@@ -36,6 +43,8 @@ export type Reply<T> = { value: T; stat: Stat } | 'missing' | 'denied';
 type Callback<T> = (error: unknown, value: T, stat: Stat) => void;
 
 const STATE_CONNECTING = 1;
+const OP_SYNC = 9;
+const OP_SET_WATCHES = 101;
 const LENGTH_BYTES = 4;
 /** The response to the handshake has 37 bytes. Other protocols start with what looks like a huge length. */
 const MAX_HANDSHAKE_BYTES = 256;
@@ -93,7 +102,11 @@ export class ZooKeeperSession {
     const abort = () => session.#fail(signal.reason);
     signal.addEventListener('abort', abort);
     if (signal.aborted) abort();
-    await session.#handshake(digest).finally(() => signal.removeEventListener('abort', abort));
+    // A server that is cut off from its leader may still accept a session, but cannot sync.
+    await session
+      .#handshake(digest)
+      .then(() => session.sync())
+      .finally(() => signal.removeEventListener('abort', abort));
     return session;
   }
 
@@ -108,6 +121,22 @@ export class ZooKeeperSession {
 
   children(path: string): Promise<Reply<string[]>> {
     return this.#request((done) => this.#client.getChildren(path, done));
+  }
+
+  async stat(path: string): Promise<Stat | 'missing' | 'denied'> {
+    const reply = await this.#request<Stat | null>((done) =>
+      this.#client.exists(path, (error, stat) => done(error, stat, stat)),
+    );
+    return typeof reply === 'string' ? reply : (reply.value ?? 'missing');
+  }
+
+  /** Makes the server catch up with the leader. It holds back the session's later requests until then. */
+  sync(): Promise<void> {
+    return this.#track((resolve) =>
+      this.#manager.queue(syncRequest(), (error) =>
+        error ? this.#fail(this.#rejected(String((error as Error).name))) : resolve(),
+      ),
+    );
   }
 
   acl(path: string): Promise<Reply<AclEntry[]>> {
@@ -230,4 +259,17 @@ export class ZooKeeperSession {
     for (const reject of this.#pending) reject(this.#error);
     this.#pending.clear();
   }
+}
+
+/** The library lacks `sync`, so it is told to expect the response to another request, whose body it ignores. */
+function syncRequest(): RawRequest {
+  const header = { xid: 0, type: OP_SET_WATCHES };
+  const toBuffer = (): Buffer => {
+    // The packet's length, the request ID, the operation, and the path "/" after its length.
+    const packet = Buffer.alloc(4 * LENGTH_BYTES + 1, '/');
+    const fields = [packet.length - LENGTH_BYTES, header.xid, OP_SYNC, 1];
+    for (const [i, field] of fields.entries()) packet.writeInt32BE(field, i * LENGTH_BYTES);
+    return packet;
+  };
+  return { header, toBuffer };
 }

@@ -55,10 +55,10 @@ describe.skipIf(!hasZooKeeper)('on a server', inFull, () => {
     ]);
   });
 
-  it("hides the server's own subtree and an empty root", async () => {
+  it("hides an empty root, and reads the server's own nodes only by name", async () => {
     const store = open(server.hosts);
     expect((await listed(store, '/zookeeper/')).keys).toEqual([]);
-    expect(await values(store, '/', '/zookeeper/quota')).toEqual(['missing', 'missing']);
+    expect(await values(store, '/', '/zookeeper/quota')).toEqual(['missing', '']);
   });
 
   it.each(['/typo', '/a//b'])(

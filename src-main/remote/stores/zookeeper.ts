@@ -4,11 +4,12 @@ import type { Stat } from 'node-zookeeper-client';
 import type { ZooKeeperAcl, ZooKeeperMetadata } from '../../contract/keys/metadata.ts';
 import { driverMessage } from '../../messages/store-drivers.ts';
 import type {
+  ChildCount,
   KeyBatch,
-  KeyStore,
   ReadOptions,
   ReadResult,
   StoreInfo,
+  TreeStore,
   ZooKeeperOptions,
 } from './key-store.ts';
 import {
@@ -30,7 +31,7 @@ const MAX_PATH_BYTES = 1_000_000;
 /** The letters of zkCli, with their bits. */
 const PERMISSIONS = Object.entries({ c: 4, d: 8, r: 1, w: 2, a: 16 });
 
-export class ZooKeeperStore implements KeyStore {
+export class ZooKeeperStore implements TreeStore {
   readonly #options: ZooKeeperOptions;
   /** Without a trailing slash. */
   readonly #chroot: string;
@@ -83,17 +84,22 @@ export class ZooKeeperStore implements KeyStore {
     }
   }
 
-  async read(
-    keys: readonly Buffer[],
-    { signal, withAcl = false }: ReadOptions,
-  ): Promise<ReadResult[]> {
-    const results: ReadResult[] = [];
-    for (const group of groupsOf(keys, PIPELINE_NODES)) {
-      const readAll = (session: ZooKeeperSession) =>
-        Promise.all(group.map((key) => this.#readNode(session, key, withAcl)));
-      results.push(...(await this.#run(signal, readAll)));
-    }
-    return results;
+  async level(prefix: Buffer, signal: AbortSignal): Promise<KeyBatch> {
+    const { keys, unreadable, unvisited } = await this.#run(signal, (session) =>
+      this.#start(session, prefix),
+    );
+    return { keys: [...keys, ...unvisited.map((key) => Buffer.from(key))], unreadable };
+  }
+
+  childCounts(keys: readonly Buffer[], signal: AbortSignal): Promise<ChildCount[]> {
+    return this.#forEach(keys, signal, async (session, key) => {
+      const stat = await session.stat(this.#path(key.toString()));
+      return typeof stat === 'string' ? stat : stat.numChildren;
+    });
+  }
+
+  read(keys: readonly Buffer[], { signal, withAcl = false }: ReadOptions): Promise<ReadResult[]> {
+    return this.#forEach(keys, signal, (session, key) => this.#readNode(session, key, withAcl));
   }
 
   close(): void {
@@ -139,7 +145,7 @@ export class ZooKeeperStore implements KeyStore {
 
   async #readNode(session: ZooKeeperSession, key: Buffer, withAcl: boolean): Promise<ReadResult> {
     const path = this.#path(key.toString());
-    if (!this.#isKey(key) || !isPath(path)) return 'missing';
+    if (!isNodeName(key) || !isPath(path)) return 'missing';
     const [data, acl] = await Promise.all([session.data(path), withAcl ? session.acl(path) : null]);
     if (typeof data === 'string') return data;
     if (key.length === 1 && data.stat.dataLength === 0) return 'missing';
@@ -148,24 +154,42 @@ export class ZooKeeperStore implements KeyStore {
   }
 
   #isKey(key: Buffer): boolean {
-    if (key.length > MAX_PATH_BYTES || !isUtf8(key)) return false;
-    const text = key.toString();
-    return isPath(text) && !`${this.#path(text)}/`.startsWith(`${SERVER_SUBTREE}/`);
+    return isNodeName(key) && !`${this.#path(key.toString())}/`.startsWith(`${SERVER_SUBTREE}/`);
   }
 
   #path(key: string): string {
     return key === '/' ? this.#chroot || '/' : this.#chroot + key;
   }
 
-  /** Runs reads in a session. If the session is lost or has expired, repeats them once in a new one. */
+  /** Sends the requests for many keys, in pipelined groups. */
+  async #forEach<T>(
+    keys: readonly Buffer[],
+    signal: AbortSignal,
+    read: (session: ZooKeeperSession, key: Buffer) => Promise<T>,
+  ): Promise<T[]> {
+    const results: T[] = [];
+    for (const group of groupsOf(keys, PIPELINE_NODES)) {
+      const readAll = (session: ZooKeeperSession) =>
+        Promise.all(group.map((key) => read(session, key)));
+      results.push(...(await this.#run(signal, readAll)));
+    }
+    return results;
+  }
+
+  /**
+   * Runs reads in a session, after a sync, because a follower or observer serves its own copy however old it is. If the
+   * session is lost or has expired, repeats them once in a new one.
+   */
   async #run<T>(signal: AbortSignal, reads: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
     signal.throwIfAborted();
+    const synced = async (session: ZooKeeperSession): Promise<T> =>
+      (await Promise.all([session.sync(), reads(session)]))[1];
     const session = await untilAborted(this.#connect(), signal);
     try {
-      return await untilAborted(reads(session), signal);
+      return await untilAborted(synced(session), signal);
     } catch (error) {
       if (signal.aborted || !isTransient(error)) throw error;
-      return untilAborted(this.#connect().then(reads), signal);
+      return untilAborted(this.#connect().then(synced), signal);
     }
   }
 
@@ -183,6 +207,10 @@ export class ZooKeeperStore implements KeyStore {
     });
     return this.#opening;
   }
+}
+
+function isNodeName(key: Buffer): boolean {
+  return key.length <= MAX_PATH_BYTES && isUtf8(key) && isPath(key.toString());
 }
 
 function isPath(text: string): boolean {

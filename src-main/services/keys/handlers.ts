@@ -72,7 +72,8 @@ export function keyHandlers(
       'keys.txn': (input, context) => runTxn(etcd(input), input, context),
       'keys.level': async (input, context) => {
         const source = connection(input);
-        const level = await keyLevel(reader(input), input, context, clock(input));
+        const own = 'storeKeys' in source && (await source.storeKeys.level(input, context.signal));
+        const level = own || (await keyLevel(reader(input), input, context, clock(input)));
         // A deeper subtree does not affect this level, so only the folder's own key is checked.
         return markPartial(level, source, [{ prefix: input.prefix, rangeEnd: new Uint8Array() }]);
       },

@@ -38,6 +38,8 @@ export class KeyIndex {
   /** Newest first. */
   #listings: Listing[] = [];
   #tick = 0;
+  /** Browsing reuses no listing from before this tick. */
+  #expiredTick = 0;
 
   constructor(
     open: () => Promise<KeyStore>,
@@ -49,14 +51,21 @@ export class KeyIndex {
     this.#onListed = onListed;
   }
 
-  /** Returns a tick that no earlier listing satisfies. */
-  nextTick(): number {
-    return ++this.#tick;
+  /** Returns a tick that no earlier listing satisfies. `since` can be ahead of the counter after a restart of the app. */
+  nextTick(since = 0): number {
+    this.#tick = Math.max(this.#tick + 1, since);
+    return this.#tick;
+  }
+
+  /** Makes browsing list again. Reads in progress keep their listings. */
+  expire(): void {
+    this.#expiredTick = this.nextTick();
   }
 
   /** Returns a listing that covers `prefix` and started at or after the tick `since`. 0 accepts a recent large one. */
   async listing(prefix: string, since: number, signal?: AbortSignal): Promise<Listing> {
-    const covers = (one: Walk | Listing) => one.tick >= since && prefix.startsWith(one.prefix);
+    const oldest = since || this.#expiredTick;
+    const covers = (one: Walk | Listing) => one.tick >= oldest && prefix.startsWith(one.prefix);
     const isReusable = ({ names, endedAtMs }: Listing) =>
       since > 0 || (names.length >= LARGE_KEYS && this.#nowMs() - endedAtMs < REUSE_MS);
     const known = this.#listings.find((one) => covers(one) && isReusable(one));
@@ -89,9 +98,7 @@ export class KeyIndex {
 
   #start(prefix: string, since: number): Walk {
     const controller = new AbortController();
-    // A tick from before a restart of the app can be ahead of the counter.
-    this.#tick = Math.max(this.#tick + 1, since);
-    const tick = this.#tick;
+    const tick = this.nextTick(since);
     const result = this.#walk(prefix, tick, controller.signal);
     const walk = { tick, prefix, result, callers: 0, controller };
     this.#walks.add(walk);
@@ -102,7 +109,7 @@ export class KeyIndex {
     const store = await this.#open();
     const names: string[] = [];
     const unreadable: string[] = [];
-    for await (const batch of store.list(Buffer.from(prefix, 'latin1'), signal)) {
+    for await (const batch of store.list(keyOf(prefix), signal)) {
       for (const key of batch.keys) names.push(nameOf(key));
       for (const key of batch.unreadable) unreadable.push(nameOf(key));
       if (names.length > MAX_KEYS) {
@@ -119,6 +126,10 @@ export class KeyIndex {
     this.#onListed(prefix, unreadable);
     return listing;
   }
+}
+
+export function keyOf(name: string): Buffer {
+  return Buffer.from(name, 'latin1');
 }
 
 /** Returns the position of the first name that is not before `name`. */

@@ -1,7 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { prefixEnd } from '../../base/bytes.ts';
+import type { CallParsed } from '../../contract/calls.ts';
 import type { UnreadableKeys } from '../../contract/clusters/summary.ts';
+import type { KeyLevel } from '../../contract/keys/level.ts';
 import type { KeyMetadata } from '../../contract/keys/metadata.ts';
 import type { KeyDetail } from '../../contract/keys/rows.ts';
 import { storesMessage } from '../../messages/stores.ts';
@@ -13,14 +15,15 @@ import {
   ResponseHeader,
   type ResponseOp,
 } from '../../proto/etcd/rpc.ts';
-import type { KeyStore } from '../../remote/stores/key-store.ts';
+import { isTree, type KeyStore } from '../../remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
-import { KeyIndex, positionOf } from './key-index.ts';
+import { KeyIndex, keyOf, positionOf } from './key-index.ts';
 import { nameOf } from './key-lookup.ts';
 import { isBefore } from './key-seek.ts';
 import { toRow } from './keys.ts';
 import { NO_END } from './range-cursor.ts';
 import type { KeyReader } from './stale-reads.ts';
+import { NODE_SEPARATOR, StoreLevels } from './store-levels.ts';
 
 /** Values are read in chunks of this many keys, until a page has PAGE_BYTES. */
 export const READ_KEYS = 256;
@@ -36,6 +39,7 @@ const NEVER_ABORTED = new AbortController().signal;
 export class StoreKeys {
   readonly #open: () => Promise<KeyStore>;
   readonly #index: KeyIndex;
+  readonly #levels: StoreLevels;
   readonly #onChange: () => void;
   /** Tells a comparison whether both of its sides are this store. */
   readonly #id = randomBytes(8).readBigUInt64BE();
@@ -49,6 +53,13 @@ export class StoreKeys {
       const others = this.#unreadable.filter((name) => !name.startsWith(prefix));
       this.#setUnreadable([...others, ...found]);
     });
+    this.#levels = new StoreLevels(
+      (since) => this.#index.nextTick(since),
+      (readable, found) => {
+        const others = this.#unreadable.filter((name) => !readable.includes(name));
+        this.#setUnreadable([...others, ...found]);
+      },
+    );
   }
 
   /** The keys and subtrees that the latest reads had no permission for. */
@@ -95,6 +106,13 @@ export class StoreKeys {
     };
   }
 
+  /** Returns a page of one level, or null if that level can only be derived from all names below it. */
+  async level(input: CallParsed<'keys.level'>, signal: AbortSignal): Promise<KeyLevel | null> {
+    const store = await this.#open();
+    const isOwnLevel = isTree(store) && nameOf(input.separator) === NODE_SEPARATOR;
+    return isOwnLevel ? this.#levels.page(store, input, signal) : null;
+  }
+
   /** Returns a key with the store's own metadata. Throws PermissionDenied. */
   async get(name: Uint8Array, signal: AbortSignal): Promise<KeyDetail | null> {
     const key = Buffer.from(name);
@@ -111,6 +129,7 @@ export class StoreKeys {
   /** Forgets all listings. Call it after the address or the login has changed. */
   clear(): void {
     this.#index.clear();
+    this.#levels.clear();
     this.#setUnreadable([]);
   }
 
@@ -125,6 +144,8 @@ export class StoreKeys {
       return { header, kvs, count, more };
     };
     if (!rangeEnd?.length) {
+      // This is how a caller requests the current revision, so it must not be served an older listing afterwards.
+      if (countOnly && !request.revision) this.#index.expire();
       const kvs = key.equals(NO_END) ? [] : await this.#read([key], marksTransient, signal);
       return respond(this.#index.nextTick(), countOnly ? [] : kvs, kvs.length);
     }
@@ -172,10 +193,6 @@ export class StoreKeys {
 function isTransient(metadata: KeyMetadata): boolean {
   if (metadata.store === 'zookeeper') return metadata.ephemeralOwner !== null;
   return metadata.store === 'consul' && metadata.session !== null;
-}
-
-function keyOf(name: string): Buffer {
-  return Buffer.from(name, 'latin1');
 }
 
 /** Returns the longest prefix that all keys of a range share. It ends at a whole character, as stores take text. */

@@ -18,6 +18,7 @@ import { obstaclesJson, reportObstacles } from './obstacles.ts';
 import { countKeys, runOperation, StatusLine } from './operation.ts';
 import { notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
 import { jsonLine } from './read.ts';
+import { noteParentData } from './store-reads.ts';
 import { readRows, type SecondClusterFlags, withBothClusters } from './two-clusters.ts';
 
 export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
@@ -61,6 +62,7 @@ export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): 
     const run = (file: StagedFile) => write(to, file, { ...copy, rules }, flags, output);
     if (product === undefined) return withFile(run);
     const found = await reportObstacles(from, product, copy.scope, flags, output);
+    if (product === 'zookeeper') await noteParentData(from, copy.scope, output);
     if (copy.scope.kind === 'keys' && found.unreadable?.count === copy.scope.keys.length) {
       return EXIT_FAILURE;
     }

@@ -58,6 +58,7 @@ export async function reportObstacles(
     );
   }
   if (product === 'consul') output.err('Consul hides the keys that the token may not read.\n');
+  else output.err('TTL nodes and containers cannot be recognized, so their copies never expire.\n');
   output.err(
     `${PRODUCT_NAMES[product]} offers no consistent read of a large tree. Stop its writers and run the copy again with --overwrite, which writes only the differences.\n`,
   );

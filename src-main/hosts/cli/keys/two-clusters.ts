@@ -4,6 +4,7 @@ import type { DiffRows } from '../../../contract/diff/diff.ts';
 import type { BulkScope } from '../../../contract/keys/bulk.ts';
 import { type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { consulVariables } from './consul-variables.ts';
 
 export interface SecondClusterFlags extends ClusterFlags {
   toCluster?: string;
@@ -26,7 +27,7 @@ export function hasSecondCluster(flags: SecondClusterFlags): boolean {
 
 /**
  * Runs `work` with both clusters, which are one connection if no second cluster is named. The second never receives the
- * first one's credentials, so the ETCDCTL_ variables do not apply to it.
+ * first one's credentials, so the ETCDCTL_ variables do not apply to it, nor the CONSUL_ ones if the first is Consul.
  */
 export function withBothClusters<T>(
   flags: SecondClusterFlags,
@@ -57,9 +58,18 @@ export function withBothClusters<T>(
     const hint = 'set RAFTDECK_TO_PASSWORD, or add :password';
     throw new UsageError(`there is no password for ${flags.toUser}`, hint);
   }
-  return withCluster(first, output, (source) =>
-    withCluster(second, output, (target) => work(source, target)),
-  );
+  return withCluster(first, output, (source) => {
+    const consul = consulVariables(process.env);
+    const isTaken = source.product === 'consul' && Object.keys(consul).length > 0;
+    const env = { ...second.env, ...(isTaken ? {} : consul) };
+    return withCluster({ ...second, env }, output, (target) => {
+      if (isTaken && target.product === 'consul') {
+        const names = Object.keys(consul).join(', ');
+        output.err(`Warning: the second Consul uses only the --to- flags, and not ${names}.\n`);
+      }
+      return work(source, target);
+    });
+  });
 }
 
 function credentialsOf(flags: SecondClusterFlags): ClusterFlags {

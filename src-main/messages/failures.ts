@@ -47,8 +47,16 @@ export const failuresMessage = defineMessages('failures', {
     zh: '请更正该文件，或用 --seed-format 或 seedFormat 指定其格式。',
   },
   seedAmbiguous: {
-    en: 'the format of {path} is ambiguous, and each reading gives different keys',
-    zh: '{path} 的格式不明确，不同的解读会得到不同的键',
+    en: 'the format or encoding of {path} is ambiguous',
+    zh: '{path} 的格式或编码不明确',
+  },
+  seedReadingsHint: {
+    en: 'Choose a reading with its option, or with seedFormat or seedEncoding:\n{readings}',
+    zh: '请用对应的选项，或用 seedFormat 或 seedEncoding 选择一种读取方式：\n{readings}',
+  },
+  seedEncodingUnknown: {
+    en: 'unknown seed encoding "{name}"; use one of {encodings}',
+    zh: '未知的初始数据编码“{name}”，请使用以下之一：{encodings}',
   },
   seedFormatHint: {
     en: 'Set --seed-format or seedFormat to one of {formats}.',

@@ -12,8 +12,12 @@ export const importsMessage = defineMessages('imports', {
     zh: '引号在 {max} 行的上限内没有闭合',
   },
   yamlTooLarge: {
-    en: 'a YAML document that is not a list is limited to {mib} MiB; convert it to JSON',
-    zh: '非列表的 YAML 文档不能超过 {mib} MiB，请将其转换为 JSON',
+    en: 'a top-level entry in YAML is limited to {mib} MiB; convert the file to JSON',
+    zh: 'YAML 的单个顶层条目不能超过 {mib} MiB，请将文件转换为 JSON',
+  },
+  manifestTooLarge: {
+    en: 'a Kubernetes object or List is limited to {mib} MiB; export fewer objects, or one YAML document per object',
+    zh: 'Kubernetes 对象或 List 不能超过 {mib} MiB，请减少导出的对象，或将每个对象导出为单独的 YAML 文档',
   },
   tooDeep: {
     en: 'the nesting is deeper than the limit of {max} levels',
@@ -58,6 +62,27 @@ export const importsMessage = defineMessages('imports', {
     en: 'the file is not valid UTF-8; choose its encoding (--encoding), or save it as UTF-8',
     zh: '文件不是有效的 UTF-8，请选择其编码（--encoding）或另存为 UTF-8',
   },
+  notText: {
+    en: 'the file is binary or UTF-32; save it as UTF-8',
+    zh: '该文件是二进制文件或 UTF-32 文本，请另存为 UTF-8',
+  },
+  unknownFormat: {
+    en: 'the file is not in a known format; choose one (--format) to see its errors',
+    zh: '无法识别文件的格式，请选择一种格式（--format）以查看具体错误',
+  },
+  fieldsOutput: {
+    en: 'the output of etcdctl -w fields is not supported; export the keys with -w json',
+    zh: '不支持 etcdctl -w fields 的输出，请用 -w json 导出',
+  },
+  colonExpected: {
+    en: 'expected key:value; if a value has several lines, export the keys with consul kv export',
+    zh: '此处应为 key:value；如果某个值有多行，请用 consul kv export 导出',
+  },
+  nameExpected: {
+    en: 'expected a name in double quotes, but found {found}',
+    zh: '此处应为带双引号的名称，实际为 {found}',
+  },
+  unclosedComment: { en: 'a comment is not closed', zh: '注释没有闭合' },
   invalidEncoding: { en: 'the text is not valid {encoding}', zh: '文本不是有效的 {encoding}' },
   loneSurrogate: {
     en: 'an escape is not a valid Unicode character',
@@ -99,6 +124,7 @@ export const importsMessage = defineMessages('imports', {
   field: { en: 'field "{name}"', zh: '字段 "{name}"' },
   tag: { en: 'tag {name}', zh: '标签 {name}' },
   title: { en: 'line {line}, above the header', zh: '表头之前的第 {line} 行' },
+  repeatedHeader: { en: 'line {line}, which repeats the header', zh: '与表头重复的第 {line} 行' },
   empty: { en: 'the empty object or list "{name}"', zh: '空对象或空列表 "{name}"' },
   rest: { en: 'everything after the error in line {line}', zh: '第 {line} 行错误之后的全部内容' },
   lines: {
@@ -111,6 +137,10 @@ export const importsMessage = defineMessages('imports', {
   incomplete: {
     en: 'The file is incomplete: its request had a limit, and more keys exist.',
     zh: '文件不完整：生成它的请求设置了数量上限，还有更多的键。',
+  },
+  paddedKey: {
+    en: 'Keys start or end with spaces, which are kept. The first is in line {line}.',
+    zh: '有些键的开头或结尾带有空格，这些空格会被保留。第一个在第 {line} 行。',
   },
   oversized: {
     en: "Values larger than etcd's default limit of 1.5 MiB: {n}, the first in line {line}. The cluster rejects them unless --max-request-bytes is raised.",

@@ -113,4 +113,8 @@ it('bad options are rejected with the reason', inFull, async () => {
   await rejects({ seed: join(await tempDir(), 'missing') }, 'cannot read');
   await rejects({ seed: await file('a', '{"key":"a","value":"b"}\n{"key":"c"}\n') }, 'line 2');
   await rejects({ seed: await file('a', 'a=b'), seedFormat: 'xml' }, 'unknown seed format');
+  await rejects({ seed: await file('a', 'a=b'), seedEncoding: 'x' }, 'unknown seed encoding');
+  await expect(startCluster({ seed: await file('a', 'a/b:1\na/c:2\n') })).rejects.toMatchObject({
+    hint: expect.stringMatching(/--seed-format pairs .*\n +a\/b = 1\n/),
+  });
 });

@@ -158,7 +158,29 @@ test.describe('keys in files', () => {
     await importFrom(page, path);
     await expect(page.getByTestId('import-run')).toBeDisabled();
     await screenshots(page, 'import-doubt');
-    await page.getByTestId('import-choices').getByRole('radio').last().click();
+    await expect(page.getByTestId('import-reading-etcdctl')).toContainText('/f/1');
+    await page.getByTestId('import-reading-etcdctl').getByRole('button').click();
     await expect(page.getByTestId('import-format')).toHaveValue('etcdctl');
+  });
+
+  test('are imported in the encoding that the user chooses from the previews', async ({
+    page,
+    target: { nodes },
+  }, info) => {
+    const path = info.outputPath('cities.csv');
+    await writeFile(path, Buffer.from('/city/a;Berlin\n/city/b;Wroc\xb3aw\n', 'latin1'));
+    await goTo(page, 'keys');
+    await importFrom(page, path);
+    await expect(page.getByTestId('import-run')).toBeDisabled();
+    await expect(page.getByTestId('import-reading-windows-1252')).toContainText('Wroc³aw');
+    await expectAccessible(page, 'import-dialog');
+    await screenshots(page, 'import-encoding');
+    const reading = page.getByTestId('import-choices').getByRole('listitem');
+    await reading.filter({ hasText: 'Wrocław' }).getByRole('button').click();
+    await expect(page.getByTestId('import-encoding')).toHaveValue('windows-1250');
+    await page.getByTestId('import-run').click();
+    await expect
+      .poll(() => etcdctl(nodes, 'get', '--print-value-only', '/city/b').stdout)
+      .toBe('Wrocław\n');
   });
 });

@@ -19,7 +19,9 @@ export function exportFormatOf(fileName: string): ExportFormat {
 /** The encodings that a user can choose. UTF-16 is always detected. */
 export const IMPORT_ENCODINGS = [
   ...(['utf-8', 'windows-1252', 'windows-1250', 'windows-1251'] as const),
-  ...(['gb18030', 'big5', 'shift_jis', 'euc-kr'] as const),
+  ...(['gb18030', 'big5', 'shift_jis', 'euc-kr', 'euc-jp'] as const),
+  ...(['windows-1253', 'windows-1254', 'windows-1255', 'windows-1256', 'windows-1257'] as const),
+  ...(['windows-874', 'iso-8859-2', 'iso-8859-15', 'koi8-r', 'ibm866', 'macintosh'] as const),
 ] as const;
 export type ImportEncoding = (typeof IMPORT_ENCODINGS)[number];
 
@@ -42,5 +44,7 @@ export const IMPORT_FORMATS = [
   ...(['csv', 'rows'] as const),
   'env',
   'properties',
+  /** One key:value per line without escapes, as `consul kv get -recurse` prints them. */
+  'pairs',
 ] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];

@@ -126,13 +126,29 @@ export interface ImportSample {
   value: Uint8Array;
 }
 
+/** One way to read a file. */
+export interface ImportReading {
+  format: ImportFormat;
+  encoding: ImportedFile['encoding'];
+  count: number;
+  faultCount: number;
+  /** The first entries in which the readings differ. An ellipsis replaces the rest of a long value. */
+  sample: { key: Uint8Array; value: Uint8Array }[];
+}
+
+export interface ImportQuestion {
+  about: 'format' | 'encoding';
+  /** The likeliest first. A single reading is possible, but nothing in the file confirms it. */
+  readings: ImportReading[];
+}
+
 export interface ImportedFile {
   /** null if the file is not text, so that its format cannot be detected. */
   format: ImportFormat | null;
-  /**
-   * The possible formats, if they yield different keys and the user must choose. Empty if the format is unambiguous.
-   */
+  /** The formats of `question`, if it is about the format. Otherwise empty. */
   choices: ImportFormat[];
+  /** Set if the file cannot be imported until the user has chosen a reading. */
+  question?: ImportQuestion | undefined;
   encoding: ImportEncoding | 'utf-16';
   /** The file is compressed. */
   isPacked: boolean;

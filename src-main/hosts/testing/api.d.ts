@@ -8,6 +8,8 @@ export interface ClusterOptions {
   seed?: string | undefined;
   /** The format of the seed, as for `raftdeck keys import --format`. Default: detected. */
   seedFormat?: string | undefined;
+  /** The text encoding of the seed, as for `raftdeck keys import --encoding`. Default: detected. */
+  seedEncoding?: string | undefined;
   /** Further etcd flags for every node, such as `['--max-txn-ops', '1000']`. */
   flags?: readonly string[] | undefined;
 }

@@ -51,12 +51,13 @@ export class TemporaryCluster implements Cluster {
     }
   }
 
-  async #start({ seed: path, seedFormat, flags = [] }: ClusterOptions): Promise<void> {
+  async #start(options: ClusterOptions): Promise<void> {
+    const { seed: path, flags = [] } = options;
     await Promise.all(this.nodes.map((node) => node.takePorts()));
     const seed =
       path === undefined
         ? undefined
-        : await (await import('./seed.ts')).prepareSeed(resolve(path), seedFormat, this.#folder);
+        : await (await import('./seed.ts')).prepareSeed(resolve(path), options, this.#folder);
     const members = this.nodes.map(({ name, peerUrl }) => `${name}=${peerUrl}`);
     this.#flags = ['--initial-cluster', members.join(','), ...flags, ...(seed?.flags ?? [])];
     await Promise.all(this.nodes.map((node) => node.start(this.#flags)));

@@ -2,14 +2,16 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
-import { IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
+import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
 import { formatOf, HEAD_BYTES } from '../../contract/snapshots/formats.ts';
 import { failuresMessage } from '../../messages/failures.ts';
+import { questionText } from '../../services/keys/files/question-text.ts';
 import { readKeyFile } from '../../services/keys/files/read-file.ts';
 import { readStaged } from '../../services/keys/files/staged-entries.ts';
 import { verifyChecksum } from '../../services/snapshots/checksum.ts';
 import { openFile, readAt, unusable } from '../../services/snapshots/files.ts';
 import { isArchive, unpack } from '../../services/snapshots/unpack.ts';
+import type { ClusterOptions } from './api.d.ts';
 
 export interface Seed {
   /** The flags that make the nodes restore a snapshot. */
@@ -21,7 +23,7 @@ export interface Seed {
 /** Validates the complete file, and writes intermediate files to `folder`. Throws NotFound, InvalidArgument. */
 export async function prepareSeed(
   path: string,
-  formatName: string | undefined,
+  { seedFormat: formatName, seedEncoding }: ClusterOptions,
   folder: string,
 ): Promise<Seed> {
   const format = IMPORT_FORMATS.find((one) => one === formatName) ?? null;
@@ -32,21 +34,26 @@ export async function prepareSeed(
       { hint: failuresMessage('seedFormatHint', { formats: IMPORT_FORMATS.join(', ') }) },
     );
   }
+  const encoding = IMPORT_ENCODINGS.find((one) => one === seedEncoding);
+  if (encoding === undefined && seedEncoding !== undefined) {
+    const names = { name: seedEncoding, encodings: IMPORT_ENCODINGS.join(', ') };
+    throw new CodedError('InvalidArgument', failuresMessage('seedEncodingUnknown', names));
+  }
   const given = await openFile(path);
   const snapshot = await snapshotIn(given, path, folder).finally(() => given.close());
   if (snapshot !== undefined) return { flags: ['--experimental-restore-from', snapshot] };
 
   const staged = join(folder, 'seed.jsonl');
-  const job = { from: path, to: staged, format, prefix: new Uint8Array() };
-  const { choices, faults } = readKeyFile(job, () => {});
-  if (choices.length > 0) {
+  const job = { from: path, to: staged, format, encoding, prefix: new Uint8Array() };
+  const { question, faults } = readKeyFile(job, () => {});
+  if (question !== undefined) {
+    const readings = questionText(question, '--seed-');
     throw new CodedError('InvalidArgument', failuresMessage('seedAmbiguous', { path }), {
-      hint: failuresMessage('seedFormatHint', { formats: choices.join(', ') }),
+      hint: failuresMessage('seedReadingsHint', { readings }),
     });
   }
   for (const { line, message } of faults) {
-    // A seed has no --encoding flag.
-    const cause = message.replace('choose its encoding (--encoding), or ', '');
+    const cause = message.replace(/\(--(encoding|format)\)/, '(--seed-$1)');
     throw new CodedError('InvalidArgument', failuresMessage('seedInvalid', { path, line, cause }), {
       hint: failuresMessage('seedInvalidHint'),
     });

@@ -23,6 +23,7 @@ export interface ImportRule {
   except: readonly Uint8Array[];
   /** Null detects the format from the content. */
   format: string | null;
+  encoding?: string | undefined;
   /** The prefix to add to each key. */
   to: Uint8Array;
   skipFaults: boolean;
@@ -60,10 +61,11 @@ export function exportCommand(
 export function importCommand(
   place: CommandPlace,
   file: string,
-  { overwrite, except, format, to, skipFaults }: ImportRule,
+  { overwrite, except, format, encoding, to, skipFaults }: ImportRule,
 ): ShellText {
   const options: KeysWord[] = [
     ...(format === null ? [] : ['--format', format]),
+    ...(encoding === undefined ? [] : ['--encoding', encoding]),
     ...(to.length === 0 ? [] : ['--to', to]),
     ...(skipFaults ? ['--skip-errors'] : []),
     ...(overwrite ? ['--overwrite'] : []),

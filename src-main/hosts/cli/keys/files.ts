@@ -7,9 +7,11 @@ import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-f
 import {
   type ImportCheck,
   type ImportedFile,
+  type ImportQuestion,
   MAX_IMPORT_CHUNK_BYTES,
 } from '../../../contract/keys/transfer.ts';
 import { importsMessage } from '../../../messages/imports.ts';
+import { FORMAT_NAMES, questionText } from '../../../services/keys/files/question-text.ts';
 import { explainFullDisk, writeAt } from '../../../services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
@@ -91,8 +93,8 @@ async function importStaged(
     { id, overwrite, prefix, encoding: flags.encoding, skipLeased: flags.skipLeased },
     output,
   );
-  // An ambiguous file may have keys in another format.
-  const isEmpty = check.total === 0 && !check.file?.choices.length && !check.file?.leased;
+  if (check.file?.question) throw ask(check.file.question, output);
+  const isEmpty = check.total === 0 && !check.file?.leased;
   if (isEmpty && check.faultCount > 0) throw noValidKeys(check);
   if (isEmpty) output.err('Warning: the input contains no keys.\n');
   else if (check.file !== null)
@@ -142,34 +144,24 @@ function noValidKeys(check: ImportCheck): CodedError {
   return new CodedError('InvalidArgument', errorsOf(check), { hint });
 }
 
-const FORMATS: Readonly<Record<ImportFormat, string>> = {
-  jsonl: 'JSON with text keys and values',
-  etcdctl: "etcdctl's JSON with base64",
-  lines: "etcdctl's alternating key and value lines",
-  consul: "Consul's JSON",
-  json: 'nested JSON',
-  yaml: 'YAML',
-  kubernetes: 'Kubernetes objects',
-  csv: 'a table with a header row',
-  rows: 'a table',
-  env: '.env variables',
-  properties: 'properties',
-};
+/** Prints the possible readings, and returns the error that ends the command. */
+function ask(question: ImportQuestion, output: Output): UsageError {
+  const { about } = question;
+  output.err(`Possible readings:\n${questionText(question, '--')}\n`);
+  const options = question.readings.map((reading) => `--${about} ${reading[about]}`).join(' or ');
+  const others = about === 'encoding' ? '; --help lists more encodings' : '';
+  return new UsageError(
+    `the file ${about} is ambiguous, so nothing was written`,
+    `add ${options}${others}`,
+  );
+}
 
-/** Describes the detected format. Throws UsageError if it is ambiguous. */
-function describeFormat({ format, choices, encoding, isPacked }: ImportedFile): string {
-  if (choices.length > 0) {
-    const ways = choices.map((one) => `--format ${one} (${FORMATS[one]})`).join(' or ');
-    throw new UsageError(
-      'the file format is ambiguous, and each reading gives different keys',
-      `add ${ways}`,
-    );
-  }
+function describeFormat({ format, encoding, isPacked }: ImportedFile): string {
   const how = [
     ...(isPacked ? ['compressed'] : []),
     ...(encoding === 'utf-8' ? [] : [`in ${encoding.toUpperCase()}`]),
   ];
-  const what = format === null ? 'a text file' : FORMATS[format];
+  const what = format === null ? 'a text file' : FORMAT_NAMES[format];
   return `Read as ${[what, ...how].join(', ')}.`;
 }
 

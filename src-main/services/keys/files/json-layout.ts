@@ -1,6 +1,6 @@
 /** Determines how a JSON file holds its keys. It reads the whole first document, so the order of fields is irrelevant. */
 import { isMetadata, isRecord, KEY_FIELDS, VALUE_FIELDS } from './entry.ts';
-import { type Enters, firstDocument } from './json-text.ts';
+import { type Enters, firstDocument, jsonOpening, parseJson } from './json-text.ts';
 import { ParseError, type TextFile } from './text.ts';
 
 export type JsonLayout =
@@ -43,7 +43,7 @@ export function jsonShape(file: TextFile): JsonShape {
     .split('\n')
     .map((line) => (line.startsWith('{') ? tryParse(line) : null));
   const lineRecord = firstLines.find(isRecord);
-  const isArray = file.head.trimStart().startsWith('[');
+  const isArray = jsonOpening(file.head) === '[';
   const found = survey(file, isArray);
   const layout = isArray ? ({ kind: 'records' } as const) : layoutOf(found);
   // The first line may be invalid.
@@ -119,7 +119,7 @@ function survey(file: TextFile, isArray: boolean): Survey {
 
 function tryParse(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text, 0);
   } catch {
     return null;
   }

@@ -1,8 +1,9 @@
 /** A streaming JSON reader that keeps only the current value in memory. The libraries for this report no line numbers. */
 
+import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { MAX_DEPTH, MAX_PIECE_CHARS } from './limits.ts';
-import { countBreaks, ParseError, pieceTooLarge, tooDeep } from './text.ts';
+import { countBreaks, manifestTooLarge, ParseError, pieceTooLarge, tooDeep } from './text.ts';
 
 export interface JsonPiece {
   /** The property names and array indexes that lead to the value. */
@@ -62,11 +63,13 @@ function* piecesOf(
   source.take(closing);
 }
 
-/** Throws ParseError. */
+/** Accepts comments and trailing commas. Throws ParseError. */
 export function parseJson(text: string, line: number): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
+    const plain = plainJson(text);
+    if (plain !== text) return parseJson(plain, line);
     // Remove the quoted input from the message, because it may be long or secret.
     const [what = ''] = (error as Error).message.split(/, "|, \.\.\./);
     throw new ParseError(line, keysMessage('invalidJson', { cause: what }).text);
@@ -92,8 +95,23 @@ class JsonSource {
       while (' \t\r\n'.includes(this.#text[this.#at] ?? '_')) this.#at++;
       this.line += countBreaks(this.#text.slice(from, this.#at));
       const char = this.#text[this.#at];
+      if (char === '/' && this.#skipComment()) continue;
       if (char !== undefined) return char;
       if (!this.#more()) return '';
+    }
+  }
+
+  /** Returns false if the next slash does not start a comment. */
+  #skipComment(): boolean {
+    for (;;) {
+      const end = endOfComment(this.#text, this.#at);
+      const pending = this.#text.length - this.#at;
+      if (end === this.#at && (pending > 1 || this.#isWhole)) return false;
+      if (end > this.#at && (end < this.#text.length || this.#isWhole))
+        return this.#cut(end) !== '';
+      if (pending > MAX_PIECE_CHARS) throw pieceTooLarge(this.line);
+      if (this.#isWhole) throw new ParseError(this.line, importsMessage('unclosedComment').text);
+      this.#more(Math.min(pending, MAX_PIECE_CHARS - pending));
     }
   }
 
@@ -102,10 +120,11 @@ class JsonSource {
     if (found === '')
       throw new ParseError(this.line, keysMessage('endInsteadOfToken', { expected: wanted }).text);
     if (found !== wanted) {
-      throw new ParseError(
-        this.line,
-        keysMessage('unexpectedToken', { expected: wanted, found }).text,
-      );
+      const message =
+        wanted === '"'
+          ? importsMessage('nameExpected', { found })
+          : keysMessage('unexpectedToken', { expected: wanted, found });
+      throw new ParseError(this.line, message.text);
     }
     this.#at++;
   }
@@ -159,21 +178,65 @@ function endOfValue(text: string, from: number): number {
   const first = text[from];
   if (first === '"') return endOfString(text, from);
   if (first !== '{' && first !== '[') {
-    const ends = /[\s,:[\]{}"]/g;
+    const ends = /[\s,:[\]{}"]|\/[/*]/g;
     ends.lastIndex = from;
     return ends.exec(text)?.index ?? text.length;
   }
-  const marks = /["[\]{}]/g;
+  const marks = /["[\]{}]|\/[/*]/g;
   marks.lastIndex = from;
   for (let depth = 0, mark = marks.exec(text); mark !== null; mark = marks.exec(text)) {
-    if (mark[0] === '"') {
-      const end = endOfString(text, mark.index);
+    if (mark[0] === '"' || mark[0].length > 1) {
+      const end = (mark[0] === '"' ? endOfString : endOfComment)(text, mark.index);
       if (end === -1) return -1;
       marks.lastIndex = end;
     } else if (mark[0] === '{' || mark[0] === '[') depth++;
     else if (--depth === 0) return mark.index + 1;
   }
   return -1;
+}
+
+/** Returns the index after the comment at `from`, `from` if there is none, or -1 if it is not closed. */
+function endOfComment(text: string, from: number): number {
+  if (text.startsWith('//', from)) {
+    const end = text.indexOf('\n', from);
+    return end === -1 ? text.length : end;
+  }
+  if (!text.startsWith('/*', from)) return from;
+  const end = text.indexOf('*/', from + 2);
+  return end === -1 ? -1 : end + 2;
+}
+
+/** Removes comments and trailing commas, and keeps the line breaks. */
+export function plainJson(text: string): string {
+  const parts: string[] = [];
+  const marks = /"|\/[/*]|,(?=\s*[\]}])/g;
+  let from = 0;
+  for (let mark = marks.exec(text); mark !== null; mark = marks.exec(text)) {
+    const { 0: token, index } = mark;
+    const end =
+      token === ',' ? index + 1 : (token === '"' ? endOfString : endOfComment)(text, index);
+    if (end === -1) break;
+    marks.lastIndex = end;
+    if (token === '"') continue;
+    parts.push(text.slice(from, index), text.slice(index, end).replace(/[^\n]+/g, ' '));
+    from = end;
+  }
+  return parts.join('') + text.slice(from);
+}
+
+/** Returns the bracket that opens a JSON file after any comments, or null if the text starts otherwise. */
+export function jsonOpening(head: string): string | null {
+  return /^\s*([[{])/.exec(plainJson(head))?.[1] ?? null;
+}
+
+/** Prepares JSON for the YAML parser, which would read a comment as part of the next name. */
+export function* plainDocument(text: Iterable<string>): Generator<string> {
+  let whole = '';
+  for (const part of text) {
+    whole += part;
+    if (whole.length > MAX_PIECE_CHARS) throw manifestTooLarge(1);
+  }
+  yield plainJson(whole);
 }
 
 /** Returns the index after the closing quote, or -1 if there is none. */

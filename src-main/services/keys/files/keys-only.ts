@@ -24,15 +24,11 @@ export class KeysOnlyDetector {
     this.#count++;
     this.#hasValue ||= this.#isText ? value.length > 0 : isValueOmitted !== true;
     this.#isPathList &&= [key, value].every((line) => {
-      const isNext = line[0] === SLASH && Buffer.compare(this.#lastLine, line) < 0;
+      const isPath = line[0] === SLASH || (line.includes(SLASH) && !line.includes(':'));
+      const isNext = isPath && Buffer.compare(this.#lastLine, line) < 0;
       this.#lastLine = line;
       return isNext;
     });
-  }
-
-  /** Whether the file is a list of several paths, so that its "values" are almost certainly keys. */
-  get isPathList(): boolean {
-    return this.#isText && this.#isPathList && this.#count > 1;
   }
 
   /** Whether the values may be missing. A dump in which every value is empty looks the same. */
@@ -47,5 +43,5 @@ export class KeysOnlyDetector {
 }
 
 function topFolderOf(path: Buffer): string {
-  return /^\/(?:[^/]*\/)?/.exec(path.toString('latin1'))?.[0] ?? '';
+  return /^\/?[^/]*\/|^\//.exec(path.toString('latin1'))?.[0] ?? '';
 }

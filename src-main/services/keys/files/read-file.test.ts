@@ -170,7 +170,7 @@ describe('a file with faults', () => {
   it('is read whole if it was compressed in parts, however it comes', () => {
     const file = Buffer.concat(['a=1\n', 'b=2\n'].map((part) => gzipSync(part)));
     const pieces = Array.from(file, (_, at) => file.subarray(at, at + 1));
-    expect([...openText(() => pieces).text()].join('')).toBe('a=1\nb=2\n');
+    expect([...openText(() => pieces)[0].text()].join('')).toBe('a=1\nb=2\n');
   });
 
   it('that is an archive or is truncated reports the cause', () => {

@@ -1,28 +1,22 @@
 /** Converts a key file of any supported format to validated JSON Lines. */
-import { isUtf8 } from 'node:buffer';
-import { createHash, type Hash } from 'node:crypto';
-import { closeSync, openSync, readSync, truncateSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
 import type { ImportedFile, ImportFault } from '../../../contract/keys/transfer.ts';
 import { exportsMessage } from '../../../messages/exports.ts';
 import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { chooseFormat, encodingQuestion } from './choose-reading.ts';
 import type { FileEntry } from './entry.ts';
 import { EntryWriter } from './entry-writer.ts';
 import { jsonShape } from './json-layout.ts';
 import { KeysOnlyDetector } from './keys-only.ts';
 import { DEFAULT_REQUEST_BYTES } from './limits.ts';
-import { formatsOf, isValidAs, readAs } from './recognize.ts';
-import { openText, ParseError, type TextFile } from './text.ts';
-import { usualFormat } from './usual-format.ts';
+import { readAs } from './recognize.ts';
+import { openText, ParseError, type TextFile, unknownEncoding } from './text.ts';
 import { isDecodedExport } from './write-decoded.ts';
 
 const PIECE_BYTES = 256 * 1024;
-/** Trying an unlikely format stops once invalid entries outnumber valid ones by this much. */
-const MAX_MISFITS = 1000;
 /** How many of the parts that were left out are named. The rest are counted. */
 const MAX_NAMED = 20;
-const KEYS_ONLY = keysMessage('keysOnlyFile').text;
 
 export interface ReadingJob {
   from: string;
@@ -42,25 +36,32 @@ export interface ReadFile extends ImportedFile {
   faultCount: number;
 }
 
+type Found = Pick<ImportedFile, 'format' | 'choices' | 'question' | 'encoding' | 'isPacked'>;
+
 /** Parses `job.from` into `job.to`. `onRead` receives the number of bytes read so far. */
 export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): ReadFile {
   const writer = new EntryWriter(job.to, Buffer.from(job.prefix));
   const notes = new Notes();
-  const found = { format: job.format, choices: [] as ImportFormat[], isPacked: false };
-  let encoding: ImportedFile['encoding'] = job.encoding ?? 'utf-8';
+  const found: Found = {
+    format: job.format,
+    choices: [],
+    encoding: job.encoding ?? 'utf-8',
+    isPacked: false,
+  };
   let detector: KeysOnlyDetector | undefined;
   // All passes share one descriptor, because many of them stop before the end of the file.
   const source = openSync(job.from, 'r');
   try {
-    const file = openText(() => piecesOf(source, onRead), job.encoding);
-    [encoding, found.isPacked] = [file.encoding, file.isPacked];
+    const files = openText(() => piecesOf(source, onRead), job.encoding);
+    const [file] = files;
+    [found.encoding, found.isPacked] = [file.encoding, file.isPacked];
     if (isDecodedExport(file.head)) {
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
     }
-    const formats = job.format === null ? detect(file, notes) : [job.format];
-    const [format = 'jsonl'] = formats;
+    found.question = encodingQuestion(files, job.format) ?? undefined;
+    if (found.question !== undefined) throw unknownEncoding(file.invalidLine ?? 1);
+    const format = job.format ?? detect(file, found, notes);
     found.format = format;
-    if (formats.length > 1) found.choices = [...formats];
     detector = new KeysOnlyDetector(format === 'lines');
     for (const one of readAs(file, format)) {
       if ('leftOut' in one) notes.leaveOut(one.leftOut, one.column);
@@ -84,29 +85,22 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     closeSync(source);
     writer.close();
   }
-  const isPathList = detector?.isPathList === true && job.format === null;
-  if (detector?.mayBeKeysOnly && !isPathList) notes.forbidOverwriting('mayBeKeysOnly');
-  const file = { ...found, encoding, ...notes.summary() };
-  if (isPathList) {
-    // All keys are dropped, so that skipping faults does not write them either.
-    truncateSync(job.to);
-    return { ...file, count: 0, faults: [{ line: 1, message: KEYS_ONLY }], faultCount: 1 };
-  }
+  if (detector?.mayBeKeysOnly) notes.forbidOverwriting('mayBeKeysOnly');
   const { count, faults, faultCount } = writer;
-  return { ...file, count, faults, faultCount };
+  return { ...found, ...notes.summary(), count, faults, faultCount };
 }
 
-/** Returns the format of the file, or several if the user must choose. Throws ParseError. */
-function detect(file: TextFile, notes: Notes): readonly ImportFormat[] {
-  const formats = fitting(file, formatsOf(file));
-  if (formats[0] === 'json' && jsonShape(file).layout.kind === 'status') {
+/** Returns the likeliest format, and adds a question to `found` if the user must choose. Throws ParseError. */
+function detect(file: TextFile, found: Found, notes: Notes): ImportFormat {
+  const { format, others, question } = chooseFormat(file);
+  found.question = question;
+  found.choices = question?.readings.map((reading) => reading.format) ?? [];
+  if (others)
+    notes.warnings.add(importsMessage('otherReading', { others: others.join(', ') }).text);
+  if (format === 'json' && jsonShape(file).layout.kind === 'status') {
     notes.forbidOverwriting('mayBeError');
   }
-  const usual = usualFormat(file, formats);
-  if (usual === null || !isValidAs(file, usual)) return formats;
-  const others = formats.filter((format) => format !== usual).join(', ');
-  notes.warnings.add(importsMessage('otherReading', { others }).text);
-  return [usual];
+  return format;
 }
 
 /** Collects what an import cannot carry over. */
@@ -163,56 +157,4 @@ function* piecesOf(file: number, onRead: (bytes: number) => void): Generator<Uin
     onRead(at);
     yield piece.subarray(0, length);
   }
-}
-
-/**
- * Returns the most likely format, followed by other formats that fit but produce different keys. Errors do not rule out
- * the most likely format: a format that accepts anything would then win, and misread the whole file.
- */
-function fitting(file: TextFile, formats: readonly ImportFormat[]): readonly ImportFormat[] {
-  const [first, ...others] = formats;
-  // The result of the most likely format is needed only if another format fits.
-  const rest = others.flatMap((format) => {
-    const { content, fits } = contentOf(file, format, MAX_MISFITS);
-    return fits ? [{ format, content }] : [];
-  });
-  if (first === undefined || rest.length === 0) return formats.slice(0, 1);
-  const { content } = contentOf(file, first, Number.POSITIVE_INFINITY);
-  const different = rest.filter((one) => one.content !== content).map(({ format }) => format);
-  return [first, ...different];
-}
-
-/**
- * Parses the file in one format and hashes the result. The format fits if most entries are valid and have readable keys.
- * Parsing stops once misfits outnumber the other entries by `maxMisfits`.
- */
-function contentOf(
-  file: TextFile,
-  format: ImportFormat,
-  maxMisfits: number,
-): { content: string; fits: boolean } {
-  const hash = createHash('sha1');
-  let misfits = 0;
-  try {
-    for (const one of readAs(file, format)) {
-      if (!('line' in one)) continue;
-      const isFault = 'message' in one;
-      // Consul's keys are text in either reading, so only its values distinguish the formats.
-      misfits += isFault || !isReadable(format === 'consul' ? one.value : one.key) ? 1 : -1;
-      if (misfits > maxMisfits) break;
-      if (!isFault) add(hash, one);
-    }
-  } catch (error) {
-    if (!(error instanceof ParseError)) throw error;
-    misfits++;
-  }
-  return { content: hash.digest('hex'), fits: misfits <= 0 };
-}
-
-function add(hash: Hash, { key, value }: FileEntry): void {
-  hash.update(`${key.length} ${value.length} `).update(key).update(value);
-}
-
-function isReadable(bytes: Buffer): boolean {
-  return isUtf8(bytes) && !bytes.some((byte) => byte < 0x20 && ![0x09, 0x0a, 0x0d].includes(byte));
 }

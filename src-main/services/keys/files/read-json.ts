@@ -9,7 +9,7 @@ import {
   textEntry,
 } from './entry.ts';
 import type { JsonLayout } from './json-layout.ts';
-import { type Enters, type JsonPiece, jsonPieces, parseJson } from './json-text.ts';
+import { type Enters, type JsonPiece, jsonPieces, parseJson, plainJson } from './json-text.ts';
 import { linesOf, ParseError } from './text.ts';
 
 export function* readJson(
@@ -20,7 +20,8 @@ export function* readJson(
   if (layout.kind === 'lines') {
     // Each line is parsed separately, so that an invalid line does not affect the others.
     for (const one of linesOf(text)) {
-      if (one.text.trim() !== '') yield* readRecordText(one.text, one.line, format);
+      if (!/^\s*(?:$|\/\/|\/\*.*\*\/\s*$)/.test(one.text))
+        yield* readRecordText(one.text, one.line, format);
     }
   } else if (layout.kind === 'wrapped') yield* readWrapped(text, layout.field, format);
   else if (layout.kind === 'v2') yield* readV2(text);
@@ -44,7 +45,8 @@ function* readRecordText(json: string, line: number, format: RecordFormat): Gene
     // A value that is not a string keeps its JSON text, so that 1.50 and large integers stay exact.
     const name = ['value', 'Value'].find((field) => record?.[field] != null);
     if (record !== null && name !== undefined && typeof record[name] !== 'string') {
-      record[name] = fieldsOf(json).findLast(({ path }) => path[0] === name)?.text;
+      const field = fieldsOf(json).findLast(({ path }) => path[0] === name);
+      record[name] = field && plainJson(field.text);
     }
     yield* readRecord(record, line, format);
   } catch (error) {

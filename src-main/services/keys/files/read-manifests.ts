@@ -18,7 +18,7 @@ const ENVELOPE = ['apiVersion', 'kind', 'metadata', 'type', 'immutable'];
  */
 export function* readManifests(text: Iterable<string>): Generator<Parsed> {
   const objects: YamlNode[] = [];
-  for (const root of yamlRoots(text)) {
+  for (const root of yamlRoots(text, true)) {
     if (!('kind' in root)) yield root;
     else {
       const items = root.kind === 'list' ? root : childOf(root, 'items');

@@ -1,4 +1,4 @@
-/** Reads Java properties and etcdctl's plain output. */
+/** Reads Java properties, and the plain output of etcdctl and Consul. */
 import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { type Parsed, type ParsedEntry, textEntry } from './entry.ts';
@@ -34,6 +34,16 @@ function propertyOf({ line, text }: Line): ParsedEntry {
       return ESCAPES[char] ?? char;
     });
   return textEntry(line, plain(name), plain(value));
+}
+
+/** Reads one key:value per line. The first colon ends the key, and nothing is escaped or trimmed. */
+export function* readColonPairs(text: Iterable<string>): Generator<ParsedEntry> {
+  for (const { line, text: one } of linesOf(text)) {
+    const at = one.indexOf(':');
+    // An indented line continues a value, whose end cannot be found.
+    if (at !== -1 && !/^\s/.test(one)) yield textEntry(line, one.slice(0, at), one.slice(at + 1));
+    else if (one !== '') yield { line, message: importsMessage('colonExpected').text };
+  }
 }
 
 /**

@@ -1,18 +1,25 @@
 /** Detects the format of a key file. The start of the file selects a family of formats, and all of it decides within one. */
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
 import { importsMessage } from '../../../messages/imports.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 import { formatOfRecord, type Parsed } from './entry.ts';
+import { alternates, firstPairs, hasColonPairs, hasNames, isPathList } from './evidence.ts';
 import { jsonShape } from './json-layout.ts';
+import { jsonOpening, plainDocument } from './json-text.ts';
 import { readEnv } from './read-env.ts';
 import { readJson, readNestedJson } from './read-json.ts';
 import { readManifests } from './read-manifests.ts';
-import { readAlternating, readProperties } from './read-names.ts';
+import { readAlternating, readColonPairs, readProperties } from './read-names.ts';
 import { namedDelimiter, readTable, tableShape } from './read-table.ts';
 import { readYaml } from './read-yaml.ts';
 import { linesOf, ParseError, type TextFile } from './text.ts';
 
 const YAML_START =
-  /^(?:%YAML|---(?:\s|$)|- |-\s*$|(?:[^\s"',;=#{[][^"',;=]*?|"[^"]*"|'[^']*'):(?:\s|$))/;
+  /^(?:%YAML|%TAG|---(?:\s|$)|[-?] |[-?]\s*$|(?:[^\s"',;=#{[][^"',;=]*?|"(?:[^"\\]|\\.)*" *|(?:'[^']*')+ *):(?:\s|$))/;
+const PATH_AND_COLON = /^[^\s/:=,;"'{[][^\s:=,;]*\/[^\s:=,;]*:/;
+/** The colon is in the second cell of a table, not after a YAML name. */
+const CELL_BEFORE_COLON = /^\s*[^\s:"'?-][^:]*(?:\t| \| )[^\s:][^:]*: /;
+const ETCDCTL_FIELDS = /^"ClusterID" : \d/;
 const NAME_AND_VALUE = /^\s*(?:export\s+)?[^\s=,;"'#][^\s=,;"']*\s*=/;
 const SECTION = /^\s*\[\[?(?!(?:true|false|null)\])[A-Za-z_][\w ."-]*\]\]?\s*$/;
 const XML = /^\s*<(?:\?xml|!|[\w:]+(?:>|\s[^>]*=))/;
@@ -21,33 +28,78 @@ const IGNORED = /^\s*(?:[#!]|\/\/|```|$)/;
 /** Signs are looked for in this much of each line, which keeps the patterns linear. */
 const SIGN_CHARS = 1_024;
 
-/** Returns the candidate formats, most likely first. Several candidates may produce different keys. Throws ParseError. */
-export function formatsOf(file: TextFile): ImportFormat[] {
-  const { head } = file;
-  const lines = head
+export interface Candidates {
+  /** The likeliest first. They may produce different keys. */
+  formats: ImportFormat[];
+  /** False if the formats could read the file, but nothing in it points to one of them. */
+  hasEvidence: boolean;
+}
+
+/** Throws ParseError. */
+export function formatsOf(file: TextFile): Candidates {
+  const lines = file.head
     .split(/\r?\n/)
     .map((line) => line.slice(0, SIGN_CHARS))
     .filter((line) => !IGNORED.test(line));
-  const [first = ''] = lines;
+  const most = (form: RegExp) => lines.filter((line) => form.test(line)).length * 2 > lines.length;
+  const formats = bySyntax(file, lines, most) ?? byShape(file, most);
+  if (formats !== null) return { formats, hasEvidence: true };
+  const verdict = tableShape(file)?.verdict;
+  const possible: [ImportFormat, boolean][] = [
+    ['pairs', most(/^[^\s:][^:]*:/)],
+    ['csv', verdict !== undefined && verdict !== 'entry'],
+    ['rows', verdict !== undefined],
+    ['lines', true],
+    ['properties', most(/^[^\s:=]+[\s:=]+\S/)],
+    ['yaml', lines.some((line) => /:(?:\s|$)/.test(line))],
+  ];
+  return { formats: possible.flatMap(([name, is]) => (is ? [name] : [])), hasEvidence: false };
+}
+
+/** Returns whether most lines have a form. */
+type Most = (form: RegExp) => boolean;
+
+/** Recognizes the formats that have a syntax of their own. */
+function bySyntax(file: TextFile, lines: readonly string[], most: Most): ImportFormat[] | null {
+  const [first] = lines;
+  if (first === undefined) return file.head.trim() === '' ? ['lines'] : ['env'];
   if (SECTION.test(lines.find((line) => !line.startsWith(';')) ?? '')) throw iniFile(1);
   if (XML.test(first) || (first.includes('|') && MARKDOWN_RULE.test(lines[1] ?? ''))) {
     throw new ParseError(1, importsMessage('markupFile').text);
   }
-  if (/^\s*[[{]/.test(first)) return jsonFormats(file);
+  if (ETCDCTL_FIELDS.test(first)) throw new ParseError(1, importsMessage('fieldsOutput').text);
+  if (/^\s*[[{]/.test(first) || jsonOpening(file.head) !== null) return jsonFormats(file);
   const indent = first.search(/[^ ]/);
-  if (YAML_START.test(first.slice(indent))) return yamlFormats(file, indent);
-  if (NAME_AND_VALUE.test(first) && namedDelimiter(head) === null) return nameFormats(file);
-  // The first line may be invalid, so the majority of lines decides.
-  const most = (form: RegExp) => lines.filter((line) => form.test(line)).length * 2 > lines.length;
-  if (most(/^\s*\{/)) return jsonFormats(file);
-  const table = tableShape(file);
-  if (table === null) {
-    if (most(NAME_AND_VALUE)) return nameFormats(file);
-    return most(/^[\w.-]+[ :]+\S/) ? ['lines', 'properties'] : ['lines'];
+  // Consul prints a folder as "app/:", which is also valid YAML.
+  const isConsulFolder = first.endsWith('/:') && /^[^\s#-]/.test(lines[1] ?? '') && !most(/: /);
+  const isYaml = YAML_START.test(first.slice(indent)) && !CELL_BEFORE_COLON.test(first);
+  if (isYaml && !isConsulFolder) return yamlFormats(file, indent);
+  if (NAME_AND_VALUE.test(first) && namedDelimiter(file.head) === null) {
+    // In app/dsn:host=db, the name ends at the colon.
+    if (most(NAME_AND_VALUE) && most(PATH_AND_COLON)) return ['pairs', ...nameFormats(file)];
+    return most(PATH_AND_COLON) ? null : nameFormats(file);
   }
-  if (table.hasHeader === true) return ['csv'];
-  const formats: ImportFormat[] = table.hasHeader === null ? ['csv', 'rows'] : ['rows'];
-  return table.isRegular ? formats : [...formats, 'lines'];
+  // The first line may be invalid, so the majority of lines decides.
+  return most(/^\s*\{/) ? jsonFormats(file) : null;
+}
+
+/** Recognizes tables and alternating lines by the keys that they yield. */
+function byShape(file: TextFile, most: Most): ImportFormat[] | null {
+  const table = tableShape(file);
+  if (table?.verdict === 'header') return ['csv'];
+  if (table !== null) {
+    const pairs = firstPairs(readAs(file, 'rows'));
+    // Rows with more than two cells yield only errors, which explain what to do.
+    if (pairs.length > 0 && (!hasNames(pairs) || hasColonPairs(pairs))) return null;
+    const formats: ImportFormat[] = table.verdict === 'entry' ? ['rows'] : ['csv', 'rows'];
+    return table.isRegular ? formats : [...formats, 'lines'];
+  }
+  if (most(PATH_AND_COLON)) return null;
+  if (most(NAME_AND_VALUE)) return nameFormats(file);
+  const pairs = firstPairs(readAs(file, 'lines'));
+  if (isPathList(pairs)) throw new ParseError(1, keysMessage('keysOnlyFile').text);
+  if (!alternates(pairs)) return null;
+  return most(/^[\w.-]+[ :]+\S/) ? ['lines', 'properties'] : ['lines'];
 }
 
 function iniFile(line: number): ParseError {
@@ -157,7 +209,7 @@ export function readAs(file: TextFile, format: ImportFormat): Iterable<Parsed> {
     case 'yaml':
       return readYaml(file.text());
     case 'kubernetes':
-      return readManifests(file.text());
+      return readManifests(jsonOpening(file.head) ? plainDocument(file.text()) : file.text());
     case 'csv':
     case 'rows': {
       const { delimiter = ',', header } = tableShape(file) ?? {};
@@ -167,6 +219,8 @@ export function readAs(file: TextFile, format: ImportFormat): Iterable<Parsed> {
       return readEnv(file.text());
     case 'properties':
       return readProperties(file.text());
+    case 'pairs':
+      return readColonPairs(file.text());
     case 'lines':
       return readAlternating(file.text());
   }

@@ -5,8 +5,10 @@ import type { ImportEncoding } from '../../../contract/keys/file-formats.ts';
 import type { ImportedFile } from '../../../contract/keys/transfer.ts';
 import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
+import { legacyEncodings } from './legacy-encoding.ts';
 import {
   MAX_DEPTH,
+  MAX_EXPORT_MIB,
   MAX_PACKING_RATIO,
   MAX_PIECE_CHARS,
   MAX_PIECE_MIB,
@@ -27,6 +29,10 @@ export function pieceTooLarge(line: number): ParseError {
   return new ParseError(line, importsMessage('pieceTooLarge', { mib: MAX_PIECE_MIB }).text);
 }
 
+export function manifestTooLarge(line: number): ParseError {
+  return new ParseError(line, importsMessage('manifestTooLarge', { mib: MAX_PIECE_MIB }).text);
+}
+
 export function tooDeep(line: number): ParseError {
   return new ParseError(line, importsMessage('tooDeep', { max: MAX_DEPTH }).text);
 }
@@ -40,10 +46,13 @@ export interface TextFile extends FileEncoding {
   head: string;
   /** Yields the whole text in chunks, from the start. */
   text(): Iterable<string>;
+  /** Set if the encoding is only a candidate. It is the first line that is not valid UTF-8. */
+  invalidLine?: number | undefined;
 }
 
-/** Bytes that Windows-1252 lacks, those that start Japanese kana, and the most common sequences of UTF-8. */
-const NOT_WESTERN = /[\0\x81-\x83\x8d\x8f\x90\x9d]|[\xc2\xc3][\x80-\xbf]|[\xe2-\xe9][\x80-\xbf]{2}/;
+/** The start of a Raftdeck export. Its values may be as repetitive as those in a cluster. */
+const OWN_EXPORT =
+  /^(?:(?:\[\n)?\{"key(?:Base64)?":"|- key(?:Base64)?: |\xef\xbb\xbfkey,value,base64\r)/;
 const HEAD_CHARS = 64 * 1024;
 /** The gzip trailer: a checksum and a length. */
 const GZIP_END_BYTES = 8;
@@ -53,15 +62,37 @@ const GZIP_SLICE_BYTES = 4_096;
 const GZIP_KEPT_BYTES = 4_096;
 
 /**
- * Detects compression, and the encoding unless it is given. Each call of `open` must read the file from the start.
- * Throws ParseError.
+ * Detects compression, and the encoding unless it is given. Returns one text for each likely encoding if the evidence
+ * does not settle it. Each call of `open` must read the file from the start. Throws ParseError.
  */
-export function openText(open: () => Pieces, given?: ImportEncoding): TextFile {
+export function openText(open: () => Pieces, given?: ImportEncoding): [TextFile, ...TextFile[]] {
   const { isPacked } = unpack(open());
   const bytes = () => unpack(open()).pieces;
   // Reading it all now rejects a damaged or oversized archive before any slow decoding or parsing.
   if (isPacked) for (const _ of bytes());
-  const name = unicodeEncoding(beginningOf(bytes(), 2).start) ?? given ?? detectEncoding(bytes);
+  const known = unicodeEncoding(beginningOf(bytes(), 4).start) ?? given;
+  const invalidLine = known === undefined ? firstInvalidLine(bytes(), 'utf-8') : undefined;
+  if (invalidLine === undefined) return [textFile(bytes, known ?? 'utf-8', isPacked)];
+  const decodes = (name: ImportEncoding) => firstInvalidLine(bytes(), name) === undefined;
+  const { encodings, isClear } = legacyEncodings(bytes(), decodes);
+  const [first, ...others] = encodings.map((name) => {
+    const file = textFile(bytes, name, isPacked);
+    if (!isClear) file.invalidLine = invalidLine;
+    return file;
+  });
+  if (first === undefined) throw unknownEncoding(invalidLine);
+  return [first, ...others];
+}
+
+export function unknownEncoding(line: number): ParseError {
+  return new ParseError(line, importsMessage('unknownEncoding').text);
+}
+
+function textFile(
+  bytes: () => Pieces,
+  name: ImportEncoding | 'utf-16le' | 'utf-16be',
+  isPacked: boolean,
+): TextFile {
   const encoding = name === 'utf-16le' || name === 'utf-16be' ? 'utf-16' : name;
   const text = () => decoded(bytes(), name);
   let head = '';
@@ -93,13 +124,16 @@ function* gunzip(packed: Pieces): Generator<Uint8Array> {
   let unpacked = 0;
   const out: Uint8Array[] = [];
   let checksum = 0;
+  let mib = MAX_UNPACKED_MIB;
   const stream = new Gunzip((data) => {
     checksum = crc32(data, checksum);
     out.push(data);
+    if (unpacked === 0 && OWN_EXPORT.test(Buffer.from(data.subarray(0, 32)).toString('latin1')))
+      mib = MAX_EXPORT_MIB;
     unpacked += data.length;
     // Comparing with the input so far keeps the time until a refusal independent of the file's size.
-    if (unpacked <= Math.max(MAX_UNPACKED_MIB * 2 ** 20, MAX_PACKING_RATIO * total)) return;
-    const limits = { mib: MAX_UNPACKED_MIB, ratio: MAX_PACKING_RATIO };
+    if (unpacked <= Math.max(mib * 2 ** 20, MAX_PACKING_RATIO * total)) return;
+    const limits = { mib, ratio: MAX_PACKING_RATIO };
     throw new ParseError(1, importsMessage('packedTooWell', limits).text);
   });
   let recent: Buffer = Buffer.alloc(0);
@@ -132,33 +166,22 @@ function* slices(pieces: Pieces): Generator<Uint8Array> {
   }
 }
 
-/** Detects a byte order mark, or the zero bytes that ASCII characters have in UTF-16. */
-function unicodeEncoding([a, b]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | null {
+/** Detects a byte order mark, or the zero bytes that ASCII characters have in UTF-16. Throws ParseError. */
+function unicodeEncoding([a, b, c, d]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | null {
+  if ((c === 0 && d === 0 && (b === 0 || b === 0xfe)) || (a === 0 && b === 0))
+    throw new ParseError(1, importsMessage('notText').text);
   if ((a === 0xff && b === 0xfe) || (a !== undefined && a !== 0 && b === 0)) return 'utf-16le';
   if ((a === 0xfe && b === 0xff) || (a === 0 && b)) return 'utf-16be';
-  return a === 0xef && b === 0xbb ? 'utf-8' : null;
+  return a === 0xef && b === 0xbb && c === 0xbf ? 'utf-8' : null;
 }
 
-/**
- * Returns UTF-8 if the whole file is valid. Otherwise it is Windows-1252 if most non-ASCII bytes stand alone, as accented
- * letters do. Runs of them are another encoding or mixed text, which only the user can name.
- */
-function detectEncoding(bytes: () => Pieces): ImportEncoding {
+function firstInvalidLine(pieces: Pieces, encoding: ImportEncoding): number | undefined {
   try {
-    for (const _ of decoded(bytes(), 'utf-8'));
-    return 'utf-8';
+    for (const _ of decoded(pieces, encoding));
+    return undefined;
   } catch (error) {
-    if (!(error instanceof ParseError)) throw error;
-    let surplus = 0;
-    for (const piece of bytes()) {
-      const text = Buffer.from(piece).toString('latin1');
-      if (NOT_WESTERN.test(text))
-        throw new ParseError(error.line, importsMessage('unknownEncoding').text);
-      for (const [run] of text.matchAll(/[\x80-\xff]+/g))
-        surplus += run.length === 1 ? 1 : -run.length / 2;
-    }
-    if (surplus >= 0) return 'windows-1252';
-    throw new ParseError(error.line, importsMessage('unknownEncoding').text);
+    if (error instanceof ParseError) return error.line;
+    throw error;
   }
 }
 

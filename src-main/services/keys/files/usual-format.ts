@@ -2,7 +2,13 @@
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
 import { jsonShape } from './json-layout.ts';
 import { tableShape } from './read-table.ts';
+import type { HeaderVerdict } from './table-header.ts';
 import type { TextFile } from './text.ts';
+
+const USUAL_TABLE: Partial<Record<HeaderVerdict, ImportFormat>> = {
+  'usually header': 'csv',
+  'usually entry': 'rows',
+};
 
 /** Returns the format to use among those that fit and give different keys, or null if the user must choose. */
 export function usualFormat(file: TextFile, formats: readonly ImportFormat[]): ImportFormat | null {
@@ -20,7 +26,7 @@ export function usualFormat(file: TextFile, formats: readonly ImportFormat[]): I
     case 'yaml or properties':
       return 'yaml';
     case 'csv or rows':
-      return tableShape(file)?.usual ?? null;
+      return USUAL_TABLE[tableShape(file)?.verdict ?? 'unclear'] ?? null;
     case 'lines or properties':
       // Keys such as user:1 are common, and keys with spaces are not.
       return /^\S+\r?\n/.test(file.head) ? 'lines' : null;

@@ -16,11 +16,14 @@ import {
   MAX_PIECE_CHARS,
   MAX_PIECE_MIB,
 } from './limits.ts';
-import { countBreaks, linesOf, ParseError, tooDeep } from './text.ts';
+import { countBreaks, linesOf, manifestTooLarge, ParseError, tooDeep } from './text.ts';
 
-/** A long list is parsed in parts of this size, because a tree is many times larger than its text. */
+/** A long list or map is parsed in parts of this size, because a tree is many times larger than its text. */
 const PART_CHARS = 256 * 1024;
 const MAX_PENDING = 4_096;
+const LIST_ENTRY = /^- /;
+const MAP_ENTRY = /^[\p{L}\p{N}_/"'].*:(?:\s|$)/u;
+const NO_ENTRY = /(?!)/;
 
 /** The sizes include what aliases expand to. An alias shares the children of its anchor. */
 export interface YamlNode {
@@ -45,8 +48,8 @@ interface Part {
 
 const NO_CHILDREN: readonly YamlNode[] = [];
 
-/** Splits the text into documents, and long lists into parts that start at an element. Throws ParseError. */
-function* partsOf(text: Iterable<string>): Generator<Part> {
+/** Splits the text into documents, and long ones into parts that start at a top-level entry. Throws ParseError. */
+function* partsOf(text: Iterable<string>, keepsMaps: boolean): Generator<Part> {
   let part: Part = { line: 1, text: '' };
   let chars = 0;
   // Appending each line to the text would keep several objects per line in memory.
@@ -55,30 +58,43 @@ function* partsOf(text: Iterable<string>): Generator<Part> {
     part.text += pending.splice(0).join('');
     return part;
   };
-  let isList: boolean | null = null;
+  /** Matches the lines at which the document can be split. It is null until the document's content starts. */
+  let entryStart: RegExp | null = null;
   for (const { line, text: one } of linesOf(text)) {
     const isStart = /^---(?:\s|$)/.test(one);
     // Directives and comments belong to the document that follows them.
-    if ((isStart && isList !== null) || (chars > PART_CHARS && isList && one.startsWith('- '))) {
+    if (entryStart !== null && (isStart || (chars > PART_CHARS && entryStart.test(one)))) {
       yield flushed();
       part = { line, text: '' };
       chars = 0;
     }
-    if (isStart) isList = /^---\s*(?:#|$)/.test(one) ? null : false;
-    else if (isList === null && /^\s*[^\s#%]/.test(one)) isList = one.startsWith('-');
+    if (isStart) entryStart = /^---\s*(?:#|$)/.test(one) ? null : NO_ENTRY;
+    // What a merge adds depends on all the names of its map.
+    else if (one.startsWith('<<')) entryStart = NO_ENTRY;
+    else if (entryStart === null && /^\s*[^\s#%]/.test(one)) {
+      if (one.startsWith('-')) entryStart = LIST_ENTRY;
+      else entryStart = !keepsMaps && MAP_ENTRY.test(one) ? MAP_ENTRY : NO_ENTRY;
+    }
     if (pending.push(one, '\n') >= MAX_PENDING) flushed();
     chars += one.length + 1;
     if (chars > MAX_PIECE_CHARS) {
+      if (keepsMaps) throw manifestTooLarge(part.line);
       throw new ParseError(part.line, importsMessage('yamlTooLarge', { mib: MAX_PIECE_MIB }).text);
     }
   }
   yield flushed();
 }
 
-/** Yields the root of each non-empty document, and of each part of a long list. Throws ParseError at a limit. */
-export function* yamlRoots(text: Iterable<string>): Generator<YamlNode | Parsed> {
+/**
+ * Yields the root of each non-empty document, and of each part of a long list or map. With `keepsMaps`, a map is never
+ * split. Throws ParseError at a limit.
+ */
+export function* yamlRoots(
+  text: Iterable<string>,
+  keepsMaps = false,
+): Generator<YamlNode | Parsed> {
   const builder = new TreeBuilder();
-  for (const part of partsOf(text)) {
+  for (const part of partsOf(text, keepsMaps)) {
     try {
       yield* builder.read(part);
     } catch (error) {

@@ -10,10 +10,10 @@ import { localize } from '../../../api/client.ts';
 import Checkbox from '../../../components/Checkbox.svelte';
 import FormRow from '../../../components/FormRow.svelte';
 import Notice from '../../../components/Notice.svelte';
-import Segments from '../../../components/Segments.svelte';
 import Select from '../../../components/Select.svelte';
 import TextField from '../../../components/TextField.svelte';
 import { useMessages } from '../../../lib/context.ts';
+import ImportQuestion from './ImportQuestion.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
 
@@ -26,7 +26,8 @@ const { run, found }: Props = $props();
 const w = useMessages(keysTransferMessages);
 
 let prefix = $derived(run.prefix);
-const optionOf = (value: ImportFormat) => ({ value, label: w(value) });
+const ENCODINGS = IMPORT_ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }));
+const formats = $derived(IMPORT_FORMATS.map((value) => ({ value, label: w(value) })));
 const traits = $derived([
   ...(found.isPacked ? [w('packed')] : []),
   ...(found.encoding === 'utf-16' ? ['UTF-16'] : []),
@@ -49,37 +50,45 @@ function putBefore(): void {
 }
 </script>
 
-{#if found.choices.length > 0}
-  <Notice tone="warn" testid="import-doubt">{w('doubt')}</Notice>
-  <Segments
-    value={'' as ImportFormat}
-    label={w('readAs')}
-    options={found.choices.map(optionOf)}
-    testid="import-choices"
-    onchange={readAs}
+{#if found.question !== undefined}
+  {@const { about } = found.question}
+  <ImportQuestion
+    question={found.question}
+    onchoose={({ format, encoding }) =>
+      about === 'format' ? readAs(format) : decodeAs(encoding as ImportEncoding)}
   />
+  <FormRow label={w('otherReading')}>
+    <div class="as">
+      <Select
+        value=""
+        label={w(about === 'format' ? 'readAs' : 'encoding')}
+        hideLabel
+        options={[{ value: '', label: w('chooseOther') }, ...(about === 'format' ? formats : ENCODINGS)]}
+        testid="import-other"
+        onchange={(name) =>
+          about === 'format' ? readAs(name as ImportFormat) : decodeAs(name as ImportEncoding)}
+      />
+    </div>
+  </FormRow>
 {:else}
   <FormRow label={w('readAs')}>
     <div class="as">
-      {#if found.format === null}
-        {w('text')}
-      {:else}
-        <Select
-          value={found.format}
-          label={w('readAs')}
-          hideLabel
-          options={IMPORT_FORMATS.map(optionOf)}
-          testid="import-format"
-          onchange={readAs}
-        />
-      {/if}
+      <!-- The format of a file that cannot be read is unknown, but the user may know it. -->
+      <Select
+        value={found.format ?? ''}
+        label={w('readAs')}
+        hideLabel
+        options={found.format === null ? [{ value: '', label: w('text') }, ...formats] : formats}
+        testid="import-format"
+        onchange={(name) => readAs(name as ImportFormat)}
+      />
       <!-- Valid Unicode leaves nothing to choose. -->
-      {#if found.encoding !== 'utf-16' && (found.format === null || found.encoding !== 'utf-8')}
+      {#if found.encoding !== 'utf-16' && (found.format === null || found.encoding !== 'utf-8' || run.encoding)}
         <Select
           value={found.encoding}
           label={w('encoding')}
           hideLabel
-          options={IMPORT_ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }))}
+          options={ENCODINGS}
           testid="import-encoding"
           onchange={decodeAs}
         />
@@ -87,39 +96,39 @@ function putBefore(): void {
       <span class="sm dim">{traits.join(', ')}</span>
     </div>
   </FormRow>
-{/if}
-{#if found.omitted.length > 0}
-  <p class="sm dim left-out" data-testid="import-left-out">
-    {w('leftOut', { names: found.omitted.map((what) => localize(what)).join(', ') })}
-  </p>
-{/if}
-{#each found.warnings as warning (warning)}<Notice tone="warn">{localize(warning)}</Notice>{/each}
-<FormRow label={w('before')}>
-  <TextField
-    bind:value={prefix}
-    label={w('before')}
-    hideLabel
-    placeholder={w('beforeExample')}
-    mono
-    width="280px"
-    testid="import-prefix"
-    onblur={putBefore}
-    onkeydown={(event) => {
-      if (event.key !== 'Enter') return;
-      event.preventDefault();
-      putBefore();
-    }}
-  />
-</FormRow>
-<Checkbox
-  bind:checked={run.overwrite}
-  testid="import-overwrite"
-  onchange={() => run.startCheck()}
->{w('overwrite')}</Checkbox>
-{#if found.leased > 0}
-  <Checkbox bind:checked={run.skipLeased} testid="import-skip-leased" onchange={() => run.startCheck()}>
-    {w('skipLeased', { n: found.leased })}
-  </Checkbox>
+  {#if found.omitted.length > 0}
+    <p class="sm dim left-out" data-testid="import-left-out">
+      {w('leftOut', { names: found.omitted.map((what) => localize(what)).join(', ') })}
+    </p>
+  {/if}
+  {#each found.warnings as warning (warning)}<Notice tone="warn">{localize(warning)}</Notice>{/each}
+  <FormRow label={w('before')}>
+    <TextField
+      bind:value={prefix}
+      label={w('before')}
+      hideLabel
+      placeholder={w('beforeExample')}
+      mono
+      width="280px"
+      testid="import-prefix"
+      onblur={putBefore}
+      onkeydown={(event) => {
+        if (event.key !== 'Enter') return;
+        event.preventDefault();
+        putBefore();
+      }}
+    />
+  </FormRow>
+  <Checkbox
+    bind:checked={run.overwrite}
+    testid="import-overwrite"
+    onchange={() => run.startCheck()}
+  >{w('overwrite')}</Checkbox>
+  {#if found.leased > 0}
+    <Checkbox bind:checked={run.skipLeased} testid="import-skip-leased" onchange={() => run.startCheck()}>
+      {w('skipLeased', { n: found.leased })}
+    </Checkbox>
+  {/if}
 {/if}
 
 <style>

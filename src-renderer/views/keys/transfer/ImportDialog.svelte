@@ -89,7 +89,7 @@ function ondrop(event: DragEvent): void {
   {:else if run.found !== null && (phase === 'checked' || phase === 'checking')}
     <ImportChoices {run} found={run.found} />
   {/if}
-  {#if phase === 'checked' && check !== null}
+  {#if phase === 'checked' && check !== null && !run.isAmbiguous}
     <ImportSummary {run} {check} />
     {#if run.canRun}
       <ActionCode
@@ -97,6 +97,7 @@ function ondrop(event: DragEvent): void {
           overwrite: run.overwrite,
           except: run.except,
           format: run.format,
+          encoding: run.encoding,
           to: typedBytes(run.prefix),
           skipFaults: run.skipFaults,
         })}
@@ -113,7 +114,7 @@ function ondrop(event: DragEvent): void {
         disabled={!run.canRun}
         testid="import-run"
         onclick={() => run.run()}
-      >{w('run', { n: check.adds + run.changes })}</Button>
+      >{run.isAmbiguous ? w('import') : w('run', { n: check.adds + run.changes })}</Button>
     {/if}
   {/snippet}
 </ChangeDialog>

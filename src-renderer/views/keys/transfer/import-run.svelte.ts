@@ -47,9 +47,9 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     return this.isAmbiguous ? 0 : check.adds + this.changes;
   }
 
-  /** Whether the format is ambiguous and the user has not chosen one yet. */
+  /** Whether the user has yet to choose the format or the encoding. */
   get isAmbiguous(): boolean {
-    return (this.found?.choices.length ?? 0) > 0;
+    return this.found?.question !== undefined;
   }
 
   /** Whether the file is being uploaded or parsed. */

@@ -1,0 +1,86 @@
+<script lang="ts">
+import type { ImportQuestion, ImportReading } from '../../../../src-main/contract/keys/transfer.ts';
+import { plainPreview } from '../../../../src-main/contract/values/preview.ts';
+import Button from '../../../components/Button.svelte';
+import ExactText from '../../../components/ExactText.svelte';
+import Notice from '../../../components/Notice.svelte';
+import PreviewText from '../../../components/values/PreviewText.svelte';
+import { displayBytes } from '../../../lib/bytes.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysTransferMessages } from './messages.ts';
+
+interface Props {
+  question: ImportQuestion;
+  onchoose: (reading: ImportReading) => void;
+}
+
+/** Shows what each possible reading of a file would import, and lets the user choose one. */
+const { question, onchoose }: Props = $props();
+const w = useMessages(keysTransferMessages);
+
+const { about, readings } = $derived(question);
+const nameOf = ({ format, encoding }: ImportReading) =>
+  about === 'format' ? w(format) : encoding.toUpperCase();
+</script>
+
+<Notice tone="warn" testid="import-doubt">{w(about === 'format' ? 'whichFormat' : 'whichEncoding')}</Notice>
+<ul class="readings" data-testid="import-choices">
+  {#each readings as reading (reading[about])}
+    <li aria-label={nameOf(reading)} data-testid="import-reading-{reading[about]}">
+      <div class="content">
+        <div class="head">
+          <span class="med">{nameOf(reading)}</span>
+          <span class="sm dim">{w('keys', { n: reading.count })}</span>
+          {#if reading.faultCount > 0}
+            <span class="sm t-warn">{w('faults', { n: reading.faultCount })}</span>
+          {/if}
+        </div>
+        {#each reading.sample as { key, value }, index (index)}
+          <div class="sm entry">
+            <span class="mono ell" title={displayBytes(key)}><ExactText shown={displayBytes(key)} /></span>
+            <span class="mono ell dim"><PreviewText preview={plainPreview(key, value)} /></span>
+          </div>
+        {/each}
+      </div>
+      <Button onclick={() => onchoose(reading)}>{w('useReading')}</Button>
+    </li>
+  {/each}
+</ul>
+
+<style>
+  .readings {
+    display: grid;
+    max-height: 340px;
+    margin: 0;
+    padding: 0;
+    overflow: auto;
+    border: 1px solid var(--line-1);
+    border-radius: var(--r-1);
+    list-style: none;
+  }
+  li {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: center;
+    gap: var(--s-3);
+    padding: var(--s-2) var(--s-3);
+  }
+  li + li {
+    border-top: 1px solid var(--line-1);
+  }
+  .content {
+    display: grid;
+    gap: 2px;
+  }
+  .head {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    column-gap: var(--s-2);
+  }
+  .entry {
+    display: grid;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    column-gap: var(--s-3);
+  }
+</style>

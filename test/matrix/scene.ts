@@ -55,6 +55,10 @@ export class Scene {
     return new Scene({ server, wayName, opened, app, client, clusterId: added.id, dir });
   }
 
+  get server(): Server {
+    return this.#parts.server;
+  }
+
   get wayName(): WayName {
     return this.#parts.wayName;
   }

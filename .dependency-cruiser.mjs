@@ -23,7 +23,7 @@ const FOLDERS = [
   [
     'src-main/node/',
     [...NODE, ...main('certificates/'), 'package.json'],
-    ['node:*', 'commander', 'pino', 'yaml'],
+    ['node:*', 'commander', 'diff', 'pino', 'yaml'],
   ],
   ['src-main/node/api/', NODE, ['node:*']],
   ['src-main/node/auth/', NODE, ['node:*', 'jose']],

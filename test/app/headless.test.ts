@@ -53,8 +53,8 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
       expect((await run('backup --cluster far --to', join(dir, 'backups'))).code).toBe(0);
       expect(readdirSync(join(dir, 'backups'))).toHaveLength(1);
 
-      const fill = async (keyOf: (i: number) => string) => {
-        for (let i = 0; ; i++) await cluster.at(0).client.put(keyOf(i), 'v'.repeat(100_000));
+      const fill = async (keyOf: () => string) => {
+        for (;;) await cluster.at(0).client.put(keyOf(), 'v'.repeat(100_000));
       };
       await expect(fill(() => 'churn')).rejects.toThrow('database space exceeded');
       const leader = await cluster.leader();
@@ -70,9 +70,13 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
       expect((await etcdctl('alarm list')).stdout).toBe('');
       expect((await etcdctl('put kept new')).code).toBe(0);
 
-      await expect(fill((i) => `/live/${i}`)).rejects.toThrow('database space exceeded');
-      const full = await run('storage reclaim --cluster far');
-      expect(full.stderr).toContain('still uses');
+      // Defragmentation frees some pages each time, until live keys fill the quota.
+      let [keys, stderr] = [0, ''];
+      for (let round = 0; round < 6 && stderr === ''; round++) {
+        await expect(fill(() => `/live/${keys++}`)).rejects.toThrow('database space exceeded');
+        ({ stderr } = await run('storage reclaim --cluster far'));
+      }
+      expect(stderr).toContain('still uses');
     },
   );
 

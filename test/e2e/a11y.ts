@@ -56,7 +56,7 @@ export function cutOff(page: Page): Promise<string[]> {
       (element) => isWide(element) && /auto|scroll/.test(getComputedStyle(element).overflowX),
     );
     const texts = document.querySelectorAll(
-      'main :is(h1, h2, .say, .th > :not(:has(.sr-only)), button)',
+      'main :is(h1, h2:not(.sr-only), .say, .th > :not(:has(.sr-only)), button)',
     );
     const cut = [...texts]
       .filter((text) => text.checkVisibility() && getComputedStyle(text).overflow !== 'visible')

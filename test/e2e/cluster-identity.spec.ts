@@ -41,6 +41,9 @@ test.describe('a connection belongs to one cluster', inFull, () => {
     etcdctl([own.address], 'put', '/current', 'x');
     await expect(page.getByTestId('cluster-replaced')).toBeVisible();
     await expect(page.getByTestId('wrong-cluster')).toHaveCount(0);
+    await expect(page.getByTestId('key-row').filter({ hasText: 'former' })).toHaveCount(0);
+    // The list may have been reloaded before the put.
+    await page.getByRole('button', { name: 'Refresh (R)' }).click();
     await expect(page.getByTestId('key-row')).toHaveText(/current/);
     await expect(page.getByText('m0 is leader')).toBeVisible();
     await screenshots(page, 'cluster-replaced');

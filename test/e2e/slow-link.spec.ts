@@ -77,11 +77,14 @@ test.describe('over a slow link', () => {
     }
     await goTo(page, 'overview');
     await hide(page, true);
-    counts.hidden = await requestsPerMinute(members, 10_000);
+    // The first checks of a new connection send more requests until they have enough samples.
+    const measureHidden = async () => {
+      counts.hidden = await requestsPerMinute(members, 10_000);
+      return counts.hidden;
+    };
+    // Ten seconds can contain two or three background polls. A visible view makes at least 250 requests per minute.
+    await expect.poll(measureHidden, { timeout: 45_000 }).toBeLessThan(150);
     const said = { 'first keys, ms': Math.round(firstKeysMs), 'requests in a minute': counts };
     process.stdout.write(`${JSON.stringify(said, null, 2)}\n`);
-    // Ten seconds can contain two or three background polls, and requests from before the window was hidden.
-    // A visible view makes at least 250 requests per minute.
-    expect(counts.hidden).toBeLessThan(150);
   });
 });

@@ -50,13 +50,15 @@ const toMs = $derived(Math.max(readAtMs ?? overview.atMs, ...times));
 const fromMs = $derived(Math.min(toMs - MIN_SPAN_MS, ...times));
 
 async function read(): Promise<void> {
+  // The prop is gone if the user selects another cluster during the call.
+  const { atMs, cluster } = overview;
   try {
-    series = await client.call('diagnosis.series', { clusterId: overview.cluster.id });
+    series = await client.call('diagnosis.series', { clusterId: cluster.id });
     failure = null;
   } catch (error) {
     failure = errorText(error);
   }
-  readAtMs = overview.atMs;
+  readAtMs = atMs;
 }
 
 // The first metrics arrive with the first checks, so the end of those triggers a read.

@@ -23,7 +23,7 @@ const FOLDERS = [
   [
     'src-main/node/',
     [...NODE, ...main('certificates/'), 'package.json'],
-    ['node:*', 'commander', 'diff', 'pino', 'yaml'],
+    ['node:*', 'commander', 'pino', 'yaml'],
   ],
   ['src-main/node/api/', NODE, ['node:*']],
   ['src-main/node/auth/', NODE, ['node:*', 'jose']],
@@ -78,7 +78,7 @@ const FOLDERS = [
   [
     'src-main/hosts/cli/',
     [...HOST, ...main('remote/', 'proto/', 'node/main.ts')],
-    ['node:*', 'commander', 'cross-spawn', '@grpc/grpc-js'],
+    ['node:*', 'commander', 'cross-spawn', 'diff', '@grpc/grpc-js'],
   ],
 
   [

@@ -7,7 +7,7 @@ import type { SnapshotTimes } from '../metrics/snapshot-times.ts';
 import { MetricsText, type Sample } from '../metrics/text.ts';
 import type { PeerCount, PeerTraffic } from '../peer/traffic.ts';
 import type { CallCounts, MethodCount } from '../rpc/call-counts.ts';
-import { minorVersion } from '../version.ts';
+import { minorVersion, NODE_VERSION } from '../version.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
 import { addEventMetrics } from './event-metrics.ts';
 import { addProcessMetrics } from './process-metrics.ts';
@@ -87,6 +87,7 @@ function addServerMetrics(text: MetricsText, backend: Backend): void {
   one('etcd_server_version', 'Version of the API that is served.', {
     server_version: ETCD_RELEASE,
   });
+  one('raftdeck_version', 'Version of the node.', { version: NODE_VERSION });
   // As in etcd, this appears only after the members have agreed on a version.
   const cluster = backend.state.clusterVersion();
   if (cluster === undefined) return;

@@ -29,6 +29,7 @@ export function toScrape(metrics: Metrics, atMs: number, ownReads: number): Scra
   return {
     atMs,
     processStartUnixMs: unixMs('process_start_time_seconds'),
+    isRaftdeckNode: metrics.by('raftdeck_version', 'version').size > 0,
     hasLeader: value('etcd_server_has_leader') !== 0,
     state: stateIn(metrics, quotaBytes),
     quotaBytes,

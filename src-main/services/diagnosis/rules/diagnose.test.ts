@@ -77,6 +77,19 @@ describe('missing evidence', () => {
     expect(check(changed('sound and idle'), 'slow-disk')?.result).toBe('skipped');
   });
 
+  it('takes slow commits with fast log syncs for a slow disk on etcd, but not on a Raftdeck node', () => {
+    const withSlowCommits = (isRaftdeckNode: boolean) =>
+      changed('sound and idle', (now) =>
+        changeScrapes(now, (_, i) => ({
+          isRaftdeckNode,
+          walSyncs: { count: 10 * i, totalMs: 10 * i, slowCount: 0 },
+          commits: { count: 5 * i, totalMs: 5_000 * i, slowCount: 5 * i },
+        })),
+      );
+    expect(check(withSlowCommits(false), 'slow-disk')?.result).toBe('failed');
+    expect(check(withSlowCommits(true), 'slow-disk')?.result).toBe('passed');
+  });
+
   it('skips the latency checks while its own event loop lags', () => {
     const seen = changed('a leader without CPU time', (now) => {
       for (const probe of probesOf(now)) probe.lagMs = (probe.endedAtMs - probe.startedAtMs) / 2;

@@ -149,6 +149,7 @@ export interface DiskDurations extends Durations {
 export interface Scrape {
   atMs: number;
   processStartUnixMs: number | null;
+  isRaftdeckNode: boolean;
   hasLeader: boolean;
   /** For a member that denies Status to this user. */
   state: Omit<MemberState, 'leaderId' | 'term'> | null;

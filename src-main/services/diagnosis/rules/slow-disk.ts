@@ -23,7 +23,13 @@ const CONFIRM_WITHIN_MS = 2_000;
 
 type Operation = keyof typeof DISK_LIMITS_MS;
 
-const OPERATIONS: readonly Operation[] = ['walSyncs', 'commits'];
+/**
+ * A Raftdeck node's commit includes inserting the rows, so it is also slow without CPU time. Its log is always on the
+ * same disk, whereas etcd's may be on another one.
+ */
+function operationsOf({ isRaftdeckNode }: Scrape): Operation[] {
+  return isRaftdeckNode ? ['walSyncs'] : ['walSyncs', 'commits'];
+}
 
 export const slowDisk: Rule = (seen) => {
   if (seen.isOnDatabase) return [];
@@ -34,13 +40,14 @@ export const slowDisk: Rule = (seen) => {
       walSyncs: recentDurations(scrapes, 'walSyncs'),
       commits: recentDurations(scrapes, 'commits'),
     };
-    const slow = findSlow(name, recent, 'evidence.disk');
+    const operations = operationsOf(newest);
+    const slow = findSlow(name, operations, recent, 'evidence.disk');
     if (slow !== undefined) return slow;
-    const isSuspect = OPERATIONS.some((operation) => isOverLimit(recent[operation], operation));
+    const isSuspect = operations.some((operation) => isOverLimit(recent[operation], operation));
     if (!isSuspect && recent.walSyncs.count > 0) return PASSED;
     const isNew = spanMs(scrapes) < PERIODS_MS[1];
     // The diagnosis writes nothing, so an idle member can be judged only by its earlier writes.
-    const earlier = isNew ? findSlow(name, newest, 'evidence.diskSinceStart') : undefined;
+    const earlier = isNew ? findSlow(name, operations, newest, 'evidence.diskSinceStart') : undefined;
     if (earlier !== undefined) return earlier;
     if (isSuspect && hasJustBeenSlow(scrapes)) return suspect(name);
     return scrapes.length < 2 ? sampling(name) : skipped(name, diagnosisMessage('gap.noWrites'));
@@ -70,10 +77,11 @@ function isOverLimit({ count, totalMs }: DiskDurations, operation: Operation): b
 
 function findSlow(
   member: string,
+  operations: readonly Operation[],
   durations: Pick<Scrape, Operation>,
   message: 'evidence.disk' | 'evidence.diskSinceStart',
 ): Verdict | undefined {
-  for (const operation of OPERATIONS) {
+  for (const operation of operations) {
     const sample = durations[operation];
     if (!sample || sample.slowCount < MIN_SLOW_COUNT || !isOverLimit(sample, operation)) continue;
     const [measured, threshold] = [sample.totalMs / sample.count, DISK_LIMITS_MS[operation]];

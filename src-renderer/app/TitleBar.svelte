@@ -19,6 +19,7 @@ let menuOpen = $state(false);
 let anchor: HTMLButtonElement | undefined = $state();
 
 const cluster = $derived(app.cluster);
+const clusterId = $derived(cluster?.id);
 const kind = $derived(cluster === null ? '' : kindText(cluster, t));
 /** The cluster's state is unknown while the main process is disconnected, so it gets no colour. */
 const isStale = $derived(app.connection.lostSinceMs !== null);
@@ -28,7 +29,7 @@ const details = $derived(cluster === null || isStale ? [] : statusDetails(cluste
 
 // Closes the menu when the cluster changes, so that an action cannot hit the wrong cluster.
 $effect(() => {
-  void cluster?.id;
+  void clusterId;
   menuOpen = false;
 });
 const items = $derived(cluster === null ? [] : titleMenu(app, cluster));

@@ -46,6 +46,8 @@ test('a guarded cluster requires its name for destructive actions only', async (
 
   // Disabling confirmation also requires typing the name.
   await page.getByTestId('cluster-menu').click();
+  // The menu stays open while the state of the cluster changes.
+  await healthy(page, 'degraded');
   await page.getByTestId('menu-unguard').click();
   await expect(dialog).toContainText('will no longer require confirmation');
   await page.getByTestId('guard-name').fill('dev');

@@ -135,9 +135,13 @@ type Health = 'healthy' | 'degraded';
 
 /** Waits until the displayed cluster has this health. `degraded` means an alarm or a member that is down. */
 export async function healthy(page: Page, health: Health = 'healthy'): Promise<void> {
-  await expect(page.getByTestId('cluster-health')).toHaveAttribute('data-health', health, {
-    timeout: 60_000,
-  });
+  const status = page.getByTestId('cluster-health');
+  try {
+    await expect(status).toHaveAttribute('data-health', health, { timeout: 60_000 });
+  } catch (cause) {
+    const findings = await status.locator('[title]').getAttribute('title');
+    throw new Error(`The cluster is not ${health}: ${findings}`, { cause });
+  }
 }
 
 /** Adds a remote cluster to the app, and shows it. */

@@ -134,7 +134,8 @@ test('undoes a create, a save and a delete, from the toast and from Operations',
   await page.keyboard.insertText('two');
   await page.getByTestId('draft-save').click();
   await page.getByTestId('draft-confirm').click();
-  await expect.poll(stored).toBe('two');
+  await expect(toast).toContainText('Saved');
+  expect(await stored()).toBe('two');
   await toast.getByRole('button', { name: 'Undo' }).click();
   await expect.poll(stored).toBe('one');
   await expect(page.getByTestId('value-pane')).toContainText('one');

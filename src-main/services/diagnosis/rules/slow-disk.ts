@@ -47,7 +47,9 @@ export const slowDisk: Rule = (seen) => {
     if (!isSuspect && recent.walSyncs.count > 0) return PASSED;
     const isNew = spanMs(scrapes) < PERIODS_MS[1];
     // The diagnosis writes nothing, so an idle member can be judged only by its earlier writes.
-    const earlier = isNew ? findSlow(name, operations, newest, 'evidence.diskSinceStart') : undefined;
+    const earlier = isNew
+      ? findSlow(name, operations, newest, 'evidence.diskSinceStart')
+      : undefined;
     if (earlier !== undefined) return earlier;
     if (isSuspect && hasJustBeenSlow(scrapes)) return suspect(name);
     return scrapes.length < 2 ? sampling(name) : skipped(name, diagnosisMessage('gap.noWrites'));

@@ -2,6 +2,7 @@
 import type { z } from 'zod';
 import { APP_CALLS } from './app/app.ts';
 import { BACKUP_CALLS } from './backups/backups.ts';
+import { CLIENT_CALLS } from './clients/clients.ts';
 import { CLUSTER_CALLS, NODE_CALLS } from './clusters/clusters.ts';
 import { KUBERNETES_CALLS } from './clusters/kubernetes.ts';
 import { LOCAL_CLUSTER_CALLS } from './clusters/local.ts';
@@ -57,6 +58,7 @@ export const CALLS = {
   ...DIAGNOSIS_CALLS,
   ...DIFF_CALLS,
   ...KUBERNETES_STORE_CALLS,
+  ...CLIENT_CALLS,
   ...LEASE_CALLS,
   ...LOG_CALLS,
   ...MEMBER_CALLS,

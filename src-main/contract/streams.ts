@@ -1,6 +1,7 @@
 /** All streams. A stream is declared like a call, and sends items until either side closes it. */
 import type { z } from 'zod';
 import { APP_STREAMS } from './app/app.ts';
+import { CLIENT_STREAMS } from './clients/clients.ts';
 import { CLIENT_ACCESS_STREAMS } from './clusters/client-access.ts';
 import { CLUSTER_STREAMS } from './clusters/clusters.ts';
 import { KUBERNETES_STREAMS } from './clusters/kubernetes.ts';
@@ -40,6 +41,7 @@ export const STREAMS = {
   ...KEY_TRANSFER_STREAMS,
   ...DIFF_STREAMS,
   ...WATCH_STREAMS,
+  ...CLIENT_STREAMS,
   ...KUBERNETES_STORE_STREAMS,
   ...LEASE_STREAMS,
   ...STORAGE_STREAMS,

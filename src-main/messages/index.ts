@@ -1,4 +1,5 @@
 import { fillTemplate, type MessageRef, type Templates } from '../base/message.ts';
+import { clientsMessage } from './clients.ts';
 import { clustersMessage } from './clusters.ts';
 import { connectionStringMessage } from './connection-string.ts';
 import { databaseMessage } from './database.ts';
@@ -26,6 +27,7 @@ import { valuesMessage } from './values.ts';
 
 /** Every message that the main process can report, by id. */
 export const TEMPLATES: Readonly<Record<string, Templates>> = {
+  ...clientsMessage.templates,
   ...clustersMessage.templates,
   ...connectionStringMessage.templates,
   ...databaseMessage.templates,

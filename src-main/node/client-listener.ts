@@ -11,6 +11,7 @@ import { createGateway } from './gateway/gateway.ts';
 import type { NodeMetrics } from './gateway/metrics.ts';
 import { V2Api } from './gateway/v2/api.ts';
 import type { NodeCounters } from './metrics/node-counters.ts';
+import { callerAt, type RequestRecorder } from './requests/recorder.ts';
 import { createH2Server } from './rpc/h2/server.ts';
 import type { ListenAddress } from './rpc/listener.ts';
 import { GRPC_OVERHEAD_BYTES } from './rpc/server.ts';
@@ -23,7 +24,9 @@ export interface ClientListener {
 }
 
 /** The node as the client port sees it, whether it stores its keys with Raft or in a database. */
-export interface ServedNode extends Backend, Omit<NodeMetrics, 'counters' | 'quotaBytes'> {}
+export interface ServedNode extends Backend, Omit<NodeMetrics, 'counters' | 'quotaBytes'> {
+  readonly requests: RequestRecorder;
+}
 
 export interface ListenerDeps {
   config: NodeConfig;
@@ -56,6 +59,8 @@ export async function listenForClients(
   // Prefers HTTP/1.1: a client that offers both (a browser, curl, a monitor) wants the gateway. gRPC clients offer only
   // HTTP/2.
   const secure = { files, logger, protocols: ['http/1.1', 'h2'] };
+  const recorder = node.requests;
+  counters.calls.observer = recorder;
   const services = createServices(node, deps, member && createOwnServices(member));
   const maxReceiveBytes = config.maxRequestBytes + GRPC_OVERHEAD_BYTES;
   const gateway = (calls?: JsonCalls, v2?: V2Api) =>
@@ -88,7 +93,7 @@ export async function listenForClients(
     minPingIntervalMs: config.minPingIntervalMs,
   };
   const calls = config.jsonGateway
-    ? new JsonCalls({ ...forCalls, services, stopping: stopping.signal })
+    ? new JsonCalls({ ...forCalls, services, recorder, stopping: stopping.signal })
     : undefined;
   const v2 =
     member !== undefined && config.v2Api
@@ -113,6 +118,10 @@ export async function listenForClients(
       http1: gateway(),
     }),
   ];
+  recorder.clients.connections = () =>
+    (servers[0]?.connections() ?? []).map(({ peer, userAgent, isHttp }) =>
+      callerAt(peer, userAgent, '', isHttp),
+    );
   member?.failures.onCut((exceptPeer) => servers[0]?.cutConnections(exceptPeer) ?? 0);
   await Promise.all(servers.map((server) => server.start()));
   // Scripts and test harnesses wait for this line of etcd's log.
@@ -123,6 +132,7 @@ export async function listenForClients(
     async stop(graceMs) {
       stopping.abort();
       await Promise.all(servers.map((server) => server.stop(graceMs)));
+      recorder.stop();
     },
   };
 }

@@ -64,6 +64,22 @@ export type NodeError = CodedError<NodeErrorCode>;
 
 const CODES: ReadonlySet<string> = new Set(NODE_ERROR_CODES);
 
+/** The permission whose absence caused a PermissionDenied. The keys are empty for the root role. */
+export interface MissingPermission {
+  type: 'read' | 'write' | 'root';
+  key: Uint8Array;
+  rangeEnd: Uint8Array;
+}
+
+export function permissionDenied(missing: MissingPermission): NodeError {
+  return new CodedError('PermissionDenied', 'PermissionDenied', { cause: missing });
+}
+
+export function missingPermissionOf(error: unknown): MissingPermission | undefined {
+  const isDenial = error instanceof CodedError && error.code === 'PermissionDenied';
+  return isDenial ? (error.cause as MissingPermission | undefined) : undefined;
+}
+
 /** Creates the error that rejects a request. */
 export function nodeError(code: NodeErrorCode, message: string = code): NodeError {
   return new CodedError(code, message);

@@ -43,6 +43,12 @@ import {
   type StepResponse,
 } from '../proto/raftdeck/inspect.ts';
 import {
+  type ClientsResponse,
+  RecorderService,
+  type RequestsRequest,
+  type RequestsResponse,
+} from '../proto/raftdeck/recorder.ts';
+import {
   isAbandoned,
   isFutureRevision,
   type Maintenance,
@@ -233,6 +239,20 @@ export class EtcdConnection extends FailOver {
     options: CallOptions = {},
   ): Promise<RaftResponse> {
     return this.at(endpoint, InspectService.raft, { afterEvent }, options);
+  }
+
+  /** Reads one node's recorded requests. Throws Unsupported for etcd and for nodes of earlier releases. */
+  recordedRequests(
+    endpoint: string,
+    request: RequestsRequest,
+    options: CallOptions = {},
+  ): Promise<RequestsResponse> {
+    return this.at(endpoint, RecorderService.requests, request, options);
+  }
+
+  /** Lists one node's clients or, with a key, the watches on that key. Throws like `recordedRequests`. */
+  clients(endpoint: string, key: Buffer, options: CallOptions = {}): Promise<ClientsResponse> {
+    return this.at(endpoint, RecorderService.clients, { key }, options);
   }
 
   /** Resolves if the server is one of Raftdeck's: a member, a node on a database or an opened snapshot. Needs no permission. */

@@ -16,14 +16,55 @@ export async function findPortClients(
   const rows = (await socketRows()).filter(isClient);
   const inodes = new Set(rows.flatMap((columns) => columns[9] ?? []));
   const programs: ConnectedProgram[] = [];
-  for (const pid of inodes.size === 0 ? [] : await processIds()) {
-    const held = await heldSockets(pid, inodes);
-    for (const inode of held) inodes.delete(inode);
-    if (held.length === 0 || pid === process.pid) continue;
-    programs.push({ pid, name: programName(await argumentsOf(pid)), connections: held.length });
+  for (const { pid, name, held } of await findHolders(inodes)) {
+    if (pid !== process.pid) programs.push({ pid, name, connections: held.length });
   }
   if (inodes.size > 0) programs.push({ pid: null, name: '', connections: inodes.size });
   return programs;
+}
+
+export interface PortPair {
+  clientPort: number;
+  serverPort: number;
+}
+
+export interface NamedProcess {
+  pid: number;
+  name: string;
+}
+
+/** Returns the local process at the client end of each connection, where it is visible. That requires Linux. */
+export async function findConnectionOwners(
+  connections: readonly PortPair[],
+): Promise<(NamedProcess | undefined)[]> {
+  if (process.platform !== 'linux' || connections.length === 0) return [];
+  const byPorts = new Map<string, string | undefined>();
+  for (const [, from = '', to = '', state, ...rest] of await socketRows()) {
+    if (state === ESTABLISHED_STATE) byPorts.set(from.slice(-5) + to.slice(-5), rest[5]);
+  }
+  const inodes = connections.map(({ clientPort, serverPort }) =>
+    byPorts.get(hexPort(clientPort) + hexPort(serverPort)),
+  );
+  const owners = new Map<string | undefined, NamedProcess>();
+  for (const { pid, name, held } of await findHolders(
+    new Set(inodes.flatMap((one) => one ?? [])),
+  )) {
+    for (const inode of held) owners.set(inode, { pid, name });
+  }
+  return inodes.map((inode) => owners.get(inode));
+}
+
+/** Removes the sockets that it finds from `inodes`. It starts with the newest processes, which clients mostly are. */
+async function findHolders(inodes: Set<string>): Promise<(NamedProcess & { held: string[] })[]> {
+  const holders: (NamedProcess & { held: string[] })[] = [];
+  for (const pid of inodes.size === 0 ? [] : (await processIds()).sort((a, b) => b - a)) {
+    const held = await heldSockets(pid, inodes);
+    if (held.length === 0) continue;
+    for (const inode of held) inodes.delete(inode);
+    holders.unshift({ pid, name: programName(await argumentsOf(pid)), held });
+    if (inodes.size === 0) break;
+  }
+  return holders;
 }
 
 /**

@@ -45,7 +45,8 @@ function count(section: ViewName): string {
     case 'leases':
       return app.overview.leaseCount === null ? '' : formatInteger(app.overview.leaseCount);
     case 'watch':
-      return app.keptOf(cluster.id, 'watch')?.navCount ?? '';
+    case 'clients':
+      return app.keptOf(cluster.id, section)?.navCount ?? '';
     case 'storage':
       if (cluster.alarms.includes('NOSPACE')) return t('nav.full');
       if (cluster.quotaWarning !== undefined) return `${cluster.quotaWarning.percent}%`;

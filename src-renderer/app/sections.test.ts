@@ -7,11 +7,12 @@ const onDatabase = summary({ kind: 'remote', store: 'database' });
 
 test('nodes on a database have a view of it, and none of Raft', () => {
   expect(sectionsOf(members)).toEqual([
-    ...['overview', 'keys', 'diff', 'watch', 'leases', 'storage', 'raft', 'users'],
+    ...['overview', 'keys', 'diff', 'watch', 'clients', 'leases', 'storage', 'raft', 'users'],
     ...['logs', 'notes'],
   ]);
   expect(sectionsOf(onDatabase)).toEqual([
-    ...['overview', 'keys', 'diff', 'watch', 'leases', 'storage', 'database', 'users', 'notes'],
+    ...['overview', 'keys', 'diff', 'watch', 'clients', 'leases', 'storage', 'database'],
+    ...['users', 'notes'],
   ]);
 });
 

@@ -8,6 +8,7 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   keys: 'key',
   diff: 'diff',
   watch: 'activity',
+  clients: 'swap',
   kubernetes: 'cube',
   leases: 'clock',
   storage: 'database',
@@ -21,6 +22,7 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
 const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
   overview: 'overview',
   watch: 'watch',
+  clients: 'clients',
   kubernetes: 'kubernetes',
   leases: 'leases',
   storage: 'usage',
@@ -38,7 +40,7 @@ export function sectionsOf(cluster: ClusterSummary | null): ViewName[] {
 
 /** Returns the views that have a digit shortcut, in its order. Newer views have none, so that the digits stay put. */
 export function numberedSections(cluster: ClusterSummary | null): ViewName[] {
-  const isNumbered = (view: string) => view !== 'diff' && view !== 'kubernetes';
+  const isNumbered = (view: string) => !['diff', 'kubernetes', 'clients'].includes(view);
   return sectionsOf(cluster).filter(isNumbered).slice(0, 9);
 }
 

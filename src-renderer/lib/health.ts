@@ -4,7 +4,7 @@ import type { ClusterHealth, ClusterSummary } from '../../src-main/contract/clus
 import { type FindingSummary, isProblem } from '../../src-main/contract/diagnosis/findings.ts';
 import { isUnreliable } from '../../src-main/contract/snapshots/info.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
-import { refInChinese } from './i18n/main-messages.ts';
+import { inLanguage } from './i18n/main-messages.ts';
 
 export type Tone = 'ok' | 'warn' | 'danger' | 'plain';
 
@@ -36,8 +36,8 @@ export function findingTexts(
   { findings = [] }: Pick<ClusterSummary, 'findings'>,
   i18n: I18n,
 ): string[] {
-  return findings.map(({ member, title: { text, ref } }) => {
-    const title = (i18n.language === 'zh' && refInChinese(ref)) || text;
+  return findings.map(({ member, title: message }) => {
+    const title = inLanguage(message, i18n.language);
     return member === null ? title : i18n.t('finding.onMember', { member, title });
   });
 }
@@ -94,6 +94,7 @@ export function kindText(cluster: ClusterSummary, t: I18n['t']): string {
   if (can(cluster, 'snapshot')) return t('snapshot.kind');
   if (cluster.product !== undefined) return PRODUCT_NAMES[cluster.product];
   if (cluster.server !== undefined) return cluster.server;
+  if (kind === 'test') return t('cluster.kindTest', { n: cluster.endpoints.length });
   if (!isMemberListKnown) return t('cluster.remote');
   if (kind === 'local') return t('cluster.kindLocal', { n });
   return t(can(cluster, 'database') ? 'cluster.kindRemoteNodes' : 'cluster.kindRemote', { n });

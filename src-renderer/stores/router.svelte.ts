@@ -6,6 +6,7 @@ export const VIEWS = [
   'diff',
   'kubernetes',
   'watch',
+  'clients',
   'leases',
   'storage',
   'raft',

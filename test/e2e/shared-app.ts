@@ -130,6 +130,7 @@ export class SharedApp {
         key: ZERO,
         rangeEnd: ZERO,
       });
+      await app.call('clients.clear', dev);
       await app.call('storage.compact', { ...dev, revision, physical: false });
     } finally {
       app.close();

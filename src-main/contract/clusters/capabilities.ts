@@ -30,6 +30,8 @@ export type Capability =
   | 'processes'
   /** The nodes run Raftdeck's own Raft, which can be inspected and given injected faults. */
   | 'faults'
+  /** The nodes are known to be Raftdeck's, which report their clients and record requests. */
+  | 'clients'
   /** The keys include the objects of a Kubernetes API server. */
   | 'kubernetes'
   /** The keys are stored in a SQL database. */
@@ -86,6 +88,7 @@ export function capabilitiesOf({
   if (engine === 'database' || store === 'database') capabilities.push('database');
   else capabilities.push('members', 'raft');
   if (engine === 'bundled') capabilities.push('faults');
+  if (engine === 'bundled' || capabilities.includes('database')) capabilities.push('clients');
   return capabilities;
 }
 

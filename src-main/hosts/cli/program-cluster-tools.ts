@@ -14,6 +14,7 @@ import {
 } from './options.ts';
 import type { Output } from './output.ts';
 import type { ReclaimFlags } from './reclaim.ts';
+import type { RequestsFlags } from './requests.ts';
 
 const EXEC_HELP = `
 The program finds the cluster and the credentials in etcdctl's ETCDCTL_ variables. Behind a tunnel,
@@ -33,6 +34,15 @@ Lists the leases, the first to expire first, with the locks and elections that t
 Examples:
   raftdeck leases --cluster prod
   raftdeck leases --prefix /locks/ --json`;
+
+const REQUESTS_HELP = `
+Prints one line per request that a client makes to any node, with the reason for a failure. It
+works only with Raftdeck's nodes, which record for as long as the command runs. With authentication
+it needs the root role. Passwords and tokens are never recorded, and secret values are masked.
+
+Examples:
+  raftdeck requests --cluster dev
+  raftdeck requests --cluster dev --prefix /app/ --errors --json`;
 
 const RECLAIM_HELP = `
 Compaction deletes the history and cannot be undone. Members are defragmented one at a time, the
@@ -78,6 +88,28 @@ export function addLeases(program: Command, output: Output, report: Report): voi
     .action(async (_: string | undefined, flags: LeasesFlags) => {
       const { listLeases } = await import('./leases.ts');
       report(await listLeases(flags, output));
+    });
+}
+
+export function addRequests(program: Command, output: Output, report: Report): void {
+  addConnection(program.command('requests'))
+    .description("print the requests of a cluster's clients until Ctrl-C")
+    .option('--prefix <prefix>', 'only requests for keys with this prefix')
+    .option('--method <name>', 'only methods that start with this, such as txn or lease', nonEmpty)
+    .option('--errors', 'only errors, false comparisons and expired leases')
+    .option(
+      '--slower-than <ms>',
+      'only requests that took at least this long',
+      integer(0, 3_600_000),
+    )
+    .option('--own', "include Raftdeck's own requests")
+    .option('--escapes', ESCAPES_HELP)
+    .option('--json', 'print one line of JSON per request')
+    .option('--messages', 'like --json, with the decoded request and response')
+    .addHelpText('after', REQUESTS_HELP)
+    .action(async (flags: RequestsFlags) => {
+      const { printRequests } = await import('./requests.ts');
+      report(await printRequests(flags, output));
     });
 }
 

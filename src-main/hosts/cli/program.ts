@@ -6,7 +6,7 @@ import { addKeys } from './keys/program.ts';
 import { DATA_DIR_HELP, folder, integer } from './options.ts';
 import type { Output } from './output.ts';
 import { addBackup } from './program-backup.ts';
-import { addExec, addLeases, addStorage } from './program-cluster-tools.ts';
+import { addExec, addLeases, addRequests, addStorage } from './program-cluster-tools.ts';
 import { addClusters, addNodes } from './program-clusters.ts';
 import { addCompletion } from './program-completion.ts';
 import { addDoctor } from './program-doctor.ts';
@@ -90,6 +90,7 @@ export function buildProgram(
   addConnections(program, output, report, isNoCommand(args[1]));
   addKeys(program, output, report);
   addLeases(program, output, report);
+  addRequests(program, output, report);
   addStorage(program, output, report);
   addExec(program, output, report);
   addDoctor(program, output, report);

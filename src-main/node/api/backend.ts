@@ -21,6 +21,7 @@ import type { Faults } from '../faults/faults.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { MemberEvents } from '../metrics/member-events.ts';
 import type { RaftStatus } from '../raft/types.ts';
+import type { RequestRecorder } from '../requests/recorder.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { StoreSize } from '../storage/types.ts';
 import type { EncodedRange } from './range-writer.ts';
@@ -138,6 +139,8 @@ export interface Backend {
   readonly catchUp?: CatchUpState;
   readonly reads: StateReads;
   readonly limits: NodeLimits;
+  /** Undefined for a server that records no requests. */
+  readonly requests?: RequestRecorder;
   /** The storage quota; 0 if none is set. */
   readonly quotaBytes: number;
 
@@ -164,6 +167,8 @@ export interface Backend {
     id: bigint,
     signal?: AbortSignal,
   ): Promise<{ ttl: number; grantedTtl: number } | undefined>;
+  /** Returns the granted TTL in seconds without asking the leader, or undefined for an unknown lease. */
+  grantedTtl?(id: bigint): Promise<number | undefined>;
   /** Returns a lease ID that no other member generates. */
   nextLeaseId(): bigint;
 

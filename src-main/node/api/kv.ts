@@ -13,6 +13,7 @@ import {
   type TxnRequest,
   type TxnResponse,
 } from '../../proto/etcd/rpc.ts';
+import { passFindings } from '../apply/findings.ts';
 import {
   type CallContext,
   type ResponseSink,
@@ -146,6 +147,7 @@ class KvApi {
       caller,
       this.#authenticator.of(caller),
     );
+    passFindings(response, caller);
     return { ...withOpHeaders(response, revision), header: this.#backend.header(revision) };
   }
 

@@ -1,8 +1,8 @@
 import {
   type LeaseGrantRequest,
   type LeaseGrantResponse,
-  type LeaseKeepAliveRequest,
-  type LeaseKeepAliveResponse,
+  LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
   type LeaseLeasesResponse,
   type LeaseRevokeRequest,
   type LeaseRevokeResponse,
@@ -11,6 +11,8 @@ import {
   type LeaseTimeToLiveResponse,
 } from '../../proto/etcd/rpc.ts';
 import type { Principal } from '../../proto/raftdeck/internal.ts';
+import type { Caller as RecordedCaller } from '../../proto/raftdeck/recorder.ts';
+import type { RequestRecorder } from '../requests/recorder.ts';
 import {
   bidi,
   type CallContext,
@@ -77,6 +79,22 @@ export async function grantLease(
   return response;
 }
 
+function recordRenewal(
+  recorder: RequestRecorder,
+  caller: RecordedCaller,
+  response: LeaseKeepAliveResponse,
+  startedMs: number | undefined,
+): void {
+  const { ID, TTL } = response;
+  if (TTL > 0) recorder.clients.holds(ID, caller, true);
+  if (!recorder.isOn) return;
+  recorder.exchanged(LeaseService.leaseKeepAlive.path, caller, {
+    request: LeaseKeepAliveRequest.encode({ ID }).finish(),
+    response: LeaseKeepAliveResponse.encode(response).finish(),
+    startedMs,
+  });
+}
+
 class LeaseApi {
   readonly #backend: Backend;
   readonly #authenticator: Authenticator;
@@ -89,6 +107,8 @@ class LeaseApi {
   async grant(request: LeaseGrantRequest, context: CallContext): Promise<LeaseGrantResponse> {
     const principal = this.#authenticator.of(context);
     const response = await grantLease(this.#backend, request, principal, context.signal);
+    const recorder = this.#backend.requests;
+    recorder?.clients.holds(response.ID, recorder.callerOf(context), false);
     return { ...response, header: this.#backend.header() };
   }
 
@@ -108,7 +128,9 @@ class LeaseApi {
     context: CallContext,
   ): Promise<void> {
     const writer = new StreamWriter(responses, context.signal);
+    const recorder = this.#backend.requests;
     for await (const batch of requests) {
+      const startedMs = recorder?.nowMs();
       // The leader renews without checking permissions, and they may have changed since the previous batch.
       const barrier = await this.#passBarrier();
       // The header is built before the renewals, so that its revision is not later. Otherwise a client could mistake a
@@ -122,7 +144,12 @@ class LeaseApi {
       });
       // The first failure closes the stream, so later ones are never awaited.
       void Promise.allSettled(renewals);
-      for (const renewal of renewals) await writer.write(await renewal);
+      const caller = recorder?.callerOf(context);
+      for (const renewal of renewals) {
+        const response = await renewal;
+        if (recorder && caller) recordRenewal(recorder, caller, response, startedMs);
+        await writer.write(response);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '../../proto/etcd/rpc.ts';
+import { passFindings } from '../apply/findings.ts';
 import type { StateMachine } from '../apply/types.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { CallContext } from '../rpc/service.ts';
@@ -65,6 +66,7 @@ export class LocalReads implements StateReads {
       const { state } = node;
       state.checkPermissions(principal(), { $case: 'txn', value: request });
       const response = state.readOnlyTxn(request);
+      passFindings(response, caller);
       const header = node.header();
       return { ...withOpHeaders(response, header.revision), header };
     };

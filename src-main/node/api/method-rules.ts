@@ -46,6 +46,12 @@ const RANGE: MethodRule = {
 /** For methods that revoke a lease or may grant one. */
 const LEASED_KEYS: MethodRule = { callers: 'keys', needs: 'barrierWithAuth' };
 
+/**
+ * Records hold keys and values, so a member must have caught up once and know the current users. After that it serves
+ * them without a quorum, because the requests that fail in an outage are of most interest.
+ */
+const RECORDER: MethodRule = { callers: 'root', needs: 'catchUp' };
+
 const RULES: Readonly<Record<string, MethodRule>> = {
   '/etcdserverpb.KV/Range': RANGE,
   '/etcdserverpb.KV/RangeStream': RANGE,
@@ -103,6 +109,8 @@ const RULES: Readonly<Record<string, MethodRule>> = {
     needs: 'catchUp',
     acceptsStale: () => true,
   },
+  '/raftdeck.recorder.Recorder/Requests': RECORDER,
+  '/raftdeck.recorder.Recorder/Clients': RECORDER,
   '/raftdeck.inspect.FaultLab/Get': { callers: 'root', needs: 'catchUp', acceptsStale: () => true },
   '/raftdeck.inspect.FaultLab/Set': { callers: 'root', needs: 'catchUp', acceptsStale: onlyHeals },
 };

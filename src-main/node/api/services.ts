@@ -12,6 +12,7 @@ import { kvService } from './kv.ts';
 import { leaseService } from './lease.ts';
 import { lockService } from './lock.ts';
 import { maintenanceService } from './maintenance.ts';
+import { recorderService } from './recorder.ts';
 import { secured } from './secured.ts';
 import { watchService } from './watch.ts';
 
@@ -24,6 +25,8 @@ export function createServices(
   const guard = new Guard(backend, deps);
   const authenticator = new Authenticator(backend, deps);
   const waiting = new WaitingCalls(MAX_WAITING_CALLS, deps.stopping);
+  const { requests } = backend;
+  if (requests !== undefined) requests.userOf = (context) => authenticator.of(context)?.user;
   const services = [
     kvService(backend, guard, authenticator),
     watchService(backend, guard, authenticator, deps),
@@ -34,6 +37,7 @@ export function createServices(
     lockService(backend, guard, authenticator, deps, waiting),
     electionService(backend, guard, authenticator, deps, waiting),
     healthService(),
+    ...(requests === undefined ? [] : [recorderService(backend, requests)]),
     ...others,
   ];
   return secured(services, authenticator, backend);

@@ -25,6 +25,8 @@ export class Entry implements WatchSink {
   watcher: Watcher | undefined;
   /** True if nothing was sent since the progress timer last fired, so a notification is due. */
   idle = true;
+  /** The number of events sent. */
+  events = 0;
   /** True once cancelled or compacted. */
   closed = false;
   readonly #owner: EntryOwner;

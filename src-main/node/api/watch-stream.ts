@@ -11,7 +11,7 @@ import type { AccessTable } from '../auth/access-table.ts';
 import { StreamCounters } from '../metrics/stream-counters.ts';
 import type { WatchBatch, WatchEvent, WatchSpec } from '../mvcc/types.ts';
 import { GRPC_OVERHEAD_BYTES } from '../rpc/server.ts';
-import type { RequestStream, ResponseSink } from '../rpc/service.ts';
+import type { CallContext, RequestStream, ResponseSink } from '../rpc/service.ts';
 import type { Backend, CurrentPrincipal } from './backend.ts';
 import { BarrierQueue } from './barrier-queue.ts';
 import type { ApiDeps } from './deps.ts';
@@ -20,6 +20,7 @@ import type { SharedWatchResponse, WatchId } from './watch-codec.ts';
 import { Entry, type EntryOwner } from './watch-entry.ts';
 import { fragmentEvents } from './watch-fragment.ts';
 import { refusalText, watchRefusal } from './watch-permissions.ts';
+import { WatchRecords, type WatchSubject } from './watch-records.ts';
 
 /** The watch ID of responses that concern no watcher, or all of them. */
 const NO_WATCH_ID = -1;
@@ -59,6 +60,7 @@ export class WatchStream implements EntryOwner {
   /** The watchers paused by backpressure, longest waiting first. */
   readonly #held = new Set<Entry>();
   readonly #counters: StreamCounters;
+  readonly #records: WatchRecords | undefined;
   /** This stream's share of the counter. */
   #pendingEvents = 0;
   #nextId = 0;
@@ -78,6 +80,7 @@ export class WatchStream implements EntryOwner {
     principal: CurrentPrincipal,
     requests: RequestStream<WatchRequest>,
     responses: ResponseSink<SharedWatchResponse>,
+    context: CallContext,
   ) {
     this.#backend = backend;
     this.#users = backend.state.users;
@@ -89,6 +92,8 @@ export class WatchStream implements EntryOwner {
     this.#counters = deps.counters ?? new StreamCounters();
     this.#counters.openWatchStreams++;
     this.#barriers = new BarrierQueue(backend, deps.clock, () => this.#resume());
+    this.#records =
+      backend.requests && new WatchRecords(backend.requests, context, () => this.#entries.values());
     responses.onDrain(() => this.#drained());
     requests.onMessage((request, bytes = 0) => this.#receive(request, bytes));
   }
@@ -96,6 +101,7 @@ export class WatchStream implements EntryOwner {
   close(): void {
     this.#isClosed = true;
     this.#barriers.close();
+    this.#records?.close();
     this.#counters.openWatchStreams--;
     this.#addPending(-this.#pendingEvents);
     this.#cancelProgressTimer?.();
@@ -133,6 +139,7 @@ export class WatchStream implements EntryOwner {
         this.#cancel(requestUnion.value);
         break;
       case 'progressRequest':
+        this.#records?.add({ request: requestUnion });
         this.#progressRequested = true;
         this.#sendProgress();
         break;
@@ -187,7 +194,10 @@ export class WatchStream implements EntryOwner {
     const caller = this.#caller();
     const refusal = this.#refusal(request, spec, caller);
     if (refusal !== undefined) {
-      this.#send({ watchId: NO_WATCH_ID, created: true, canceled: true, cancelReason: refusal });
+      this.#send(
+        { watchId: NO_WATCH_ID, created: true, canceled: true, cancelReason: refusal },
+        { request: { $case: 'createRequest', value: request }, spec },
+      );
       return;
     }
     // Acknowledged before registering with the hub, so that no event overtakes the response.
@@ -202,7 +212,10 @@ export class WatchStream implements EntryOwner {
       changes: this.#users.changes,
     });
     this.#entries.set(entry.id, entry);
-    this.#send({ watchId: entry.id, created: true });
+    this.#send(
+      { watchId: entry.id, created: true },
+      { request: { $case: 'createRequest', value: request }, spec },
+    );
     return entry;
   }
 
@@ -236,7 +249,10 @@ export class WatchStream implements EntryOwner {
     if (entry === undefined) return;
     entry.watcher?.cancel();
     this.#forget(entry);
-    this.#send({ watchId, canceled: true });
+    this.#send(
+      { watchId, canceled: true },
+      { request: { $case: 'cancelRequest', value: request }, spec: entry.spec },
+    );
   }
 
   /** Called only by Entry. */
@@ -244,7 +260,10 @@ export class WatchStream implements EntryOwner {
     this.#forget(entry);
     // As in etcd, the header of this response has no revision.
     const header = this.#backend.header(0);
-    this.#send({ header, watchId: entry.id, canceled: true, compactRevision });
+    this.#send(
+      { header, watchId: entry.id, canceled: true, compactRevision },
+      { spec: entry.spec },
+    );
   }
 
   #caller(): Caller {
@@ -273,7 +292,7 @@ export class WatchStream implements EntryOwner {
   #revoke(entry: Entry, cancelReason: string): void {
     entry.watcher?.cancel();
     this.#forget(entry);
-    this.#send({ watchId: entry.id, canceled: true, cancelReason });
+    this.#send({ watchId: entry.id, canceled: true, cancelReason }, { spec: entry.spec });
   }
 
   #forget(entry: Entry): void {
@@ -286,6 +305,7 @@ export class WatchStream implements EntryOwner {
   delivered(entry: Entry, { events }: WatchBatch): boolean {
     if (entry.seenChanges !== this.#users.changes && !this.#recheckPermission(entry)) return true;
     entry.idle = false;
+    entry.events += events.length;
     if (entry.fragment) {
       const parts = fragmentEvents(events, this.#maxFragmentBytes);
       parts.forEach((part, index) => {
@@ -296,8 +316,11 @@ export class WatchStream implements EntryOwner {
     return !this.#blocked;
   }
 
-  #send(response: Partial<SharedWatchResponse>): void {
-    this.#write({ ...this.#response(NO_WATCH_ID, NO_EVENTS, false), ...response });
+  /** A response with a subject is recorded. */
+  #send(fields: Partial<SharedWatchResponse>, subject?: WatchSubject): void {
+    const response = { ...this.#response(NO_WATCH_ID, NO_EVENTS, false), ...fields };
+    if (subject !== undefined) this.#records?.add(subject, response);
+    this.#write(response);
   }
 
   #response(

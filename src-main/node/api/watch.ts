@@ -19,7 +19,7 @@ export function watchService(
         watchDescriptor(),
         guard.bidi(async (requests, responses, context) => {
           const principal = () => authenticator.of(context);
-          const stream = new WatchStream(backend, deps, principal, requests, responses);
+          const stream = new WatchStream(backend, deps, principal, requests, responses, context);
           // A client that half-closes keeps listening, so the stream stays open until the call ends.
           await callEnd(context.signal);
           stream.close();

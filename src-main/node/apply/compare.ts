@@ -1,4 +1,5 @@
 import { compareBytes } from '../../base/bytes.ts';
+import type { KeyValue } from '../../proto/etcd/kv.ts';
 import {
   type Compare,
   Compare_CompareResult as Result,
@@ -11,31 +12,49 @@ import {
   currentLease,
   currentMod,
   currentVersion,
+  keyNumbersOf,
   versionValue,
 } from '../storage/schema/current.ts';
 
 /**
  * Evaluates a comparison as etcd does (server/etcdserver/apply.go). A range matches if every key in it does. For a
- * missing key, numbers compare as zero and a value comparison always fails.
+ * missing key, numbers compare as zero and a value comparison always fails. Returns undefined if the comparison
+ * holds, and otherwise the key that failed it.
  */
-export function compareHolds(kv: KvState, compare: Compare): boolean {
+export function counterexample(
+  kv: KvState,
+  compare: Compare,
+): { found: KeyValue | undefined } | undefined {
   const range = keyRangeOf(compare.key, compare.rangeEnd);
   // Most comparisons name one key, and a lookup is cheaper than a scan.
-  if (isSingleKey(range)) return rowHolds(kv, compare, kv.currentRow(compare.key));
+  if (isSingleKey(range)) return checkRow(kv, compare, compare.key, kv.currentRow(compare.key));
   let found = false;
   if (!isEmptyRange(range)) {
-    for (const { value } of kv.store.range('current', userKeyBounds(range))) {
+    for (const { key, value } of kv.store.range('current', userKeyBounds(range))) {
       found = true;
-      if (!rowHolds(kv, compare, value)) return false;
+      const failure = checkRow(kv, compare, key, value);
+      if (failure !== undefined) return failure;
     }
   }
-  return found || rowHolds(kv, compare, undefined);
+  return found ? undefined : checkRow(kv, compare, compare.key, undefined);
 }
 
-/** `row` is the key's row in `current`, if the key exists. */
-function rowHolds(kv: KvState, compare: Compare, row: Buffer | undefined): boolean {
-  if (compare.target !== Target.VALUE) return holds(compare, orderOf(compare, row));
-  return row !== undefined && holds(compare, orderOf(compare, kv.versionOf(row)));
+/** `row` is the key's row in `current`, if the key exists. The result holds copies, because the store reuses its buffers. */
+function checkRow(
+  kv: KvState,
+  compare: Compare,
+  key: Buffer,
+  row: Buffer | undefined,
+): ReturnType<typeof counterexample> {
+  const isValue = compare.target === Target.VALUE;
+  if (row === undefined) {
+    return !isValue && holds(compare, orderOf(compare, row)) ? undefined : { found: undefined };
+  }
+  const compared = isValue ? kv.versionOf(row) : row;
+  if (holds(compare, orderOf(compare, compared))) return undefined;
+  const found = keyNumbersOf(Buffer.from(key), compared);
+  if (isValue) found.value = Buffer.from(versionValue(compared));
+  return { found };
 }
 
 export function holds({ result }: Compare, order: number): boolean {

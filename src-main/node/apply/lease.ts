@@ -9,6 +9,7 @@ import type {
 import { nodeError } from '../errors.ts';
 import { MAX_LEASE_TTL_SECONDS } from '../lease/lease-table.ts';
 import type { ApplyContext } from './context.ts';
+import { revokedKeys } from './findings.ts';
 
 /** The proposer has already chosen the ID and raised the TTL to the minimum. */
 export function applyLeaseGrant(
@@ -30,7 +31,8 @@ export function applyLeaseRevoke(
   { ID }: LeaseRevokeRequest,
 ): LeaseRevokeResponse {
   if (!leases.has(ID)) throw nodeError('LeaseNotFound');
-  for (const key of leases.keys(ID)) {
+  const keys = leases.keys(ID);
+  for (const key of keys) {
     const row = kv.currentRow(key);
     if (row === undefined) continue;
     kv.operations.delete++;
@@ -38,7 +40,9 @@ export function applyLeaseRevoke(
   }
   leases.delete(ID);
   onCommit((events) => events.revoked(ID));
-  return { header: undefined };
+  const response = { header: undefined };
+  revokedKeys.set(response, keys);
+  return response;
 }
 
 /** Skips leases that have been revoked meanwhile. */

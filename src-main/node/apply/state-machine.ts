@@ -18,7 +18,7 @@ import { AlarmTable } from '../alarm/alarm-table.ts';
 import { Access } from '../auth/access.ts';
 import { AccessTable } from '../auth/access-table.ts';
 import type { NodeErrorCode } from '../errors.ts';
-import { isNodeError } from '../errors.ts';
+import { isNodeError, missingPermissionOf } from '../errors.ts';
 import { LeaseTable } from '../lease/lease-table.ts';
 import type { LeaseEvents, LeaseView } from '../lease/types.ts';
 import { changeRefusal } from '../membership/change-check.ts';
@@ -169,7 +169,8 @@ class StoredStateMachine implements BatchingStateMachine {
     } catch (error) {
       if (!isNodeError(error)) throw error;
       assert(this.#kv.openChanges === 0, 'a rejected request has changed the state');
-      result = { ok: false, code: error.code, revision: this.#kv.revision };
+      const missing = missingPermissionOf(error);
+      result = { ok: false, code: error.code, revision: this.#kv.revision, missing };
     }
     this.#commit();
     return result;

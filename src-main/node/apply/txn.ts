@@ -11,9 +11,10 @@ import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
 import { checkReadRevision, rangeKeys } from '../mvcc/range.ts';
 import type { KeyRange } from '../mvcc/types.ts';
-import { compareHolds } from './compare.ts';
+import { counterexample } from './compare.ts';
 import type { ApplyContext } from './context.ts';
 import { applyDeleteRange } from './delete-range.ts';
+import { type FalseComparison, falseComparisons } from './findings.ts';
 import { checkPutState, put } from './put.ts';
 import { checkWrites } from './txn-check.ts';
 
@@ -21,7 +22,8 @@ const READ_ONLY = 'a read-only transaction contains a write';
 
 /** The branch that a transaction takes, including the branches of its nested transactions. */
 interface Plan {
-  succeeded: boolean;
+  /** Undefined if the transaction succeeds. */
+  failed: FalseComparison | undefined;
   ops: PlannedOp[];
 }
 
@@ -40,7 +42,7 @@ export function applyTxn(context: ApplyContext, request: TxnRequest): TxnRespons
   checkWrites(request);
   const plan = planOf(context.kv, request);
   checkPlan(context, plan);
-  return execute(plan, context.kv, context);
+  return withFindings(plan, execute(plan, context.kv, context));
 }
 
 /**
@@ -67,7 +69,7 @@ function checkPlan(context: ApplyContext, plan: Plan): void {
 export function readTxn(kv: KvState, request: TxnRequest): TxnResponse {
   const plan = planOf(kv, request);
   checkReads(kv, plan);
-  return execute(plan, kv, undefined);
+  return withFindings(plan, execute(plan, kv, undefined));
 }
 
 /** Returns true if any branch contains a put, which the NOSPACE alarm blocks. */
@@ -78,12 +80,35 @@ export function hasPut({ success, failure }: TxnRequest): boolean {
 }
 
 function planOf(kv: KvState, request: TxnRequest): Plan {
-  const succeeded = request.compare.every((compare) => compareHolds(kv, compare));
-  const ops = (succeeded ? request.success : request.failure).map((op) => {
+  const failed = firstFalse(kv, request);
+  const ops = (failed === undefined ? request.success : request.failure).map((op) => {
     const inner = op.request;
     return { op, nested: inner?.$case === 'requestTxn' ? planOf(kv, inner.value) : undefined };
   });
-  return { succeeded, ops };
+  return { failed, ops };
+}
+
+function firstFalse(kv: KvState, request: TxnRequest): FalseComparison | undefined {
+  for (const [index, compare] of request.compare.entries()) {
+    const failure = counterexample(kv, compare);
+    if (failure !== undefined) return { path: [index], compare, found: failure.found };
+  }
+  return undefined;
+}
+
+function withFindings(plan: Plan, response: TxnResponse): TxnResponse {
+  const all = falseComparisonsOf(plan);
+  if (all.length > 0) falseComparisons.set(response, all);
+  return response;
+}
+
+function falseComparisonsOf({ failed, ops }: Plan): FalseComparison[] {
+  const all = failed === undefined ? [] : [failed];
+  ops.forEach(({ nested }, index) => {
+    if (nested === undefined) return;
+    for (const one of falseComparisonsOf(nested)) all.push({ ...one, path: [index, ...one.path] });
+  });
+  return all;
 }
 
 function forEachOp(plan: Plan, visit: (op: RequestOp) => void): void {
@@ -112,7 +137,7 @@ function checkTxnRead(kv: KvState, { revision }: RangeRequest): void {
 function execute(plan: Plan, kv: KvState, writer: ApplyContext | undefined): TxnResponse {
   if (plan.ops.length > 1) kv.operations.txn++;
   const responses = plan.ops.map((planned) => executeOp(planned, kv, writer));
-  return { header: undefined, succeeded: plan.succeeded, responses };
+  return { header: undefined, succeeded: plan.failed === undefined, responses };
 }
 
 function executeOp(

@@ -21,7 +21,7 @@ import type {
 import type { ConfChangeSingle_Type, ConfState } from '../../proto/raftdeck/raft.ts';
 import type { Access } from '../auth/access.ts';
 import type { AccessTable } from '../auth/access-table.ts';
-import type { NodeErrorCode } from '../errors.ts';
+import type { MissingPermission, NodeErrorCode } from '../errors.ts';
 import type { LeaseEvents, LeaseView } from '../lease/types.ts';
 import type {
   KvOperations,
@@ -63,7 +63,7 @@ export type InternalRequestBody = NonNullable<InternalRequest['request']>;
 
 export type ApplyResult =
   | { ok: true; response: ApplyResponses[RequestKind]; revision: number }
-  | { ok: false; code: NodeErrorCode; revision: number };
+  | { ok: false; code: NodeErrorCode; revision: number; missing?: MissingPermission | undefined };
 
 /**
  * The replicated state of one Raft group: key-value history, leases, alarms and members. `apply` is deterministic and

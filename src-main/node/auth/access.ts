@@ -1,6 +1,8 @@
 import type { Principal } from '../../proto/raftdeck/internal.ts';
-import { nodeError } from '../errors.ts';
+import { nodeError, permissionDenied } from '../errors.ts';
 import type { AccessTable } from './access-table.ts';
+
+const NO_KEY = new Uint8Array();
 
 /**
  * Checks a principal's permissions, with etcd's errors (server/auth/store.go). Each `require…` method throws a
@@ -22,7 +24,9 @@ export class Access {
     if (this.#isExempt(principal)) return;
     if (isAnonymous(principal) || principal.user === '') throw nodeError('UserEmpty');
     if (this.#table.user(principal.user) === undefined) throw nodeError('UserNotFound');
-    if (!this.#table.isRoot(principal.user)) throw nodeError('PermissionDenied');
+    if (!this.#table.isRoot(principal.user)) {
+      throw permissionDenied({ type: 'root', key: NO_KEY, rangeEnd: NO_KEY });
+    }
   }
 
   isRoot(principal: Principal | undefined): boolean {
@@ -51,7 +55,7 @@ export class Access {
     if (principal.authRevision < this.#table.revision) throw nodeError('AuthOldRevision');
     if (this.#table.isRoot(principal.user)) return;
     if (!this.#table.permissionsOf(principal.user)[wanted].cover(key, rangeEnd)) {
-      throw nodeError('PermissionDenied');
+      throw permissionDenied({ type: wanted, key, rangeEnd });
     }
   }
 

@@ -14,6 +14,7 @@ import { nodeError } from '../errors.ts';
 import type { NodeMetrics } from '../gateway/metrics.ts';
 import { memberId } from '../membership/identity.ts';
 import { CommitStats, type DatabaseMetrics } from '../metrics/database-stats.ts';
+import { RequestRecorder } from '../requests/recorder.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { ClientSnapshots } from '../server/client-snapshots.ts';
 import { AutoCompactor } from '../server/leader/auto-compaction.ts';
@@ -71,6 +72,7 @@ export class DatabaseNode implements ServedNode {
   readonly limits: NodeLimits;
   readonly state: KnownState;
   readonly reads: DatabaseReads;
+  readonly requests: RequestRecorder;
   readonly isLearner = false;
   readonly isCapable = true;
   readonly isStateless = true;
@@ -151,6 +153,7 @@ export class DatabaseNode implements ServedNode {
     const { clusterId, secret } = identity;
     this.clusterId = clusterId;
     this.tokenSecret = secret;
+    this.requests = new RequestRecorder(clock, logger, config.logLevel);
     this.memberId = memberId([config.name, ...config.advertiseClientUrls], clusterId.toString());
     const { maxTxnOps, maxRequestBytes } = config;
     this.limits = { maxTxnOps, maxRequestBytes, minLeaseTtlSeconds: MIN_LEASE_TTL_SECONDS };
@@ -199,7 +202,10 @@ export class DatabaseNode implements ServedNode {
       upkeep,
       nodeId: id,
       refresh: () => this.#reader.head(),
-      revoke: (ID) => this.#writer.write({ $case: 'leaseRevoke', value: { ID } }, MEMBER),
+      revoke: async (lease) => {
+        const request = { $case: 'leaseRevoke', value: { ID: lease.id } } as const;
+        this.requests.expired(lease, await this.#writer.write(request, MEMBER));
+      },
     });
     this.#compactor = new AutoCompactor(
       config.autoCompaction,
@@ -269,6 +275,10 @@ export class DatabaseNode implements ServedNode {
 
   leaseRenew(id: bigint): Promise<number> {
     return this.#leases.renew(id);
+  }
+
+  async grantedTtl(id: bigint): Promise<number | undefined> {
+    return (await this.#leases.timeToLive(id))?.grantedTtl;
   }
 
   leaseTimeToLive(id: bigint): Promise<TimeToLive | undefined> {

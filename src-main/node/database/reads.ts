@@ -11,6 +11,7 @@ import { HeaderWriter } from '../api/header-writer.ts';
 import { type EncodedRange, RangeWriter } from '../api/range-writer.ts';
 import { ReadScheduler } from '../api/read-scheduler.ts';
 import { withOpHeaders } from '../api/txn-headers.ts';
+import { passFindings } from '../apply/findings.ts';
 import { checkPermissions } from '../apply/permissions.ts';
 import { readTxn } from '../apply/txn.ts';
 import type { LeaseView } from '../lease/types.ts';
@@ -122,11 +123,7 @@ export class DatabaseReads implements StateReads {
     return { ...response, response };
   }
 
-  txn(
-    request: TxnRequest,
-    _caller: CallContext,
-    principal: CurrentPrincipal,
-  ): Promise<TxnResponse> {
+  txn(request: TxnRequest, caller: CallContext, principal: CurrentPrincipal): Promise<TxnResponse> {
     const value = { $case: 'txn', value: request } as const;
     return this.#deps.reader.read(
       (state) => hintRequest(state, value),
@@ -136,6 +133,7 @@ export class DatabaseReads implements StateReads {
         const leases = { keys: () => [] };
         if (users.enabled) checkPermissions({ access, leases }, principal(), value);
         const response = readTxn(this.#kvOf(state), request);
+        passFindings(response, caller);
         const { revision } = state.head;
         return { ...withOpHeaders(response, revision), header: this.#deps.header(revision) };
       },

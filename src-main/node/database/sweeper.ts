@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { isNodeError } from '../errors.ts';
+import type { ExpiredLease } from '../lease/types.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import type { HeadTracker } from './head-tracker.ts';
@@ -21,7 +22,7 @@ export interface SweeperDeps {
   nodeId: bigint;
   /** Refreshes the head, users and roles. */
   refresh(): Promise<unknown>;
-  revoke(lease: bigint): Promise<unknown>;
+  revoke(lease: ExpiredLease): Promise<unknown>;
 }
 
 /**
@@ -87,10 +88,17 @@ export class Sweeper {
     });
     const ending = await connections.run({
       name: 'ending',
-      text: `SELECT id FROM lease WHERE ending ORDER BY id LIMIT ${MAX_ENDING}`,
+      text:
+        'SELECT id, ttl, ceil(extract(epoch FROM now() - expires) * 1000) ' +
+        `FROM lease WHERE ending ORDER BY id LIMIT ${MAX_ENDING}`,
     });
-    const revoked = ending.map(([id]) =>
-      revoke(idOf(id)).catch((error: unknown) => {
+    const revoked = ending.map(([id, ttl, overdueMs]) =>
+      revoke({
+        id: idOf(id),
+        ttl: numberOf(ttl),
+        since: 'grant-or-renewal',
+        ageMs: numberOf(ttl) * 1_000 + numberOf(overdueMs),
+      }).catch((error: unknown) => {
         // The client revoked the lease first.
         if (!isNodeError(error) || error.code !== 'LeaseNotFound') throw error;
       }),

@@ -15,6 +15,7 @@ import type { BatchingStateMachine } from '../apply/state-machine.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 import { MEMBER } from '../auth/types.ts';
 import { type NodeErrorCode, nodeError } from '../errors.ts';
+import type { OnExpired } from '../lease/types.ts';
 import type { Watcher } from '../mvcc/types.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
@@ -37,6 +38,7 @@ interface Applied {
 interface FailingMember {
   readonly memberId: bigint;
   readonly state: BatchingStateMachine;
+  readonly requests?: { expired: OnExpired };
   status(): { leader: bigint };
   linearizableRead(): Promise<void>;
   propose(request: InternalRequestBody, caller: undefined, principal: Principal): Promise<Applied>;
@@ -133,8 +135,16 @@ export class ClientFailures {
 
   /** Proposes the same entry as the leader does when a TTL runs out. Returns false if the lease does not exist. */
   async #expire(ID: bigint): Promise<boolean> {
-    if (this.#member.state.lease(ID) === undefined) return false;
-    return this.#proposeUnless('LeaseNotFound', { $case: 'leaseRevoke', value: { ID } });
+    const ttl = this.#member.state.lease(ID)?.ttl;
+    if (ttl === undefined) return false;
+    return this.#proposeUnless(
+      'LeaseNotFound',
+      { $case: 'leaseRevoke', value: { ID } },
+      (applied) => {
+        if (ID === LOSS_LEASE) return;
+        this.#member.requests?.expired({ id: ID, ttl, since: 'injected', ageMs: 0 }, applied);
+      },
+    );
   }
 
   #hold(): number {
@@ -167,9 +177,14 @@ export class ClientFailures {
   }
 
   /** Returns false if the request is rejected with `code`. */
-  async #proposeUnless(code: NodeErrorCode, request: InternalRequestBody): Promise<boolean> {
+  async #proposeUnless(
+    code: NodeErrorCode,
+    request: InternalRequestBody,
+    onApplied?: (applied: Applied) => void,
+  ): Promise<boolean> {
     try {
-      await this.#propose(request);
+      const applied = await this.#propose(request);
+      onApplied?.(applied);
       return true;
     } catch (error) {
       if ((error as Partial<CodedError>).code === code) return false;

@@ -1,11 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '../../base/logger.ts';
 import { HTTP_ROUTES } from '../../proto/etcd/http.ts';
+import type { RequestRecorder } from '../requests/recorder.ts';
 import type { CallCounts } from '../rpc/call-counts.ts';
 import { HalfRequests } from '../rpc/h2/half-requests.ts';
 import type { ServiceImplementation } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { readBody } from './body.ts';
+import { recordRejection } from './http-records.ts';
 import { parseObjects } from './json/parse.ts';
 import { type Message, messageOf } from './json/schema.ts';
 import { jsonToProto } from './json/to-proto.ts';
@@ -21,6 +23,7 @@ export interface JsonCallsOptions {
   readonly logger: Logger;
   readonly services: readonly ServiceImplementation[];
   readonly counts: CallCounts;
+  readonly recorder?: RequestRecorder | undefined;
   /** The size limit of an encoded request, as for gRPC. */
   readonly maxReceiveBytes: number;
   /** Aborted when the server starts to stop. */
@@ -31,10 +34,12 @@ export interface JsonCallsOptions {
 export class JsonCalls {
   readonly #maxReceiveBytes: number;
   readonly #deps: JsonCallDeps;
+  readonly #recorder: RequestRecorder | undefined;
   readonly #half = new HalfRequests(MAX_HALF_BODY_BYTES);
   readonly #routes = new Map<string, JsonMethod>();
 
-  constructor({ logger, services, counts, maxReceiveBytes, stopping }: JsonCallsOptions) {
+  constructor({ logger, services, counts, recorder, maxReceiveBytes, stopping }: JsonCallsOptions) {
+    this.#recorder = recorder;
     this.#maxReceiveBytes = maxReceiveBytes;
     this.#deps = { logger, streams: new Set() };
     const methods = new Map(services.flatMap((service) => service.methods).map((m) => [m.path, m]));
@@ -48,8 +53,8 @@ export class JsonCalls {
   }
 
   async handle(path: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const method = this.#routes.get(path);
     try {
-      const method = this.#routes.get(path);
       if (method === undefined) throw new RpcError(RpcStatus.NOT_FOUND, 'Not Found');
       if (request.method !== 'POST') {
         throw new RpcError(RpcStatus.UNIMPLEMENTED, 'Method Not Allowed');
@@ -64,6 +69,9 @@ export class JsonCalls {
       else call.stream(called, called.kind === 'bidi' ? messages : messages.slice(0, 1), response);
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
+      if (this.#recorder?.isOn) {
+        recordRejection(this.#recorder, request, method?.count.method.path, error);
+      }
       // Drains the rest of the body, which would otherwise block the connection.
       request.resume();
       respondError(response, error);

@@ -12,6 +12,7 @@ import type { JsonCalls } from './calls.ts';
 import { CHECKS, runChecks } from './checks.ts';
 import { debugVars } from './debug-vars.ts';
 import { unhealthyReason } from './health.ts';
+import { recordV2 } from './http-records.ts';
 import { type HealthCounters, type NodeMetrics, renderMetrics } from './metrics.ts';
 import { respond } from './respond.ts';
 import type { V2Api } from './v2/api.ts';
@@ -89,6 +90,8 @@ class Gateway {
       return calls.handle(path.replace(/^\/v3beta/, '/v3').replace(/\?.*/s, ''), request, response);
     }
     if (v2 !== undefined && path.startsWith('/v2/') && request.method !== 'OPTIONS') {
+      const { requests } = this.#backend;
+      if (requests?.isOn) recordV2(requests, request, response);
       return v2.handle(request, response);
     }
     const url = urlOf(request);

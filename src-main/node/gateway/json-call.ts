@@ -1,13 +1,12 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
 import type { Logger } from '../../base/logger.ts';
-import { countEnd, type MethodCount } from '../rpc/call-counts.ts';
+import { type CallEnd, endCall, type MethodCount } from '../rpc/call-counts.ts';
 import { parseTimeoutMs } from '../rpc/h2/grpc-headers.ts';
 import { BufferedRequests } from '../rpc/h2/request-stream.ts';
 import { handlerError } from '../rpc/handler-error.ts';
 import { joined } from '../rpc/response-bytes.ts';
 import type { CallContext, MessageSink, MethodImplementation } from '../rpc/service.ts';
-import { RpcError, RpcStatus } from '../rpc/status.ts';
+import { CANCELLED, RpcError, RpcStatus } from '../rpc/status.ts';
 import { protoToJson } from './json/from-proto.ts';
 import type { Message } from './json/schema.ts';
 import { respond } from './respond.ts';
@@ -48,18 +47,22 @@ type StreamMethod = Exclude<MethodImplementation, UnaryMethod>;
 
 /** One gRPC call over HTTP/1.1. All its requests are received and encoded before it starts. */
 export class JsonCall implements CallContext {
+  readonly isHttp = true;
+  readonly peer: string;
   readonly #deps: JsonCallDeps;
   readonly #method: JsonMethod;
   readonly #startedMs = performance.now();
   /** Kept instead of the request, because the connection may receive the next request before the handler finishes. */
   readonly #headers: IncomingHttpHeaders;
-  readonly #socket: Socket;
   readonly #response: ServerResponse;
   /** The response, if it is streamed. */
   #stream: ServerResponse | undefined;
   #abort: AbortController | undefined;
   #aborted = false;
   #open = true;
+  /** Undefined for a bidirectional stream. */
+  #request: Buffer | undefined;
+  #sentBytes = 0;
   #timer: NodeJS.Timeout | undefined;
   deadline: number | undefined;
 
@@ -72,7 +75,7 @@ export class JsonCall implements CallContext {
     this.#deps = deps;
     this.#method = method;
     this.#headers = request.headers;
-    this.#socket = request.socket;
+    this.peer = `${request.socket.remoteAddress}:${request.socket.remotePort}`;
     this.#response = response;
   }
 
@@ -80,15 +83,11 @@ export class JsonCall implements CallContext {
     get: (name: string): string | undefined => {
       const headers = this.#headers;
       const value = headers[METADATA_PREFIX + name];
-      if (value === undefined && name === 'authorization') return headers.authorization;
+      if (value === undefined && (name === 'authorization' || name === 'user-agent'))
+        return headers[name];
       return Array.isArray(value) ? value[0] : value;
     },
   };
-
-  get peer(): string {
-    const { remoteAddress, remotePort } = this.#socket;
-    return `${remoteAddress}:${remotePort}`;
-  }
 
   get aborted(): boolean {
     return this.#aborted;
@@ -122,7 +121,7 @@ export class JsonCall implements CallContext {
         : method.invoke(this.#buffered(requests), this.#sink(response), this);
     ended.then(
       () => {
-        if (this.#end(RpcStatus.OK)) response.end();
+        if (this.#end(undefined)) response.end();
       },
       (error: unknown) => this.#fail(error),
     );
@@ -134,12 +133,17 @@ export class JsonCall implements CallContext {
     count.started++;
     count.received += requests.length;
     for (const { length } of requests) count.receivedBytes += length;
-    this.#response.once('close', () => this.#end(RpcStatus.CANCELLED));
+    const { method, observer } = count;
+    if (method.kind !== 'bidi') this.#request = requests[0];
+    if (method.kind === 'serverStream' && observer?.isOn) {
+      observer.opened(method.path, this, requests[0] as Buffer);
+    }
+    this.#response.once('close', () => this.#end(CANCELLED));
   }
 
   /** Ends the call with an error and aborts the handler's signal. */
   end(error: RpcError): void {
-    if (!this.#end(error.status)) return;
+    if (!this.#end(error)) return;
     const stream = this.#stream;
     if (stream === undefined) respondError(this.#response, error);
     else if (stream.headersSent) stream.end(errorLine(error));
@@ -158,7 +162,7 @@ export class JsonCall implements CallContext {
   }
 
   #respond(message: Buffer): void {
-    if (!this.#end(RpcStatus.OK)) return;
+    if (!this.#end(message)) return;
     this.#countSent(message);
     const json = protoToJson(this.#method.output, message);
     respond(this.#response, 200, json, 'application/json');
@@ -200,18 +204,19 @@ export class JsonCall implements CallContext {
   #countSent({ length }: Buffer): void {
     this.#method.count.sent++;
     this.#method.count.sentBytes += length;
+    this.#sentBytes += length;
   }
 
   /** Marks the call as ended. Returns false if it already was. */
-  #end(status: RpcStatus): boolean {
+  #end(outcome: CallEnd['outcome']): boolean {
     if (!this.#open) return false;
     this.#open = false;
     clearTimeout(this.#timer);
     this.#deps.streams.delete(this);
-    countEnd(this.#method.count, status, this.#startedMs);
-    if (status !== RpcStatus.OK) {
+    endCall(this.#method.count, this, this.#startedMs, this.#request, outcome, this.#sentBytes);
+    if (outcome instanceof RpcError) {
       this.#aborted = true;
-      if (status === RpcStatus.CANCELLED) this.#abort?.abort();
+      if (outcome.status === RpcStatus.CANCELLED) this.#abort?.abort();
     }
     return true;
   }

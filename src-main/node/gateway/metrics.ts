@@ -1,4 +1,5 @@
 import { ETCD_RELEASE } from '../../base/etcd-release.ts';
+import { GRPC_STATUS_NAMES } from '../../base/grpc-status.ts';
 import type { Backend } from '../api/backend.ts';
 import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
@@ -37,12 +38,6 @@ export interface NodeMetrics {
   counters: NodeCounters;
 }
 
-/** grpc-go's names of the status codes, in numeric order. */
-const CODES = [
-  ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound'],
-  ...['AlreadyExists', 'PermissionDenied', 'ResourceExhausted', 'FailedPrecondition', 'Aborted'],
-  ...['OutOfRange', 'Unimplemented', 'Internal', 'Unavailable', 'DataLoss', 'Unauthenticated'],
-];
 const TYPES = { unary: 'unary', serverStream: 'server_stream', bidi: 'bidi_stream' } as const;
 
 /** Renders Prometheus text format 0.0.4. It uses etcd's metric names, so that etcd dashboards and alerts work. */
@@ -222,7 +217,9 @@ function addCallMetrics(text: MetricsText, { methods }: CallCounts): void {
     'counter',
     'Calls completed, by status code.',
     labelled.flatMap(({ count, labels }) =>
-      CODES.map((code, i): Sample => [{ grpc_code: code, ...labels }, count.ended[i] ?? 0]),
+      GRPC_STATUS_NAMES.map(
+        (code, i): Sample => [{ grpc_code: code, ...labels }, count.ended[i] ?? 0],
+      ),
     ),
   );
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { LeaseCheckpoint } from '../../proto/etcd/rpc.ts';
 import { DueHeap, type HeapItem } from './heap.ts';
-import type { LeaseEvents, LeaseView } from './types.ts';
+import type { ExpiredLease, LeaseEvents, LeaseView } from './types.ts';
 
 /**
  * The interval between checkpoints of a long lease's remaining TTL, as in etcd. Without them a new leader would restart
@@ -31,6 +31,9 @@ class Lease {
   /** True while a checkpoint with a reduced TTL has been proposed but not applied. */
   isCheckpointing = false;
   expiresMs = 0;
+  /** The event that last restarted the TTL, and its time. */
+  since: ExpiredLease['since'] = 'grant';
+  sinceMs = 0;
   /** True once reported as expired. Its revocation may be in the log, so it can no longer be renewed. */
   isEnding = false;
   readonly expiry: Due;
@@ -84,7 +87,7 @@ export class LeaseClock implements LeaseEvents {
   promote(leases: readonly LeaseView[], extendMs: number): void {
     this.demote();
     this.#leading = true;
-    for (const view of leases) this.#add(view, extendMs);
+    for (const view of leases) this.#add(view, extendMs).since = 'election';
   }
 
   demote(): void {
@@ -159,6 +162,8 @@ export class LeaseClock implements LeaseEvents {
     const now = this.#clock.nowMs();
     if (lease === undefined || this.#isOver(lease)) return undefined;
     lease.expiresMs = now + lease.ttl * 1_000;
+    lease.since = 'renewal';
+    lease.sinceMs = now;
     this.#schedule(this.#expiries, lease.expiry, lease.expiresMs);
     // An older checkpoint would expire the lease early under the next leader, so it is reset immediately.
     if (lease.remainingTtl > 0) this.#schedule(this.#checkpoints, lease.checkpoint, now);
@@ -184,6 +189,12 @@ export class LeaseClock implements LeaseEvents {
       this.#schedule(this.#expiries, due, now + EXPIRED_RETRY_MS);
     }
     return ids;
+  }
+
+  /** Describes a lease that `expired` has just returned. */
+  describe(id: bigint): ExpiredLease {
+    const { ttl, since, sinceMs } = this.#leases.get(id) as Lease;
+    return { id, ttl, since, ageMs: this.#clock.nowMs() - sinceMs };
   }
 
   /** Returns up to `limit` checkpoints to propose. */
@@ -218,15 +229,17 @@ export class LeaseClock implements LeaseEvents {
     for (const resolve of waiting) resolve();
   }
 
-  #add(view: LeaseView, extendMs: number): void {
+  #add(view: LeaseView, extendMs: number): Lease {
     this.revoked(view.id);
     const lease = new Lease(view, this.#minimumTtl);
     const now = this.#clock.nowMs();
     lease.expiresMs = now + leftAtCheckpoint(lease) * 1_000 + extendMs;
+    lease.sinceMs = now;
     this.#leases.set(lease.id, lease);
     this.#schedule(this.#expiries, lease.expiry, lease.expiresMs);
-    if (!isLong(lease)) return;
-    this.#schedule(this.#checkpoints, lease.checkpoint, now + CHECKPOINT_INTERVAL_MS);
+    if (isLong(lease))
+      this.#schedule(this.#checkpoints, lease.checkpoint, now + CHECKPOINT_INTERVAL_MS);
+    return lease;
   }
 }
 

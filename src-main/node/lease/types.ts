@@ -6,6 +6,20 @@ export interface LeaseView {
   remainingTtl: number;
 }
 
+/** A lease at its expiry. LeaseExpiry in recorder.proto describes the fields. */
+export interface ExpiredLease {
+  id: bigint;
+  ttl: number;
+  since: 'grant' | 'renewal' | 'election' | 'grant-or-renewal' | 'injected';
+  ageMs: number;
+}
+
+/** Called with the result of an expired lease's revocation. */
+export type OnExpired = (
+  lease: ExpiredLease,
+  applied: { response: unknown; revision: number },
+) => void;
+
 /** Notifies the leader's lease clock of applied changes. */
 export interface LeaseEvents {
   granted(lease: LeaseView): void;

@@ -1,6 +1,6 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import { RpcError, RpcStatus } from './status.ts';
+import { CANCELLED, RpcError, RpcStatus } from './status.ts';
 
 /**
  * Converts a handler's rejection to the call's status. Unless the call was aborted, anything but an RpcError is a bug
@@ -13,7 +13,7 @@ export function handlerError(
   aborted: boolean,
 ): RpcError {
   if (error instanceof RpcError) return error;
-  if (aborted) return new RpcError(RpcStatus.CANCELLED, 'context canceled');
+  if (aborted) return CANCELLED;
   logger.error('a handler failed', {
     method: path,
     error: errorMessage(error),

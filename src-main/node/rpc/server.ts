@@ -39,6 +39,13 @@ export interface RpcServerOptions {
   logger: Logger;
 }
 
+export interface ClientConnection {
+  /** "address:port", as in CallContext. */
+  readonly peer: string;
+  readonly isHttp: boolean;
+  userAgent: string | undefined;
+}
+
 /** Serves gRPC and HTTP/1.1 on the same ports. */
 export interface RpcServer {
   /**
@@ -51,6 +58,8 @@ export interface RpcServer {
    * aborting them. Resolves when every socket is closed. It is idempotent.
    */
   stop(graceMs: number): Promise<void>;
+  /** Lists the open connections. An HTTP/2 connection has the user agent of its first call. */
+  connections(): ClientConnection[];
   /** Closes every connection abruptly, except that of one peer, and returns their number. */
   cutConnections(exceptPeer?: string): number;
 }

@@ -56,6 +56,8 @@ export interface CallContext {
   readonly peer: string;
   /** The common name of the client's certificate, if --client-cert-auth verified it and it has one. */
   readonly commonName?: string | undefined;
+  /** Whether the call came through the JSON gateway. Undefined means false. */
+  readonly isHttp?: boolean;
   /** Whether the client has many unread responses. Undefined means false. */
   readonly isCongested?: boolean;
 }

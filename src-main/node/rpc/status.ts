@@ -32,3 +32,6 @@ export class RpcError extends StacklessError {
     this.status = status;
   }
 }
+
+/** The end of a call that its client cancelled, or whose connection closed. */
+export const CANCELLED = new RpcError(RpcStatus.CANCELLED, 'context canceled');

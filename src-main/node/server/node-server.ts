@@ -24,6 +24,7 @@ import type { MemberEvents } from '../metrics/member-events.ts';
 import type { SnapshotTimes } from '../metrics/snapshot-times.ts';
 import { keyRangeOf } from '../mvcc/key-range.ts';
 import type { RaftStatus, Role } from '../raft/types.ts';
+import { RequestRecorder } from '../requests/recorder.ts';
 import type { StoreSize } from '../storage/types.ts';
 import type { RaftGroup } from './group/group.ts';
 import { createParts, type MemberDeps, type MemberParts } from './member-parts.ts';
@@ -40,6 +41,7 @@ export class NodeServer implements Backend, InspectBackend {
   readonly limits: NodeLimits;
   readonly faults: Faults | undefined;
   readonly failures: ClientFailures;
+  readonly requests: RequestRecorder;
   readonly #deps: MemberDeps;
   readonly #parts: MemberParts;
   readonly #group: RaftGroup;
@@ -63,11 +65,13 @@ export class NodeServer implements Backend, InspectBackend {
       minLeaseTtlSeconds: minimumTtlSeconds(config.electionTimeoutMs),
     };
     this.faults = deps.faults;
+    this.requests = new RequestRecorder(deps.clock, deps.logger, config.logLevel);
     this.failures = new ClientFailures(this, deps.clock);
     this.#parts = createParts(deps, (leader, role, term) =>
       this.#leadershipChanged(leader, role, term),
     );
     this.#group = this.#parts.group;
+    this.#parts.leases.onExpired((lease, applied) => this.requests.expired(lease, applied));
     this.#linkProbe = new LinkProbe(this.#parts.peers.calls, deps.clock, (member, ms) =>
       this.#parts.inspector.roundTrips.observe(member, ms),
     );
@@ -188,6 +192,10 @@ export class NodeServer implements Backend, InspectBackend {
     signal?: AbortSignal,
   ): Promise<{ ttl: number; grantedTtl: number } | undefined> {
     return this.#parts.leases.timeToLive(id, signal);
+  }
+
+  async grantedTtl(id: bigint): Promise<number | undefined> {
+    return this.state.lease(id)?.ttl;
   }
 
   nextLeaseId(): bigint {

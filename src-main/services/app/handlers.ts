@@ -1,4 +1,5 @@
 import { backupHandlers } from '../backups/handlers.ts';
+import { clientHandlers } from '../clients/handlers.ts';
 import type { Cluster } from '../clusters/cluster.ts';
 import type { Connection } from '../clusters/cluster-set.ts';
 import { clusterHandlers } from '../clusters/handlers.ts';
@@ -37,6 +38,7 @@ export function createHandlers(services: Services): Handlers {
   return merge([
     appHandlers(services),
     backupHandlers(cluster, services.info.dataDir, packageRoot()),
+    clientHandlers((input) => cluster(input).clients),
     clusterHandlers(clusters),
     snapshotHandlers(clusters.snapshots, services),
     databaseHandlers(cluster),

@@ -18,6 +18,7 @@ import { surveyAddresses } from '../../remote/survey.ts';
 import { isSecure } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { clientUrl } from '../../supervisor/layout.ts';
+import { ClientInspector } from '../clients/inspector.ts';
 import { DatabaseInspector } from '../database/database.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { PageEnds } from '../keys/page-ends.ts';
@@ -59,6 +60,7 @@ export class Cluster implements Disposable {
   readonly leases: LeaseInspector;
   readonly storage: StorageInspector;
   readonly raft: RaftInspector;
+  readonly clients: ClientInspector;
   readonly database: DatabaseInspector;
   /** The clocks, for other services that work on this cluster. */
   readonly times: Times;
@@ -150,6 +152,9 @@ export class Cluster implements Disposable {
     const { monitor } = this;
     this.raft = this.#disposables.add(
       new RaftInspector({ endpoints, access, monitor, supervisor, ...times }),
+    );
+    this.clients = this.#disposables.add(
+      new ClientInspector({ etcd: this.etcd, monitor, isLocal: supervisor !== null, ...times }),
     );
     this.database = this.#disposables.add(new DatabaseInspector({ monitor, access, ...times }));
     this.members = this.#disposables.add(

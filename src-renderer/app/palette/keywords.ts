@@ -42,6 +42,8 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'view-keys': 'keys values delete import export transaction 键 值 删除 导入 导出 事务',
   'view-diff': 'changes diff compare sync revert 变更 差异 比较 对比 同步 还原',
   'view-watch': 'watch subscribe 监听 订阅',
+  'view-clients':
+    'clients requests watchers connections inspector record debug 客户端 请求 连接 记录 调试',
   'view-leases': 'leases ttl revoke renew locks mutex elections holder 锁 选举 租约 续约 撤销租约',
   'view-storage': `storage quota alarm nospace 存储 配额 告警 ${BACKUP} ${RESTORE} ${COMPACT} ${DEFRAGMENT}`,
   'view-raft': 'election partition chaos fault 选举 分区 故障',

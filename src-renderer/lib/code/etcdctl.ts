@@ -1,9 +1,19 @@
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import type { Comparison, KeyAction, KeyOperation, Transaction } from './actions.ts';
-import { type Command, commandFor, inShell, type ShellText, type Word } from './command.ts';
+import type { Comparison, KeyAction, Transaction } from './actions.ts';
+import { type Command, commandFor, inShell, type ShellText } from './command.ts';
 import { pemFiles } from './pem-files.ts';
 
-type Watch = Extract<KeyAction, { kind: 'watch' }>;
+/** A subcommand with its flags, and its arguments. */
+export interface Invocation {
+  words: string[];
+  args: Uint8Array[];
+}
+
+interface TxnInput {
+  compare: readonly Comparison[];
+  success: readonly Invocation[];
+  failure: readonly Invocation[];
+}
 
 /** Returns an etcdctl command with text arguments, such as `lease grant 60`. */
 export function etcdctl(reach: Reach, ...words: readonly string[]): ShellText {
@@ -53,9 +63,48 @@ export function compactCommand(reach: Reach, revision: number, isPhysical: boole
  * strings can hold any byte.
  */
 export function toEtcdctl(action: KeyAction, reach: Reach): ShellText {
+  if (action.kind === 'watch') return watchCommand(invocationOf(action), reach);
+  if (action.kind !== 'txn') return invocationCommand(invocationOf(action), reach);
+  const { compare, success, failure } = action;
+  return txnCommand(
+    { compare, success: success.map(invocationOf), failure: failure.map(invocationOf) },
+    reach,
+  );
+}
+
+export function invocationCommand(invocation: Invocation, reach: Reach): ShellText {
+  const { words, args } = invocation;
+  const dashes = args.some(startsWithDash) ? ['--'] : [];
+  const plain = { words: [...program(reach), ...words, ...dashes, ...args] };
+  if (!['get', 'put', 'del'].includes(words[0] ?? '')) return firstPossible([plain], reach);
+  const asTxn = txnVariant({ compare: [], success: [invocation], failure: [] }, reach);
+  return firstPossible([plain, asTxn], reach);
+}
+
+export function txnCommand(txn: TxnInput, reach: Reach): ShellText {
+  return firstPossible([txnVariant(txn, reach)], reach);
+}
+
+/** `etcdctl watch` runs the words after `--` as a program, so `--` cannot protect a key that starts with a dash. */
+export function watchCommand({ words, args }: Invocation, reach: Reach): ShellText {
   const begin = program(reach);
-  const variants =
-    action.kind === 'watch' ? watchVariants(action, begin) : keyVariants(action, begin);
+  if (args.some(startsWithDash)) {
+    const [key = '', rangeEnd] = args;
+    const end = rangeEnd && { ETCDCTL_WATCH_RANGE_END: rangeEnd };
+    return firstPossible(
+      [{ words: [...begin, ...words], env: { ETCDCTL_WATCH_KEY: key, ...end } }],
+      reach,
+    );
+  }
+  const line = [...words, ...args.map(goQuote)].join(' ');
+  const variants = [
+    { words: [...begin, ...words, ...args] },
+    { words: [...begin, 'watch', '-i'], input: [line], readsOn: true },
+  ];
+  return firstPossible(variants, reach);
+}
+
+function firstPossible(variants: readonly Command[], reach: Reach): ShellText {
   const password = reach.user === undefined ? undefined : 'ETCDCTL_PASSWORD';
   return (shell) => {
     for (const variant of variants) {
@@ -66,31 +115,12 @@ export function toEtcdctl(action: KeyAction, reach: Reach): ShellText {
   };
 }
 
-function keyVariants(action: Exclude<KeyAction, Watch>, begin: readonly Word[]): Command[] {
-  const asTxn = (txn: Transaction) => ({ words: [...begin, 'txn'], input: txnLines(txn) });
-  if (action.kind === 'txn') return [asTxn(action)];
-  const args = argsOf(action);
-  const dashes = args.some(startsWithDash) ? ['--'] : [];
-  return [
-    { words: [...begin, ...wordsOf(action), ...dashes, ...args] },
-    asTxn({ kind: 'txn', compare: [], success: [action], failure: [] }),
-  ];
+function txnVariant(txn: TxnInput, reach: Reach): Command {
+  return { words: [...program(reach), 'txn'], input: txnLines(txn) };
 }
 
-/** `etcdctl watch` runs the words after `--` as a program, so `--` cannot protect a key that starts with a dash. */
-function watchVariants(action: Watch, begin: readonly Word[]): Command[] {
-  const words = wordsOf(action);
-  const args = argsOf(action);
-  if (args.some(startsWithDash)) {
-    const [key = '', rangeEnd] = args;
-    const end = rangeEnd && { ETCDCTL_WATCH_RANGE_END: rangeEnd };
-    return [{ words: [...begin, ...words], env: { ETCDCTL_WATCH_KEY: key, ...end } }];
-  }
-  const line = [...words, ...args.map(goQuote)].join(' ');
-  return [
-    { words: [...begin, ...words, ...args] },
-    { words: [...begin, 'watch', '-i'], input: [line], readsOn: true },
-  ];
+function invocationOf(action: Exclude<KeyAction, Transaction>): Invocation {
+  return { words: wordsOf(action), args: argsOf(action) };
 }
 
 function argsOf(action: Exclude<KeyAction, Transaction>): Uint8Array[] {
@@ -126,7 +156,7 @@ function wordsOf(action: Exclude<KeyAction, Transaction>): string[] {
  * Returns the input of `etcdctl txn`: the compares, the success operations and the failure operations, each followed by
  * an empty line.
  */
-function txnLines(transaction: Transaction): string[] {
+function txnLines(transaction: TxnInput): string[] {
   return [
     ...transaction.compare.map(comparisonLine),
     '',
@@ -142,10 +172,9 @@ function comparisonLine({ key, target, operator, value }: Comparison): string {
   return `${target}(${goQuote(key)}) ${operator} ${wanted}`;
 }
 
-function operationLine(operation: KeyOperation): string {
-  const args = argsOf(operation);
+function operationLine({ words, args }: Invocation): string {
   const dashes = args.some(startsWithDash) ? ['--'] : [];
-  return [...wordsOf(operation), ...dashes, ...args.map(goQuote)].join(' ');
+  return [...words, ...dashes, ...args.map(goQuote)].join(' ');
 }
 
 function startsWithDash(bytes: Uint8Array): boolean {

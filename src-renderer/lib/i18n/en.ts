@@ -63,6 +63,7 @@ export const en = {
   'nav.diff': 'Changes',
   'nav.compare': 'Compare keys',
   'nav.watch': 'Watch',
+  'nav.clients': 'Clients',
   'nav.leases': 'Leases',
   'nav.storage': 'Storage',
   'nav.full': 'full',
@@ -99,6 +100,14 @@ export const en = {
   'cluster.checking': 'Checking',
   'cluster.degraded': 'Degraded',
   'finding.onMember': '{member}: {title}',
+  'cluster.kindTest': { one: 'test, {n} node', other: 'test, {n} nodes' },
+  'cluster.testOwner': 'Started by process {pid} in {cwd}',
+  'leaseExpiry.pause': 'Pause lease expiry',
+  'leaseExpiry.resume': 'Resume lease expiry',
+  'leaseExpiry.paused': 'Lease expiry paused',
+  'leaseExpiry.pauseWhat':
+    'Pause lease expiry, so that a program at a breakpoint keeps its leases and locks',
+  'leaseExpiry.pausedWhat': 'No lease expires. Click to resume; every lease then has its full TTL.',
   'faults.active': { one: '{n} fault active', other: '{n} faults active' },
   'faults.heal': 'Heal',
   'faults.healWhat':

@@ -15,6 +15,15 @@ export function refInChinese(ref: MessageRef): string | undefined {
   return inChinese(ref, (value, name) => (NESTED.has(name) ? textInChinese(value) : value));
 }
 
+/** Returns a message in the UI's language. A plain string is never translated. */
+export function inLanguage(
+  text: string | { text: string; ref: MessageRef },
+  language: string,
+): string {
+  if (typeof text === 'string') return text;
+  return (language === 'zh' && refInChinese(text.ref)) || text.text;
+}
+
 /** Translates text without an id. Text from elsewhere, such as etcd's errors, stays as it is so that it is searchable. */
 export function textInChinese(text: string): string {
   const ref = identify(text);

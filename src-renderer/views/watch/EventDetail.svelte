@@ -6,6 +6,7 @@ import Button from '../../components/Button.svelte';
 import CopyButton from '../../components/CopyButton.svelte';
 import Drawer from '../../components/Drawer.svelte';
 import ExactText from '../../components/ExactText.svelte';
+import FactStrip from '../../components/FactStrip.svelte';
 import ValueDiff from '../../components/values/ValueDiff.svelte';
 import ValueText from '../../components/values/ValueText.svelte';
 import { displayBytes, equalBytes, plainText } from '../../lib/bytes.ts';
@@ -36,7 +37,14 @@ const isChange = $derived(
 );
 const shown = $derived(isPut ? value : prevValue);
 const side = (bytes: Uint8Array | null) => bytes && { clusterId, key: event.key, value: bytes };
-const size = (value: Uint8Array | null) => formatBytes(value?.length ?? 0);
+const facts = $derived([
+  { label: w('modRev'), text: formatInteger(event.modRevision) },
+  { label: w('createRev'), text: isPut ? formatInteger(event.createRevision) : null },
+  { label: w('version'), text: isPut ? formatVersion(event.version) : null },
+  { label: w('size'), text: isPut ? formatBytes(value?.length ?? 0) : null },
+  { label: w('received'), text: formatClockMs(event.receivedAtMs) },
+  { label: w('lease'), text: event.lease, isCode: true },
+]);
 const read = $derived({
   kind: 'get' as const,
   key: event.key,
@@ -50,18 +58,7 @@ const read = $derived({
     <span class="mono ell" title={key}><ExactText shown={key} /></span>
     <CopyButton text={plainText(event.key)} label={w('copyKey')} />
   {/snippet}
-  <dl class="strip">
-    <div><dt>{w('modRev')}</dt><dd>{formatInteger(event.modRevision)}</dd></div>
-    {#if isPut}
-      <div><dt>{w('createRev')}</dt><dd>{formatInteger(event.createRevision)}</dd></div>
-      <div><dt>{w('version')}</dt><dd>{formatVersion(event.version)}</dd></div>
-      <div><dt>{w('size')}</dt><dd>{size(event.value)}</dd></div>
-    {/if}
-    <div><dt>{w('received')}</dt><dd>{formatClockMs(event.receivedAtMs)}</dd></div>
-    {#if event.lease !== null}
-      <div><dt>{w('lease')}</dt><dd class="mono">{event.lease}</dd></div>
-    {/if}
-  </dl>
+  <FactStrip {facts} />
   {#if !isChange}
     <section>
       <div class="section-head"><h2>{isPut ? w('value') : w('previous')}</h2></div>
@@ -106,18 +103,6 @@ const read = $derived({
   }
   .del {
     color: var(--delete);
-  }
-  .strip {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s-1) var(--s-5);
-    padding: 0 var(--gutter) var(--s-2);
-    font-size: var(--text-sm);
-  }
-  dt {
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
-    color: var(--fg-3);
   }
   section {
     padding: 0 var(--gutter) var(--s-1);

@@ -163,7 +163,7 @@ function onkeydown(event: KeyboardEvent): void {
     flex: 0 1 170px;
     min-width: 60px;
   }
-  @container watch-pane (max-width: 600px) {
+  @container stream-pane (max-width: 600px) {
     .tools {
       flex: 1 1 100%;
       flex-wrap: wrap;

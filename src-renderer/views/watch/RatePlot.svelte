@@ -65,13 +65,13 @@ const labelled = $derived(
     position: relative;
     height: 48px;
   }
-  @container watch-pane (min-height: 460px) {
+  @container stream-pane (min-height: 460px) {
     .y,
     .area {
       height: 72px;
     }
   }
-  @container watch-pane (min-height: 640px) {
+  @container stream-pane (min-height: 640px) {
     .y,
     .area {
       height: 104px;

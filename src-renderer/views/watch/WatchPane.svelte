@@ -1,12 +1,13 @@
 <script lang="ts">
-import { onDestroy, type Snippet, tick, untrack } from 'svelte';
+import { onDestroy, type Snippet } from 'svelte';
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import type { ContractClient } from '../../api/client.ts';
 import ColumnHead from '../../components/ColumnHead.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
 import type { MenuItem } from '../../components/Menu.svelte';
-import VirtualList from '../../components/VirtualList.svelte';
+import StreamFoot from '../../components/StreamFoot.svelte';
+import StreamList from '../../components/StreamList.svelte';
 import { displayBytes, utf8Encode } from '../../lib/bytes.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
 import { useMessages } from '../../lib/context.ts';
@@ -21,7 +22,6 @@ import { watchMessages } from './messages.ts';
 import PaneHead from './PaneHead.svelte';
 import PaneNotices from './PaneNotices.svelte';
 import RatePlot from './RatePlot.svelte';
-import { scrollIntent } from './scroll-intent.ts';
 import WatchAnnouncer from './WatchAnnouncer.svelte';
 import { MAX_REPLAYED_EVENTS } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
@@ -47,8 +47,7 @@ const events = $derived(session.events);
 
 let head: PaneHead | undefined = $state();
 let panel: HTMLElement | undefined = $state();
-let list: VirtualList | undefined = $state();
-let active = $state(-1);
+let list: StreamList | undefined = $state();
 
 const selectedIndex = $derived(
   session.selectedSeq === null ? -1 : events.indexOfSeq(session.selectedSeq),
@@ -82,37 +81,17 @@ function keyAt(index: number): string | undefined {
   return event === undefined || gapOf(event) !== null ? undefined : displayBytes(event.key);
 }
 
-const intent = scrollIntent();
+const hasRows = $derived(events.length > 0);
 
-function onatend(atEnd: boolean): void {
-  if (atEnd || intent.isFresh()) session.scrolled(atEnd);
-  else if (session.hold.reason === null) list?.reveal(events.length - 1);
-}
-
-// Scrolls to the end when the list resumes, even if no events were buffered.
-$effect(() => {
-  if (session.hold.reason !== null) return;
-  // The scroll that follows must not count as the user scrolling back.
-  intent.forget();
-  void tick().then(() => list?.reveal(untrack(() => events.length) - 1));
-});
-// A new filter shows its results from the end, with no active row.
-$effect(() => {
-  void events.shownType;
-  void events.searchText;
-  active = -1;
-  void tick().then(() => list?.reveal(untrack(() => events.length) - 1));
-});
 // The list appears with the first event and takes over the keyboard focus.
 $effect(() => {
-  if (list && document.activeElement === panel) list.focus();
+  if (hasRows && document.activeElement === panel) list?.focus();
 });
 // Ends a reading hold when the pane is removed.
 onDestroy(() => session.leave());
 
 export function focus(): void {
-  if (list) list.focus();
-  else if (panel) focusPart(panel);
+  if (!list?.focus() && panel) focusPart(panel);
 }
 
 export function focusSearch(): void {
@@ -124,22 +103,31 @@ function select(index: number): void {
   if (event !== undefined && gapOf(event) === null) session.select(event.seq);
 }
 
-function onkey(event: KeyboardEvent): void {
-  if (event.key !== 'Escape' || session.hold.reason === null) return;
-  event.preventDefault();
-  if (session.selectedSeq === null) session.resume();
-  else session.closeDetail();
-}
-
 function resume(): void {
   session.resume();
   list?.focus();
 }
 </script>
 
+{#snippet eventDetail()}
+  {#if detail}
+    <EventDetail
+      event={detail}
+      {client}
+      {clusterId}
+      {reach}
+      onclose={() => {
+        session.closeDetail();
+        list?.focus();
+      }}
+    />
+  {/if}
+{/snippet}
+
 <section
   bind:this={panel}
   class="pane"
+  class:open={detail !== undefined}
   tabindex="-1"
   aria-label={w('paneLabel', { target: name })}
   data-testid="watch-pane"
@@ -150,76 +138,57 @@ function resume(): void {
   <PaneNotices {session} onresume={resume} />
   {#if isActive}<WatchAnnouncer {session} />{/if}
   <div class="rate" class:spare={detail !== undefined}><RatePlot seconds={session.rate.seconds} now={session.rate.perSecond} /></div>
-  <div class="split" class:open={detail !== undefined}>
-    <div class="events" {@attach intent.attach}>
-      {#if events.kept === 0 && events.length === 0}
-        {#if session.isOpen || session.status === 'lost'}
-          <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
-            <p class="sm faint example">{w('waitingCommand')}</p>
-            <CommandLine command={example} />
-          </EmptyState>
-        {:else if session.isDenied}
-          <div class="readable">{@render readable()}</div>
-        {/if}
-      {:else if events.length === 0}
+  <StreamList
+    bind:this={list}
+    count={events.length}
+    label={w('listLabel')}
+    selected={selectedIndex}
+    isOpen={detail !== undefined}
+    isLive={session.hold.reason === null}
+    filter={`${events.shownType} ${events.searchText}`}
+    testid="watch-list"
+    onselect={select}
+    onscrolled={(atEnd) => session.scrolled(atEnd)}
+    onescape={() => (session.selectedSeq === null ? session.resume() : session.closeDetail())}
+    detail={eventDetail}
+  >
+    {#snippet empty()}
+      {#if events.kept > 0}
         <EmptyState
           title={events.isSearching ? w('searching') : w('noneMatch')}
           text={events.isSearching ? '' : w('noneMatchText', { n: events.kept })}
           testid="watch-none"
         />
-      {:else}
-        <VirtualList
-          bind:this={list}
-          bind:active
-          count={events.length}
-          label={w('listLabel')}
-          selected={selectedIndex}
-          follow={session.hold.reason === null}
-          recycle
-          testid="watch-list"
-          onactive={(index) => {
-            if (session.selectedSeq !== null) select(index);
-          }}
-          onopen={select}
-          {onatend}
-          {onkey}
-        >
-          {#snippet heads()}
-        <div class="heads watch-columns" role="row">
-          <ColumnHead label={w('colTime')} />
-          <div class="more"><ColumnHead label={w('colRevision')} numeric /></div>
-          <ColumnHead label={w('colType')} />
-          <ColumnHead label={w('colKey')} />
-          <div class="more"><ColumnHead label={w('colSize')} numeric /></div>
-          <ColumnHead label={w('colValue')} />
-        </div>
-          {/snippet}
-          {#snippet row(index)}
-            {@const event = events.at(index)}
-            {@const gap = event && gapOf(event)}
-            {#if gap}
-              <GapCell {gap} />
-            {:else if event}
-              <EventCells {event} {client} {clusterId} {prefix} above={keyAt(index - 1)} below={keyAt(index + 1)} />
-            {/if}
-          {/snippet}
-        </VirtualList>
+      {:else if session.isOpen || session.status === 'lost'}
+        <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
+          <p class="sm faint example">{w('waitingCommand')}</p>
+          <CommandLine command={example} />
+        </EmptyState>
+      {:else if session.isDenied}
+        <div class="readable">{@render readable()}</div>
       {/if}
-    </div>
-    {#if detail}
-      <EventDetail
-        event={detail}
-        {client}
-        {clusterId}
-        {reach}
-        onclose={() => {
-          session.closeDetail();
-          list?.focus();
-        }}
-      />
-    {/if}
-  </div>
-  <footer class="foot">
+    {/snippet}
+    {#snippet heads()}
+      <div class="heads watch-columns" role="row">
+        <ColumnHead label={w('colTime')} />
+        <div class="more"><ColumnHead label={w('colRevision')} numeric /></div>
+        <ColumnHead label={w('colType')} />
+        <ColumnHead label={w('colKey')} />
+        <div class="more"><ColumnHead label={w('colSize')} numeric /></div>
+        <ColumnHead label={w('colValue')} />
+      </div>
+    {/snippet}
+    {#snippet row(index)}
+      {@const event = events.at(index)}
+      {@const gap = event && gapOf(event)}
+      {#if gap}
+        <GapCell {gap} />
+      {:else if event}
+        <EventCells {event} {client} {clusterId} {prefix} above={keyAt(index - 1)} below={keyAt(index + 1)} />
+      {/if}
+    {/snippet}
+  </StreamList>
+  <StreamFoot end={session.lastRevision > 0 ? w('atRevision', { revision: formatInteger(session.lastRevision) }) : ''}>
     <span data-testid="watch-count">{count}</span>
     <span>{formatBytes(events.bytes)}</span>
     {#if events.dropped > 0}
@@ -233,15 +202,12 @@ function resume(): void {
       >{w('droppedShort', { count: events.dropped })}</span>
     {/if}
     {#if events.isSearching}<span>{w('searching')}</span>{/if}
-    <span class="end">
-      {session.lastRevision > 0 ? w('atRevision', { revision: formatInteger(session.lastRevision) }) : ''}
-    </span>
-  </footer>
+  </StreamFoot>
 </section>
 
 <style>
   .pane {
-    container: watch-pane / size;
+    container: stream-pane / size;
     display: flex;
     flex-direction: column;
     min-width: 0;
@@ -249,27 +215,11 @@ function resume(): void {
     overflow: hidden;
   }
   /* Keeps an open event visible when several panes share a short window. */
-  .pane:has(> .open) {
+  .pane.open {
     min-height: 300px;
   }
   .rate {
     flex: none;
-  }
-  .split {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
-  }
-  .split.open {
-    grid-template-columns: minmax(0, 1fr) minmax(360px, 46%);
-  }
-  .events {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
-    container: watch-list / inline-size;
   }
   .pane :global(.watch-columns) {
     display: grid;
@@ -287,7 +237,7 @@ function resume(): void {
     border-bottom: 1px solid var(--line-1);
   }
   /* A narrow pane shows the value instead of the size and revision, which the event details include. */
-  @container watch-list (max-width: 640px) {
+  @container stream-list (max-width: 640px) {
     .pane :global(.watch-columns) {
       grid-template-columns: 92px 34px minmax(0, 1.6fr) minmax(0, 1fr);
       column-gap: var(--s-3);
@@ -296,7 +246,7 @@ function resume(): void {
       display: none;
     }
   }
-  @container watch-list (max-width: 480px) {
+  @container stream-list (max-width: 480px) {
     .pane :global(.watch-columns) {
       grid-template-columns: 34px minmax(0, 2fr) minmax(0, 1fr);
     }
@@ -304,48 +254,17 @@ function resume(): void {
       display: none;
     }
   }
-  @container watch-pane (max-width: 760px) {
+  @container stream-pane (max-width: 760px) {
     /* The event details move below the list and need the plot's space. */
     .spare {
       display: none;
     }
-    .split.open {
-      grid-template-columns: minmax(0, 1fr);
-      grid-template-rows: minmax(0, 2fr) minmax(0, 3fr);
-    }
-    .split.open > :global(.drawer) {
-      border-left: 0;
-      border-top: 1px solid var(--line-2);
-    }
-  }
-  @container watch-pane (max-height: 420px) {
-    .split.open > :global(.drawer) {
-      display: block;
-      overflow: auto;
-    }
   }
   /* Rows take priority over the plot. */
-  @container watch-pane (max-height: 360px) {
+  @container stream-pane (max-height: 360px) {
     .rate {
       display: none;
     }
-  }
-  .foot {
-    display: flex;
-    align-items: center;
-    gap: var(--s-4);
-    flex: none;
-    height: 24px;
-    padding: 0 var(--gutter);
-    border-top: 1px solid var(--line-1);
-    background: var(--bg-1);
-    font-size: var(--text-xs);
-    color: var(--fg-3);
-    white-space: nowrap;
-    overflow: hidden;
-  }
-  .end {
-    margin-left: auto;
   }
   .example {
     margin-bottom: var(--s-1);

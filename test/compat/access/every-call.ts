@@ -28,7 +28,7 @@ const METHODS: Readonly<Record<Kind, string>> = {
   status: 'Maintenance/Status',
   login: 'Auth/Authenticate Auth/AuthStatus',
   stale: 'Maintenance/Defragment Inspect/Raft FaultLab/Get FaultLab/Set',
-  running: '',
+  running: 'Recorder/Requests Recorder/Clients',
   open: 'Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV Lease/LeaseLeases Watch/Watch',
   current: `KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact
     Lease/LeaseGrant Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseTimeToLive

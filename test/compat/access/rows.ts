@@ -23,6 +23,7 @@ import {
   InspectService,
   StepRequest,
 } from '../../../src-main/proto/raftdeck/inspect.ts';
+import { RecorderService } from '../../../src-main/proto/raftdeck/recorder.ts';
 import type { Method } from './caller.ts';
 import { bytes, KEYLESS, PASSWORD } from './people.ts';
 
@@ -274,6 +275,8 @@ function userRows(): Row[] {
 /** Methods that only our nodes implement. */
 export const OWN_ROWS: readonly Row[] = [
   row('', InspectService.raft, { afterEvent: 0 }),
+  row('', RecorderService.requests, { reader: 'test', holdMs: 0, from: 0 }),
+  row('', RecorderService.clients, { key: bytes('') }),
   row('', FaultLabService.get, {}),
   row('', FaultLabService.set, FaultSet.fromPartial({})),
   row('', FaultLabService.step, StepRequest.create()),

@@ -1,9 +1,9 @@
 import type { Logger } from '../../../base/logger.ts';
-import { countEnd, type MethodCount } from '../call-counts.ts';
+import { type CallEnd, endCall, type MethodCount } from '../call-counts.ts';
 import { handlerError } from '../handler-error.ts';
 import { lengthOf, type ResponseBytes } from '../response-bytes.ts';
 import type { CallContext, CallMetadata, MessageSink, MethodImplementation } from '../service.ts';
-import { RpcError, RpcStatus } from '../status.ts';
+import { CANCELLED, RpcError, RpcStatus } from '../status.ts';
 import {
   errorTrailers,
   HeaderMetadata,
@@ -70,6 +70,7 @@ export class GrpcCall implements StreamListener, CallContext {
   /** The prefix of the last streamed message, and that message's length. */
   #prefix: Buffer | undefined;
   #prefixedBytes = 0;
+  #sentBytes = 0;
   #drainWanted = false;
   #onDrain = (): void => {};
 
@@ -198,15 +199,16 @@ export class GrpcCall implements StreamListener, CallContext {
       this.#fail(new RpcError(RpcStatus.INTERNAL, message));
       return;
     }
-    this.#request = undefined;
     if (method.kind === 'unary') this.#runUnary(method.invoke, request);
     else if (method.kind === 'serverStream') {
+      const { observer } = this.#count;
+      if (observer?.isOn) observer.opened(method.path, this, request);
       this.#run(() => method.invoke(request, this.#sink(), this));
     }
   }
 
   onAbort(): void {
-    this.#close(RpcStatus.CANCELLED);
+    this.#close(CANCELLED);
     this.#abortSignal(undefined);
   }
 
@@ -239,6 +241,7 @@ export class GrpcCall implements StreamListener, CallContext {
   #countSent(length: number): void {
     this.#count.sent++;
     this.#count.sentBytes += length;
+    this.#sentBytes += length;
   }
 
   #runUnary(
@@ -247,7 +250,7 @@ export class GrpcCall implements StreamListener, CallContext {
   ): void {
     started(() => invoke(request, this)).then(
       (response) => {
-        if (!this.#close(RpcStatus.OK)) return;
+        if (!this.#close(response)) return;
         this.#countSent(lengthOf(response));
         this.#stream.respond(RESPONSE_HEADERS, response, OK_TRAILERS);
       },
@@ -258,7 +261,7 @@ export class GrpcCall implements StreamListener, CallContext {
   #run(invoke: () => Promise<void>): void {
     started(invoke).then(
       () => {
-        if (!this.#close(RpcStatus.OK)) return;
+        if (!this.#close(undefined)) return;
         this.#sendHeaders();
         this.#stream.end(OK_TRAILERS);
       },
@@ -309,7 +312,7 @@ export class GrpcCall implements StreamListener, CallContext {
   }
 
   #sendError(error: RpcError): void {
-    if (!this.#close(error.status)) return;
+    if (!this.#close(error)) return;
     this.#stream.end(this.#headersSent ? errorTrailers(error) : trailersOnly(error));
   }
 
@@ -332,9 +335,9 @@ export class GrpcCall implements StreamListener, CallContext {
   }
 
   /** Returns false if the call had already ended. */
-  #close(status: RpcStatus): boolean {
+  #close(outcome: CallEnd['outcome']): boolean {
     if (!this.#open) return false;
-    countEnd(this.#count, status, this.#startedMs);
+    endCall(this.#count, this, this.#startedMs, this.#request, outcome, this.#sentBytes);
     this.#holdRequest(0);
     this.#open = false;
     this.#request = undefined;

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { CallCounts, type MethodCount } from '../call-counts.ts';
 import { type ListenAddress, SniffingListener } from '../listener.ts';
 import {
+  type ClientConnection,
   DEFAULT_MAX_HALF_REQUEST_BYTES,
   DEFAULT_MAX_QUEUED_BYTES_PER_STREAM,
   DEFAULT_MAX_STREAMS_PER_CONNECTION,
@@ -47,6 +48,7 @@ class H2Server implements RpcServer {
   readonly #connections = new Set<H2Connection>();
   /** Idle HTTP/1.1 connections. Node's server tracks them only when it does the listening. */
   readonly #idle = new Set<Socket>();
+  readonly #clients = new Set<ClientConnection>();
   readonly #scheduler = new FlushScheduler();
   readonly #unsent = new Unsent();
   readonly #throttle = new AcceptThrottle();
@@ -98,6 +100,10 @@ class H2Server implements RpcServer {
     return this.#stopped;
   }
 
+  connections(): ClientConnection[] {
+    return [...this.#clients];
+  }
+
   cutConnections(exceptPeer?: string): number {
     return this.#listener.destroySockets(exceptPeer);
   }
@@ -117,7 +123,16 @@ class H2Server implements RpcServer {
     clearTimeout(hardStop);
   }
 
+  /** `peer` must be the name that the connection's calls have. */
+  #track(socket: Socket, peer: string, isHttp: boolean): ClientConnection {
+    const client: ClientConnection = { peer, isHttp, userAgent: undefined };
+    this.#clients.add(client);
+    socket.once('close', () => this.#clients.delete(client));
+    return client;
+  }
+
   #receiveHttp1(socket: Socket): void {
+    this.#track(socket, `${socket.remoteAddress}:${socket.remotePort}`, true);
     this.#idle.add(socket);
     socket.once('close', () => this.#idle.delete(socket));
     this.#http.emit('connection', socket);
@@ -132,12 +147,17 @@ class H2Server implements RpcServer {
   #accept(socket: Socket, commonName: string | undefined): void {
     if (this.#stopped !== undefined) socket.destroy();
     if (socket.destroyed) return;
+    const peer = `${socket.remoteAddress ?? 'unknown'}:${socket.remotePort ?? 0}`;
+    const client = this.#track(socket, peer, false);
     const connection = new H2Connection(socket, {
       minPingIntervalMs: this.#options.minPingIntervalMs,
       logger: this.#options.logger,
       maxStreams: this.#options.maxStreamsPerConnection ?? DEFAULT_MAX_STREAMS_PER_CONNECTION,
       commonName,
-      onRequest: (stream, fields) => this.#onRequest(stream, fields),
+      onRequest: (stream, fields) => {
+        client.userAgent ??= fields.find(({ name }) => name === 'user-agent')?.value ?? '';
+        this.#onRequest(stream, fields);
+      },
       schedule: (dirty) => this.#scheduler.schedule(dirty),
       onClose: (closed) => this.#connections.delete(closed),
       onOffence: () => this.#throttle.onOffence(),

@@ -4,7 +4,7 @@ import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import type { Caller } from '../../api/backend.ts';
 import type { ApplyResult, InternalRequestBody } from '../../apply/types.ts';
 import type { NodeErrorCode } from '../../errors.ts';
-import { nodeError } from '../../errors.ts';
+import { nodeError, permissionDenied } from '../../errors.ts';
 import { decodeEntry, encodeEntry } from './entry-codec.ts';
 import { firstId } from './first-id.ts';
 
@@ -139,7 +139,7 @@ export class Proposals {
     const waiting = this.#take(id);
     if (waiting === undefined) return;
     if (result.ok) waiting.resolve(result);
-    else waiting.reject(nodeError(result.code));
+    else waiting.reject(result.missing ? permissionDenied(result.missing) : nodeError(result.code));
   }
 
   /**

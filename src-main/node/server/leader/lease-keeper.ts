@@ -4,6 +4,7 @@ import type { Logger } from '../../../base/logger.ts';
 import type { InternalRequestBody, StateMachine } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
 import type { LeaseClock } from '../../lease/expiry.ts';
+import type { OnExpired } from '../../lease/types.ts';
 
 /**
  * The minimum interval between expiry checks, and the limits per check (etcd: 500 ms, 1,000 revocations per second).
@@ -13,7 +14,10 @@ const MAX_REVOKES_PER_INTERVAL = 500;
 const MAX_CHECKPOINTS_PER_INTERVAL = 1_000;
 
 /** Proposes a request as the leader of `term`. Rejects with NotLeader if this member no longer is. */
-export type ProposeInTerm = (request: InternalRequestBody, term: number) => Promise<unknown>;
+export type ProposeInTerm = (
+  request: InternalRequestBody,
+  term: number,
+) => Promise<{ response: unknown; revision: number }>;
 
 /**
  * Revokes expired leases. The leader proposes the revocations, so that all members delete the same keys. It proposes
@@ -22,6 +26,7 @@ export type ProposeInTerm = (request: InternalRequestBody, term: number) => Prom
 export class LeaseKeeper {
   /** The number of expired leases that this member has revoked. */
   expired = 0;
+  onExpired: OnExpired = () => {};
   readonly #clock: Clock;
   readonly #leases: LeaseClock;
   readonly #propose: ProposeInTerm;
@@ -99,8 +104,12 @@ export class LeaseKeeper {
     for (const id of this.#leases.expired(MAX_REVOKES_PER_INTERVAL)) {
       if (this.#revoking.has(id)) continue;
       this.#revoking.add(id);
+      const lease = this.#leases.describe(id);
       this.#propose({ $case: 'leaseRevoke', value: { ID: id } }, term)
-        .then(() => this.expired++)
+        .then((applied) => {
+          this.expired++;
+          this.onExpired(lease, applied);
+        })
         .catch((error: unknown) =>
           // The lease is already revoked, or the next check proposes it again.
           this.#logger.debug('lease not revoked', {

@@ -31,7 +31,7 @@ it.each([
       leader: () => 1n,
       calls: new PeerCalls(clock, () => {}),
       confirmLeadership,
-      propose: async () => {},
+      propose: async () => ({ response: {}, revision: 1 }),
     });
     times.promote(TERM);
     expect(await times.renew(5n, barrier)).toBeGreaterThan(0);

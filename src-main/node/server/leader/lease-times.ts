@@ -6,6 +6,7 @@ import type { PassedBarrier } from '../../api/backend.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
 import { LeaseClock, minimumTtlSeconds } from '../../lease/expiry.ts';
+import type { OnExpired } from '../../lease/types.ts';
 import type { MemberEvents } from '../../metrics/member-events.ts';
 import { firstId } from '../group/first-id.ts';
 import { type PeerCalls, type PeerRequest, replyTo } from '../peers/peer-calls.ts';
@@ -57,6 +58,10 @@ export class LeaseTimes {
 
   get counts(): Pick<MemberEvents, `leases${'Granted' | 'Revoked' | 'Renewed' | 'Expired'}`> {
     return { ...this.#counts, leasesExpired: this.#keeper.expired };
+  }
+
+  onExpired(listener: OnExpired): void {
+    this.#keeper.onExpired = listener;
   }
 
   nextId(): bigint {

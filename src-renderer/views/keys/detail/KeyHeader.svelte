@@ -327,14 +327,4 @@ const leaseText = $derived.by(() => {
       gap: var(--s-1);
     }
   }
-  .link {
-    padding: 0;
-    border: 0;
-    background: none;
-    color: var(--accent);
-    cursor: pointer;
-  }
-  .link:hover {
-    text-decoration: underline;
-  }
 </style>

@@ -31,6 +31,7 @@ import { DetailModel } from './detail-model.svelte.ts';
 import type { Draft } from './draft.svelte.ts';
 import { MAX_DRAFTS, type SaveOutcome } from './editor.svelte.ts';
 import HistoryPane from './HistoryPane.svelte';
+import KeyClients from './KeyClients.svelte';
 import KeyHeader from './KeyHeader.svelte';
 import { kindLabel } from './kind-label.ts';
 import MergePane from './MergePane.svelte';
@@ -283,6 +284,9 @@ function choose(next: ViewKind | 'auto'): void {
       }}
       onexpired={() => void opened.reload()}
     />
+    {#if detail !== null && browser.past === null && app.cluster !== null && can(app.cluster, 'clients')}
+      <KeyClients {client} {clusterId} {text} modRevision={detail.modRevision} />
+    {/if}
     {#if detail !== null || isGone}
       <Tabs
         bind:value={model.tab}

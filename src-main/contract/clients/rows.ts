@@ -1,0 +1,175 @@
+// The clients of a cluster and their recorded requests.
+import type { ContractError } from '../errors.ts';
+
+/** `rangeEnd` is empty for a single key, and a zero byte for the end of the key space. */
+export interface KeySpan {
+  key: Uint8Array;
+  rangeEnd: Uint8Array;
+}
+
+/** A process where it is known, and otherwise one connection. */
+export interface ClientRef {
+  id: string;
+  /** The process name, or else the address. */
+  name: string;
+  pid: number | null;
+  isOwn: boolean;
+}
+
+export interface ClientView extends ClientRef {
+  addresses: string[];
+  /** The user of its latest request; empty if it is anonymous or unknown. */
+  user: string;
+  /** The user agent. */
+  library: string;
+  isConnected: boolean;
+  /** Null while nothing is recorded. */
+  perSecond: number | null;
+  watches: number;
+  leases: number;
+  locks: number;
+}
+
+export interface ClientWatch extends KeySpan {
+  node: string;
+  /** The number of events sent since the watch was created. */
+  events: number;
+  /** True if the watch has had no event and its range has no key. */
+  isEmpty: boolean;
+}
+
+export interface ClientLease {
+  id: string;
+  ttl: number;
+  /** The time of the client's last renewal, or else of the grant. */
+  sinceMs: number;
+  isRenewed: boolean;
+  /** The first of its keys. */
+  keys: Uint8Array[];
+  keyCount: number;
+}
+
+export interface ClientDetail {
+  watches: ClientWatch[];
+  leases: ClientLease[];
+  /** Locks and elections. `isHolder` is null if the queue could not be read. */
+  locks: { name: Uint8Array; isHolder: boolean | null }[];
+}
+
+/** A running node. With a problem, its clients and requests are missing. */
+export interface NodeCoverage {
+  name: string;
+  problem: ContractError | null;
+}
+
+export interface RecordingState {
+  nodes: NodeCoverage[];
+  /** The number of requests that were lost because a buffer was full. */
+  dropped: number;
+  /** How often a node recorded nothing for a time, because it restarted or was unreachable. */
+  interruptions: number;
+}
+
+export interface ClientList extends RecordingState {
+  isRecording: boolean;
+  /** The connected clients first, each group in the order in which they appeared. */
+  clients: ClientView[];
+  /** True if a node has more connections, watches or leases than it lists. */
+  isPartial: boolean;
+}
+
+export interface FalseComparison extends KeySpan {
+  kind: 'comparison';
+  /** From 1: the position of each nested transaction in the branch that ran, and then that of the comparison. */
+  path: number[];
+  target: 'version' | 'create_revision' | 'mod_revision' | 'value' | 'lease';
+  operator: '=' | '>' | '<' | '!=';
+  /** A number in decimal, a lease in hex, or a value. Null for a value that was too large to keep. */
+  expected: string | Uint8Array | null;
+  /** The key that failed the comparison; null if there is no such key. */
+  found: { key: Uint8Array; actual: string | Uint8Array | null; modRevision: number } | null;
+}
+
+export interface MissingPermission extends KeySpan {
+  kind: 'permission';
+  type: 'read' | 'write' | 'root';
+}
+
+export interface LeaseExpiry {
+  kind: 'expiry';
+  ttl: number;
+  /** What last restarted the TTL. See LeaseExpiry in recorder.proto. */
+  since: string;
+  /** The time from that event to the expiry. */
+  ageMs: number;
+  /** The first of the deleted keys. */
+  keys: Uint8Array[];
+  keyCount: number;
+}
+
+export type Reason = FalseComparison | MissingPermission | LeaseExpiry;
+
+export type RequestResult =
+  | { kind: 'ok' | 'false' | 'opened' | 'closed' | 'cancelled' | 'expired' | 'noLease' }
+  | { kind: 'keys' | 'deleted' | 'ttl'; n: number }
+  /** `status` is gRPC's name, such as PermissionDenied. */
+  | { kind: 'error'; status: string; message: string };
+
+export interface RequestRow {
+  seq: number;
+  /** When the request ended, in Unix milliseconds by the node's clock. */
+  atMs: number;
+  node: string;
+  /** Null for the expiry of a lease whose holder is unknown. */
+  client: ClientRef | null;
+  address: string;
+  user: string;
+  isHttp: boolean;
+  /** The name of the gRPC method, such as Put; LeaseExpired; or an HTTP method and path. */
+  method: string;
+  /** The first key or range that the request names. */
+  span: KeySpan | null;
+  /** In hex. */
+  lease: string | null;
+  result: RequestResult;
+  /** True for an error, a false comparison, and a lease that expired or was not found. */
+  isFailure: boolean;
+  reasons: Reason[];
+  revision: number | null;
+  requestBytes: number;
+  responseBytes: number;
+  durationMs: number | null;
+  /** Set with `withMessages`. */
+  messages?: RequestMessages;
+}
+
+export interface RequestBatch extends RecordingState {
+  rows: RequestRow[];
+}
+
+/**
+ * A decoded message, with the field names of etcd's proto files and without zero values. IDs are in hex. A bytes field
+ * that was not kept completely is `{ omitted_bytes: size }`.
+ */
+export interface Fields {
+  [name: string]: FieldValue | undefined;
+}
+export type FieldValue = string | number | boolean | Uint8Array | Fields | FieldValue[];
+
+/** A message is null if there is none, or if its type is unknown. */
+export interface RequestMessages {
+  request: Fields | null;
+  response: Fields | null;
+  /** True if only the start of the message was kept. */
+  isRequestCut: boolean;
+  isResponseCut: boolean;
+}
+
+export interface KeyClients {
+  nodes: NodeCoverage[];
+  /** The clients other than Raftdeck whose watches cover the key. */
+  watchers: ClientRef[];
+  isRecording: boolean;
+  /** The latest recorded write. */
+  writer: { client: ClientRef; atMs: number; revision: number } | null;
+}

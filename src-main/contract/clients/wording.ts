@@ -1,0 +1,88 @@
+// Describes recorded requests, for the Clients view and `raftdeck requests` alike.
+import type { Message, Text } from '../../base/message.ts';
+import { clientsMessage } from '../../messages/clients.ts';
+import { equalBytes, prefixRangeEnd } from '../bytes.ts';
+import { displayBytes, displayText } from '../escapes.ts';
+import { PREVIEW_LENGTH, plainPreview } from '../values/preview.ts';
+import type {
+  FalseComparison,
+  KeySpan,
+  LeaseExpiry,
+  MissingPermission,
+  Reason,
+  RequestResult,
+} from './rows.ts';
+
+const ZERO = Uint8Array.of(0);
+
+export function isPrefix({ key, rangeEnd }: KeySpan): boolean {
+  return equalBytes(rangeEnd, prefixRangeEnd(key));
+}
+
+/** Returns "/a" for a key, "/a/*" for a prefix, "*" for all keys, and otherwise "[/a, /c)". */
+export function spanText(span: KeySpan): string {
+  const key = displayBytes(span.key);
+  if (span.rangeEnd.length === 0) return key;
+  const isOpen = equalBytes(span.rangeEnd, ZERO);
+  if (isOpen && equalBytes(span.key, ZERO)) return '*';
+  if (isPrefix(span)) return `${key}*`;
+  return `[${key}, ${isOpen ? '∞' : displayBytes(span.rangeEnd)})`;
+}
+
+export function resultText(result: RequestResult): Text {
+  if (result.kind === 'error') return result.status;
+  if (!('n' in result)) return clientsMessage(result.kind);
+  const { kind, n } = result;
+  return kind === 'keys' && n === 1 ? clientsMessage('oneKey') : clientsMessage(kind, { n });
+}
+
+/** Secret values are masked. */
+export function reasonText(reason: Reason): Message {
+  if (reason.kind === 'comparison') return comparisonText(reason);
+  return reason.kind === 'permission' ? permissionText(reason) : expiryText(reason);
+}
+
+function comparisonText(comparison: FalseComparison): Message {
+  const { path, target, operator, found } = comparison;
+  const common = {
+    position: path.join('.'),
+    target,
+    operator,
+    expected: operandText(comparison.key, comparison.expected),
+  };
+  if (found === null) return clientsMessage('falseNoKey', { ...common, key: spanText(comparison) });
+  const actual = operandText(found.key, found.actual);
+  return clientsMessage('falseComparison', { ...common, key: displayBytes(found.key), actual });
+}
+
+function operandText(key: Uint8Array, operand: string | Uint8Array | null): Text {
+  if (operand === null) return clientsMessage('largeValue');
+  if (typeof operand === 'string') return operand;
+  if (plainPreview(key, operand).kind === 'masked') return clientsMessage('maskedValue');
+  // The preview itself would hide a difference in line breaks, which is a common cause.
+  const text = displayBytes(operand.subarray(0, PREVIEW_LENGTH));
+  return `"${text}${operand.length > PREVIEW_LENGTH ? '…' : ''}"`;
+}
+
+function permissionText(missing: MissingPermission): Message {
+  if (missing.type === 'root') return clientsMessage('needsRoot');
+  const id = missing.type === 'read' ? 'needsRead' : 'needsWrite';
+  return clientsMessage(id, { keys: spanText(missing) });
+}
+
+const SINCE = {
+  grant: 'neverRenewed',
+  renewal: 'lastRenewed',
+  election: 'notRenewedSinceElection',
+} as const;
+
+function expiryText({ ttl, since, ageMs, keyCount }: LeaseExpiry): Message {
+  if (since === 'injected') return clientsMessage('expiryInjected', { ttl, keyCount });
+  const id = SINCE[since as keyof typeof SINCE] ?? 'lastGrantedOrRenewed';
+  return clientsMessage(id, { ttl, seconds: (ageMs / 1_000).toFixed(1), keyCount });
+}
+
+/** Returns the name of a client with its pid, escaped for display. */
+export function clientText({ name, pid }: { name: string; pid: number | null }): string {
+  return pid === null ? displayText(name) : `${displayText(name)} (${pid})`;
+}

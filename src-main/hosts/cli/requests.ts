@@ -1,0 +1,119 @@
+/** Implements `raftdeck requests`. */
+import { CodedError } from '../../base/errors.ts';
+import type { RecordingState, RequestRow } from '../../contract/clients/rows.ts';
+import { clientText, reasonText, resultText, spanText } from '../../contract/clients/wording.ts';
+import { displayText } from '../../contract/escapes.ts';
+import { formatSize } from '../../contract/sizes.ts';
+import { requestJsonLine } from '../../services/clients/json-lines.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
+import { parseArgument, type Spelling } from './keys/spelling.ts';
+import { EXIT_OK, type Output } from './output.ts';
+import { Shutdown } from './shutdown.ts';
+
+/** Waiting does not solve these problems. */
+const PERMANENT = ['Unsupported', 'PermissionDenied', 'Unauthenticated'];
+
+export interface RequestsFlags extends ClusterFlags, Spelling {
+  prefix?: string;
+  method?: string;
+  errors?: true;
+  slowerThan?: number;
+  own?: true;
+  messages?: true;
+  json?: true;
+}
+
+/** Runs until a signal arrives or the reader closes the pipe. */
+export async function printRequests(flags: RequestsFlags, output: Output): Promise<number> {
+  const prefix = flags.prefix === undefined ? undefined : parseArgument(flags.prefix, flags);
+  await withCluster({ ...flags, isLong: true, runsUntilStopped: true }, output, async (target) => {
+    const shutdown = new Shutdown();
+    void shutdown.requested.then(() => target.client.close());
+    try {
+      await follow(target, prefix, flags, output);
+    } catch (error) {
+      if (!shutdown.isRequested) throw error;
+    } finally {
+      shutdown.dispose();
+    }
+  });
+  return EXIT_OK;
+}
+
+async function follow(
+  { client, clusterId }: Target,
+  prefix: Uint8Array | undefined,
+  flags: RequestsFlags,
+  output: Output,
+): Promise<void> {
+  const filter = {
+    prefix,
+    method: flags.method,
+    onlyFailures: flags.errors,
+    minDurationMs: flags.slowerThan,
+    withOwn: flags.own,
+  };
+  const input = { clusterId, filter, record: true, withMessages: flags.messages === true };
+  const format = flags.json || flags.messages ? requestJsonLine : textLine;
+  let previous: RecordingState | undefined;
+  const isStopped = await client.follow('clients.requests', input, async (batch) => {
+    reportChanges(previous, batch, output);
+    previous = batch;
+    return batch.rows.length > 0 && !(await output.write(batch.rows.map(format).join('')));
+  });
+  if (!isStopped) throw new CodedError('Unavailable', 'the recording was closed');
+}
+
+/** Throws if no node records and waiting cannot help, because silence would look like an idle cluster. */
+function reportChanges(
+  previous: RecordingState | undefined,
+  { nodes, dropped, interruptions }: RecordingState,
+  output: Output,
+): void {
+  const working = nodes.filter(({ problem }) => problem === null).length;
+  const problems = nodes.flatMap(({ problem }) => problem ?? []);
+  const fatal = problems.find(({ code }) => previous === undefined || PERMANENT.includes(code));
+  if (working === 0 && fatal) throw new CodedError(fatal.code, fatal.message, { hint: fatal.hint });
+  if (nodes.length === 0 && previous === undefined) {
+    throw new CodedError('Unavailable', 'no node of the cluster is running');
+  }
+  for (const { name, problem } of nodes) {
+    const before = previous?.nodes.find((one) => one.name === name)?.problem;
+    if (problem === null || problem.code === before?.code) continue;
+    output.err(`Warning: ${problem.message}.${problem.hint ? ` ${problem.hint}` : ''}\n`);
+  }
+  if (previous === undefined) {
+    output.err(`Recording requests on ${working} ${working === 1 ? 'node' : 'nodes'}.\n`);
+    return;
+  }
+  if (nodes.length === 0 && previous.nodes.length > 0) output.err('Warning: no node is running.\n');
+  if (dropped > previous.dropped) {
+    output.err(`Warning: ${dropped - previous.dropped} requests were dropped by a full buffer.\n`);
+  }
+  if (interruptions > previous.interruptions) {
+    output.err('Warning: a node restarted or was unreachable, so requests may be missing.\n');
+  }
+}
+
+function textLine(row: RequestRow): string {
+  const { atMs, span, lease, result, revision, durationMs } = row;
+  const time = `${new Date(atMs).toTimeString().slice(0, 8)}.${String(atMs % 1_000).padStart(3, '0')}`;
+  const reasons = row.reasons.map((reason) => reasonText(reason).text);
+  const fields = [
+    time,
+    displayText(row.node),
+    row.client === null ? '-' : clientText(row.client),
+    row.method,
+    span === null ? '' : spanText(span),
+    lease === null ? '' : `lease ${lease}`,
+    String(resultText(result)),
+    revision === null ? '' : `rev ${revision}`,
+    row.requestBytes + row.responseBytes === 0
+      ? ''
+      : formatSize(row.requestBytes + row.responseBytes),
+    durationMs === null ? '' : `${durationMs.toFixed(1)} ms`,
+    result.kind === 'error' && reasons.length === 0 ? displayText(result.message) : '',
+    ...reasons,
+  ];
+  return `${fields.filter((field) => field !== '').join('  ')}\n`;
+}

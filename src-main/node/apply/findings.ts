@@ -1,0 +1,27 @@
+/**
+ * Facts that only the application of a request can know, for the request recorder. They are kept beside the response,
+ * because they are part of neither the API nor the replicated state.
+ */
+import type { KeyValue } from '../../proto/etcd/kv.ts';
+import type { Compare } from '../../proto/etcd/rpc.ts';
+
+/** The first false comparison of a transaction. */
+export interface FalseComparison {
+  /** The position of each nested transaction in the branch that ran, and then the position of the comparison. */
+  path: number[];
+  compare: Compare;
+  /** The key that failed the comparison; undefined if there is none. It has a value only if values were compared. */
+  found: KeyValue | undefined;
+}
+
+/** By the response of a transaction, and by its call once `passFindings` has run. */
+export const falseComparisons = new WeakMap<object, FalseComparison[]>();
+
+/** The deleted keys, by the response of a lease revocation. */
+export const revokedKeys = new WeakMap<object, Buffer[]>();
+
+/** Makes the false comparisons of a response available to the recorder, which sees only the call. */
+export function passFindings(response: object, call: object): void {
+  const comparisons = falseComparisons.get(response);
+  if (comparisons !== undefined) falseComparisons.set(call, comparisons);
+}

@@ -1,0 +1,378 @@
+/** Runs real clients against real nodes, and reads their requests as the Clients view and the command do. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { removeDir, startMember, TestCluster, tempDir } from '../../../test/support/cluster.ts';
+import { inFull } from '../../../test/support/full.ts';
+import { hasPostgres } from '../../../test/support/postgres.ts';
+import { has, programPath } from '../../../test/support/programs/find.mjs';
+import { until } from '../../base/testing/wait.ts';
+import type { RequestFilter } from '../../contract/clients/clients.ts';
+import type { ClientList, RequestRow } from '../../contract/clients/rows.ts';
+import { reasonText, resultText, spanText } from '../../contract/clients/wording.ts';
+import { Compare_CompareTarget as Target } from '../../proto/etcd/rpc.ts';
+import { Access } from '../../remote/access.ts';
+import { EtcdConnection } from '../../remote/connection.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
+import type { App } from '../app/app.ts';
+import { bytes, openApp, TestClient, text } from '../testing/client.ts';
+import { requestJsonLine, responsesJsonLines } from './json-lines.ts';
+
+const SECRET = '{"kind":"Secret","apiVersion":"v1","data":{"token":"aHVudGVyMg=="}}';
+const dataDir = tempDir();
+let app: App;
+let client: TestClient;
+const children: ChildProcess[] = [];
+const streams: { close(): void }[] = [];
+
+beforeAll(async () => {
+  app = await openApp(dataDir);
+  client = new TestClient(app);
+});
+afterEach(() => {
+  for (const child of children.splice(0)) child.kill('SIGKILL');
+  for (const stream of streams.splice(0)) stream.close();
+});
+afterAll(async () => {
+  await app.close('stop');
+  removeDir(dataDir);
+});
+
+function etcdctl(endpoint: string, ...args: string[]): Promise<string> {
+  const all = [`--endpoints=${endpoint}`, '--command-timeout=30s', '--dial-timeout=30s', ...args];
+  return new Promise((resolve) => {
+    execFile(programPath('etcdctl'), all, (_, out, err) => resolve(out + err));
+  });
+}
+
+function inBackground(endpoint: string, ...args: string[]): ChildProcess {
+  const child = spawn(programPath('etcdctl'), [`--endpoints=${endpoint}`, ...args]);
+  children.push(child);
+  return child;
+}
+
+function post(url: string, body: object, headers: Record<string, string> = {}): Promise<string> {
+  const init = { method: 'POST', body: JSON.stringify(body), headers };
+  return fetch(url, init).then((response) => response.text());
+}
+
+/** Resolves once the nodes record. `where` waits for a row. */
+async function record(clusterId: string, filter: RequestFilter = {}) {
+  const input = { clusterId, filter, record: true, withMessages: true };
+  const stream = client.open('clients.requests', input);
+  streams.push(stream);
+  const { nodes } = await until('the recording', () => stream.items[0]);
+  const rows = () => stream.items.flatMap((batch) => batch.rows);
+  const where = (holds: (row: RequestRow) => boolean) =>
+    until(`${holds}`, () => rows().find(holds));
+  return { nodes, rows, where, items: stream.items };
+}
+
+function listWhere(clusterId: string, holds: (list: ClientList) => boolean): Promise<ClientList> {
+  const stream = client.open('clients.follow', { clusterId });
+  streams.push(stream);
+  return until(`${holds}`, () => stream.items.find(holds));
+}
+
+const brief = ({ method, span, result }: RequestRow) =>
+  `${method} ${span === null ? '' : spanText(span)} ${resultText(result)}`;
+const reasons = (row: RequestRow) => row.reasons.map((reason) => reasonText(reason).text);
+const put = (key: string, value = 'new') => ({
+  request: {
+    $case: 'requestPut' as const,
+    value: { key: Buffer.from(key), value: Buffer.from(value) },
+  },
+});
+const modIs = (key: string, revision: number) => ({
+  key: Buffer.from(key),
+  target: Target.MOD,
+  targetUnion: { $case: 'modRevision' as const, value: BigInt(revision) },
+});
+const valueIs = (key: string, value: string) => ({
+  key: Buffer.from(key),
+  target: Target.VALUE,
+  targetUnion: { $case: 'value' as const, value: Buffer.from(value) },
+});
+
+describe.each([
+  ['raftdeck', has('etcdctl'), {}],
+  ['database', has('etcdctl') && hasPostgres, inFull],
+] as const)('the requests of %s nodes', (engine, isAvailable, options) => {
+  describe.skipIf(!isAvailable)('without authentication', options, () => {
+    let cluster: TestCluster;
+    let clusterId: string;
+    let first: string;
+    let second: string;
+    beforeAll(async () => {
+      const flags = engine === 'raftdeck' ? ['--enable-v2', '--election-timeout=2000'] : [];
+      cluster = await TestCluster.start({ engine, count: 2, flags });
+      [first = '', second = ''] = cluster.endpoints;
+      const profile = { name: engine, endpoints: cluster.endpoints };
+      clusterId = (await client.call('clusters.addRemote', profile)).id;
+    });
+    afterAll(() => cluster?.dispose());
+
+    it("come from all nodes over gRPC and HTTP, without Raftdeck's own", async () => {
+      await cluster.at(0).client.put('/a/before', '1');
+      const { rows, where, nodes } = await record(clusterId, { prefix: bytes('/a/') });
+      expect(nodes.map(({ problem }) => problem)).toEqual([null, null]);
+      await client.call('keys.put', { clusterId, key: bytes('/a/own'), value: bytes('1') });
+      await etcdctl(first, 'put', '/other', '1');
+      const { header } = await cluster.at(0).client.put('/a/x', 'hello');
+      await etcdctl(second, 'get', '--prefix', '/a');
+      await post(
+        `${second}/v3/kv/deleterange`,
+        { key: btoa('/a/x') },
+        { 'user-agent': 'script/1' },
+      );
+      const deletion = await where(({ method }) => method === 'DeleteRange');
+      const written = await where(({ method }) => method === 'Put');
+      expect(rows().map(brief).sort()).toEqual([
+        'DeleteRange /a/x 1 deleted',
+        'Put /a/x OK',
+        'Range /a* 3 keys',
+      ]);
+      expect(written).toMatchObject({ node: 'm0', isHttp: false, revision: header?.revision });
+      expect(written.durationMs).toBeGreaterThan(0);
+      expect(deletion).toMatchObject({ node: 'm1', isHttp: true });
+      expect(JSON.parse(requestJsonLine(written))).toMatchObject({
+        method: 'Put',
+        key: '/a/x',
+        request: { key: '/a/x', value: 'hello' },
+      });
+    });
+
+    it('name the false comparison with the value that the transaction saw', async () => {
+      const { where } = await record(clusterId);
+      const { client: program } = cluster.at(1);
+      const stale = (await program.put('/cas', 'one')).header?.revision ?? 0;
+      const actual = (await program.put('/cas', 'two')).header?.revision;
+      // The failure branch overwrites the key, so a later read could not find the compared revision.
+      const compare = [valueIs('/cas', 'two'), modIs('/cas', stale)];
+      await program.txn({ compare, failure: [put('/cas', 'three')] });
+      await program.txn({ compare: [valueIs('/cas', 'three\n')] });
+      const nested = { $case: 'requestTxn' as const, value: { compare: [valueIs('/none', '')] } };
+      await program.txn({ success: [put('/cas'), { request: nested }] });
+      const txn = (position: string) => where((row) => reasons(row).join().includes(position));
+      expect(reasons(await txn('Comparison 2 '))).toEqual([
+        `Comparison 2 was false: it expected mod_revision = ${stale} for /cas, but the actual mod_revision was ${actual}.`,
+      ]);
+      expect(reasons(await txn('Comparison 1 '))[0]).toContain(
+        'value = "three\\n" for /cas, but the actual value was "three"',
+      );
+      const outer = await txn('Comparison 2.1 ');
+      expect([outer.isFailure, reasons(outer)[0]]).toEqual([
+        false,
+        expect.stringContaining('no such key'),
+      ]);
+    });
+
+    it('show an expired lease with its holder, its last renewal and its keys', async () => {
+      const { where } = await record(clusterId);
+      const lease = { ID: 0xabc, TTL: 4 };
+      await post(`${second}/v3/lease/grant`, lease);
+      await post(`${second}/v3/kv/put`, { key: btoa('/session'), lease: lease.ID });
+      await post(`${second}/v3/lease/keepalive`, { ID: lease.ID });
+      const renewal = await where(
+        ({ method, result }) => method === 'LeaseKeepAlive' && 'n' in result,
+      );
+      const expiry = await where(({ method }) => method === 'LeaseExpired');
+      expect(expiry).toMatchObject({ lease: 'abc', client: renewal.client, isFailure: true });
+      expect(brief(expiry)).toBe('LeaseExpired /session Expired');
+      expect(reasons(expiry)[0]).toMatch(
+        /last renewed \d+\.\d s earlier.*TTL was 4 s. Keys deleted: 1/,
+      );
+      await post(`${second}/v3/lease/keepalive`, { ID: lease.ID });
+      await where(({ result }) => result.kind === 'noLease');
+    });
+
+    it.runIf(process.platform === 'linux')(
+      'list processes with watches and locks from before the recording',
+      async () => {
+        const watcher = inBackground(second, 'watch', '--prefix', '/config/');
+        const holder = inBackground(first, 'lock', '/lock');
+        await once(holder.stdout as NodeJS.EventEmitter, 'data');
+        const waiter = inBackground(second, 'lock', '/lock');
+        const of = (list: ClientList, { pid }: ChildProcess) =>
+          list.clients.find((one) => one.pid === pid);
+        const list = await listWhere(
+          clusterId,
+          (now) => of(now, watcher)?.watches === 1 && of(now, waiter)?.locks === 1,
+        );
+        expect(list.isRecording).toBe(false);
+        expect(of(list, holder)).toMatchObject({
+          name: 'etcdctl',
+          leases: 1,
+          locks: 1,
+          isConnected: true,
+        });
+        expect(of(list, holder)?.library).toMatch(/^grpc-go/);
+        const detail = (child: ChildProcess) =>
+          client.call('clients.detail', { clusterId, client: of(list, child)?.id ?? '' });
+        expect((await detail(holder))?.locks).toMatchObject([{ isHolder: true }]);
+        expect((await detail(waiter))?.locks).toMatchObject([{ isHolder: false }]);
+        expect((await detail(watcher))?.watches).toMatchObject([{ events: 0, isEmpty: true }]);
+
+        const { where } = await record(clusterId);
+        const { header } = await cluster.at(0).client.txn({ success: [put('/config/a')] });
+        await where(({ method }) => method === 'Txn');
+        const about = (key: string) => client.call('clients.ofKey', { clusterId, key: bytes(key) });
+        expect(await about('/config/a')).toMatchObject({
+          watchers: [{ pid: watcher.pid }],
+          writer: { client: { pid: process.pid }, revision: header?.revision },
+        });
+        expect(await about('/config0')).toMatchObject({ watchers: [], writer: null });
+        await expect
+          .poll(async () => (await detail(watcher))?.watches)
+          .toMatchObject([{ events: 1, isEmpty: false }]);
+        watcher.kill();
+        await listWhere(clusterId, (now) => of(now, watcher)?.isConnected === false);
+      },
+    );
+
+    it('include watches, rejected requests and a call whose deadline passed', async () => {
+      const { where } = await record(clusterId, { onlyFailures: true });
+      const { header } = await cluster.at(0).client.put('/w', '1');
+      await cluster.at(0).client.compact(header?.revision ?? 0);
+      await etcdctl(first, 'watch', '--rev=1', '/w');
+      expect(brief(await where(({ method }) => method === 'Watch'))).toBe('Watch /w OutOfRange');
+      await post(`${first}/v3/kv/put`, { key: 'not base64!' });
+      expect(brief(await where(({ method }) => method === 'Put'))).toBe('Put  InvalidArgument');
+      const lock = (headers = {}) =>
+        post(`${first}/v3/lock/lock`, { name: btoa('/held') }, headers);
+      await lock();
+      await lock({ 'grpc-timeout': '200m' });
+      expect(brief(await where(({ method }) => method === 'Lock'))).toBe(
+        'Lock /held DeadlineExceeded',
+      );
+      if (engine !== 'raftdeck') return;
+      await fetch(`${first}/v2/keys/missing%20key`);
+      expect(brief(await where(({ method }) => method.includes('v2')))).toBe(
+        'GET /v2/keys /missing key NotFound',
+      );
+    });
+
+    it('are printed without secret values, and marked where they were truncated', async () => {
+      const { where } = await record(clusterId);
+      const { client: program } = cluster.at(0);
+      await program.put('/registry/secrets/a/b', SECRET);
+      await program.get('/registry/secrets/a/b');
+      await program.txn({ compare: [valueIs('/registry/secrets/a/b', `${SECRET} `)] });
+      for (const name of ['Put', 'Range', 'Txn']) {
+        const line = requestJsonLine(await where(({ method }) => method === name));
+        expect(line).toContain('Masked":true');
+        expect(line).not.toContain('aHVudGVyMg');
+      }
+      await program.put('/large', 'x'.repeat(100_000));
+      const large = await where(({ span }) => text(span?.key) === '/large');
+      expect(JSON.parse(requestJsonLine(large))).toMatchObject({
+        truncated: true,
+        request: { value: { omitted_bytes: 100_000 } },
+      });
+    });
+
+    it('are reported as missing while a node is down, and recorded again afterwards', async () => {
+      const { where, items } = await record(clusterId);
+      await cluster.at(1).kill();
+      await until('the problem', () =>
+        items.at(-1)?.nodes.some(({ problem }) => problem?.message.includes('node m1')),
+      );
+      await cluster.start();
+      await until('the interruption', () => items.at(-1)?.interruptions === 1);
+      await etcdctl(second, 'get', '/again');
+      await where(({ span }) => text(span?.key) === '/again');
+    });
+  });
+});
+
+describe.skipIf(!has('etcdctl'))('with authentication', () => {
+  it('needs root, names missing permissions, and keeps no password or token', async () => {
+    const member = await startMember('raftdeck', ['--bcrypt-cost=4', '--log-level=debug']);
+    const url = member.clientUrl;
+    const raw = new EtcdConnection([url]);
+    try {
+      // The recording starts before the users exist, so that it sees their passwords being set.
+      await raw.recordedRequests(url, { reader: 'test', holdMs: 600_000, from: 0 });
+      for (const line of [
+        'user add root:root-hunter2',
+        'user add app:first-hunter2',
+        'role add app',
+        'role grant-permission app read /app/ --prefix',
+        'user grant-role app app',
+        'auth enable',
+      ]) {
+        await etcdctl(url, ...line.split(' '));
+      }
+      const login = (name: string, password: string) =>
+        post(`${url}/v3/auth/authenticate`, { name, password });
+      const { token } = JSON.parse(await login('root', 'root-hunter2'));
+      await post(
+        `${url}/v3/auth/user/changepw`,
+        { name: 'app', password: 'app-hunter2' },
+        { authorization: token },
+      );
+      await login('app', 'wrong-hunter2');
+      await fetch(`${url}/v3/auth/authenticate`, { method: 'POST', body: '{"password": hunter2}' });
+
+      const connect = async (user?: string) => {
+        const credentials = user && { user: { name: user, password: `${user}-hunter2` } };
+        const profile = { name: user ?? 'nobody', endpoints: [url], ...credentials };
+        return (await client.call('clusters.addRemote', profile)).id;
+      };
+      for (const user of ['app', undefined]) {
+        const { nodes } = await record(await connect(user));
+        expect(nodes[0]?.problem?.message).toContain('root role');
+      }
+      const { where } = await record(await connect('root'));
+      for (const line of ['put /app/a 1', 'get /b --prefix', 'watch /c', 'user list']) {
+        await etcdctl(url, '--user=app:app-hunter2', ...line.split(' '));
+      }
+      const denials = ['Put', 'Range', 'Watch', 'UserList'].map((name) =>
+        where(({ method, user, isFailure }) => method === name && user === 'app' && isFailure),
+      );
+      expect((await Promise.all(denials)).flatMap(reasons)).toEqual([
+        'The user lacks write permission on /app/a.',
+        'The user lacks read permission on /b*.',
+        'The user lacks read permission on /c.',
+        'The user lacks the root role.',
+      ]);
+
+      const access = new Access({ user: { name: 'root', password: 'root-hunter2' } });
+      const root = new EtcdConnection([url], { access });
+      const all = await root
+        .recordedRequests(url, { reader: 'test', holdMs: 0, from: 0 })
+        .finally(() => root.dispose());
+      const lines = responsesJsonLines([['m0', all]]).join('');
+      for (const method of ['UserAdd', 'UserChangePassword', 'Authenticate'])
+        expect(lines).toContain(method);
+      const everything =
+        Buffer.concat(all.chunks.map(({ records }) => records)) + lines + member.log;
+      expect(everything).not.toContain('hunter2');
+      expect(everything).not.toContain(token);
+      const logged = member.log.split('\n').find((line) => line.includes('/etcdserverpb.KV/Put'));
+      expect(JSON.parse(logged ?? '')).toMatchObject({
+        msg: 'request stats',
+        remote: expect.stringMatching(/^127\.0\.0\.1:/),
+        user: 'app',
+        'request content': 'key:"/app/a" value_size:1',
+        error: 'etcdserver: permission denied',
+      });
+    } finally {
+      raw.dispose();
+      await member.dispose();
+    }
+  });
+});
+
+it.runIf(hasEtcd)('says that etcd cannot record', async () => {
+  const etcd = await startMember('etcd');
+  try {
+    const { id } = await client.call('clusters.addRemote', {
+      name: 'etcd',
+      endpoints: [etcd.clientUrl],
+    });
+    expect((await record(id)).nodes[0]?.problem?.message).toContain('not a Raftdeck node');
+  } finally {
+    await etcd.dispose();
+  }
+});

@@ -1,0 +1,244 @@
+import { idToHex } from '../../base/bytes.ts';
+import { OWN_USER_AGENT } from '../../base/etcd-release.ts';
+import { RecentMap } from '../../base/recent-map.ts';
+import type { ClientRef, ClientView } from '../../contract/clients/rows.ts';
+import { isLockKey } from '../../contract/leases/lock-keys.ts';
+import type {
+  Caller,
+  ClientsResponse,
+  HeldLease,
+  OpenWatch,
+} from '../../proto/raftdeck/recorder.ts';
+import type { NamedProcess } from '../../supervisor/port-clients.ts';
+import type { RecordedRequest } from './recorded-request.ts';
+
+/** A port may be reused by another process, so a connection that nothing has mentioned for this long is forgotten. */
+const FORGET_CONNECTION_MS = 10_000;
+const MAX_DISCONNECTED = 50;
+const MAX_LEASE_HOLDERS = 50_000;
+const RATE_WINDOW_MS = 5_000;
+const OWN: ClientRef = { id: 'own', name: 'Raftdeck', pid: null, isOwn: true };
+
+/** A caller as one node sees it. */
+export interface Sighting {
+  node: string;
+  caller: Caller;
+}
+
+/** Returns the process of each caller, where it is known. */
+export type FindProcesses = (sightings: Sighting[]) => Promise<(NamedProcess | undefined)[]>;
+
+/** The latest response of a node to Recorder.Clients. */
+export interface NodeClients extends ClientsResponse {
+  node: string;
+  /** Unix milliseconds. */
+  atMs: number;
+}
+
+export interface Holdings {
+  watches: (OpenWatch & { node: string })[];
+  leases: (HeldLease & { sinceMs: number })[];
+}
+
+interface Client {
+  ref: ClientRef;
+  caller: Caller;
+  /** The number of requests in each second of the rate's window. */
+  counts: Map<number, number>;
+}
+
+/** Groups the connections that the nodes report into clients. */
+export class ClientDirectory {
+  readonly #findProcesses: FindProcesses;
+  readonly #nowMs: () => number;
+  readonly #clients = new Map<string, Client>();
+  readonly #connections = new Map<string, { client: Client; seenMs: number }>();
+  readonly #leaseHolders = new RecentMap<string, ClientRef>(MAX_LEASE_HOLDERS);
+  #reports: NodeClients[] = [];
+  #lastId = 0;
+
+  constructor(findProcesses: FindProcesses, nowMs: () => number) {
+    this.#findProcesses = findProcesses;
+    this.#nowMs = nowMs;
+  }
+
+  /** Finds the processes of new connections. Call it before passing their callers to another method. */
+  async learn(sightings: Iterable<Sighting>): Promise<void> {
+    const fresh = new Map<string, Sighting>();
+    for (const sighting of sightings) {
+      const known = this.#connections.get(keyOf(sighting));
+      if (known !== undefined) known.seenMs = this.#nowMs();
+      else if (sighting.caller.address !== '') fresh.set(keyOf(sighting), sighting);
+    }
+    const others = [...fresh.values()].filter(({ caller }) => !isOwn(caller));
+    const processes = await this.#findProcesses(others);
+    const byKey = new Map(others.map((sighting, i) => [keyOf(sighting), processes[i]]));
+    for (const [key, { caller }] of fresh) {
+      if (this.#connections.has(key)) continue;
+      const client = this.#clientFor(caller, byKey.get(key));
+      this.#connections.set(key, { client, seenMs: this.#nowMs() });
+    }
+  }
+
+  refOf(sighting: Sighting): ClientRef | null {
+    return this.#connections.get(keyOf(sighting))?.client.ref ?? null;
+  }
+
+  /** Counts a request and returns its client. That of an expiry is the lease's holder. */
+  attribute(request: RecordedRequest): ClientRef | null {
+    const { method, caller, record } = request;
+    if (record.kind === 'expiry')
+      return this.#leaseHolders.get(request.summary.lease ?? '') ?? null;
+    const client = this.#connections.get(keyOf(request))?.client;
+    if (client === undefined) return null;
+    // A login itself is anonymous.
+    if (caller.user !== '' || client.caller.user === '') client.caller = caller;
+    const second = Math.floor(this.#nowMs() / 1_000);
+    client.counts.set(second, (client.counts.get(second) ?? 0) + 1);
+    if (method === 'LeaseGrant' || method === 'LeaseKeepAlive') {
+      const { lease, isFailure } = request.summary;
+      if (lease !== null && !isFailure) this.#leaseHolders.set(lease, client.ref);
+    }
+    return client.ref;
+  }
+
+  /** Replaces the connections, watches and leases. */
+  async update(reports: NodeClients[]): Promise<void> {
+    await this.learn(reports.flatMap(sightingsOf));
+    this.#reports = reports;
+    for (const [{ ref }, { leases }] of this.#holdings()) {
+      for (const { id } of leases) this.#leaseHolders.set(idToHex(id), ref);
+    }
+    this.#forgetOld();
+  }
+
+  holdingsOf(id: string): Holdings | null {
+    const client = this.#clients.get(id);
+    return client === undefined ? null : (this.#holdings().get(client) ?? noHoldings());
+  }
+
+  views(isRecording: boolean): ClientView[] {
+    const addresses = this.#openAddresses();
+    const holdings = this.#holdings();
+    const views = [...this.#clients.values()].map((client): ClientView => {
+      const { ref, caller } = client;
+      const { watches, leases } = holdings.get(client) ?? noHoldings();
+      const named = [caller, ...[...watches, ...leases].map((one) => one.caller)];
+      return {
+        ...ref,
+        addresses: [...(addresses.get(client) ?? [caller.address])],
+        user: named.find((one) => one?.user)?.user ?? '',
+        library: caller.userAgent,
+        isConnected: addresses.has(client),
+        perSecond: isRecording ? this.#rateOf(client) : null,
+        watches: watches.length,
+        leases: leases.length,
+        locks: leases.flatMap(lockKeysOf).length,
+      };
+    });
+    return views.sort((a, b) => Number(b.isConnected) - Number(a.isConnected));
+  }
+
+  #clientFor(caller: Caller, process: NamedProcess | undefined): Client {
+    const ref: ClientRef = isOwn(caller)
+      ? OWN
+      : {
+          id: process === undefined ? `c${++this.#lastId}` : `p${process.pid}`,
+          name: process?.name || caller.address,
+          pid: process?.pid ?? null,
+          isOwn: false,
+        };
+    const client = this.#clients.get(ref.id) ?? { ref, caller, counts: new Map() };
+    this.#clients.set(ref.id, client);
+    return client;
+  }
+
+  #openAddresses(): Map<Client, Set<string>> {
+    const open = new Set(
+      this.#reports.flatMap(({ node, connections }) =>
+        connections.map(({ address, userAgent }) => `${node}\n${address}\n${userAgent}`),
+      ),
+    );
+    const addresses = new Map<Client, Set<string>>();
+    for (const [key, { client }] of this.#connections) {
+      const [node, address = ''] = key.split('\n');
+      // An HTTP connection is listed without a user agent.
+      if (!open.has(key) && !open.has(`${node}\n${address}\n`)) continue;
+      addresses.set(client, (addresses.get(client) ?? new Set<string>()).add(address));
+    }
+    return addresses;
+  }
+
+  /** A lease that clients have used through several nodes belongs to the latest of them. */
+  #holdings(): Map<Client, Holdings> {
+    const all = new Map<Client, Holdings>();
+    const of = (node: string, caller: Caller | undefined): Holdings => {
+      const client = caller && this.#connections.get(keyOf({ node, caller }))?.client;
+      if (client === undefined) return noHoldings();
+      if (!all.has(client)) all.set(client, noHoldings());
+      return all.get(client) as Holdings;
+    };
+    const latest = new Map<bigint, Holdings['leases'][0] & { node: string }>();
+    for (const { node, atMs, watches, leases } of this.#reports) {
+      for (const watch of watches) of(node, watch.caller).watches.push({ ...watch, node });
+      for (const lease of leases) {
+        const sinceMs = atMs - lease.ageMs;
+        if (sinceMs < (latest.get(lease.id)?.sinceMs ?? 0)) continue;
+        latest.set(lease.id, { ...lease, sinceMs, node });
+      }
+    }
+    for (const lease of latest.values()) of(lease.node, lease.caller).leases.push(lease);
+    return all;
+  }
+
+  /** The current second is incomplete, so it does not count. */
+  #rateOf({ counts }: Client): number {
+    const now = Math.floor(this.#nowMs() / 1_000);
+    let sum = 0;
+    for (const [second, count] of counts) {
+      if (second < now - RATE_WINDOW_MS / 1_000) counts.delete(second);
+      else if (second < now) sum += count;
+    }
+    return sum / (RATE_WINDOW_MS / 1_000);
+  }
+
+  #forgetOld(): void {
+    const connected = this.#openAddresses();
+    for (const [key, { client, seenMs }] of this.#connections) {
+      const isIdleHttp = client.caller.isHttp && connected.has(client);
+      if (this.#nowMs() - seenMs > FORGET_CONNECTION_MS && !isIdleHttp)
+        this.#connections.delete(key);
+    }
+    const holdings = this.#holdings();
+    const gone = [...this.#clients.values()].filter(
+      (client) => !connected.has(client) && !holdings.has(client),
+    );
+    for (const { ref } of gone.slice(0, -MAX_DISCONNECTED)) this.#clients.delete(ref.id);
+    // A client may have been dropped between its first request and the report of its connection.
+    for (const client of connected.keys()) this.#clients.set(client.ref.id, client);
+  }
+}
+
+export function lockKeysOf({ id, keys }: HeldLease): Buffer[] {
+  return keys.filter((key) => isLockKey(key, idToHex(id)));
+}
+
+/** A connection without a user agent may belong to a monitor or a port scan, so it counts only after a request. */
+function sightingsOf({ node, connections, watches, leases }: NodeClients): Sighting[] {
+  const holders = [...watches, ...leases].flatMap(({ caller }) => caller ?? []);
+  const named = connections.filter(({ userAgent }) => userAgent !== '');
+  return [...holders, ...named].map((caller) => ({ node, caller }));
+}
+
+function noHoldings(): Holdings {
+  return { watches: [], leases: [] };
+}
+
+function isOwn({ userAgent }: Caller): boolean {
+  return userAgent.startsWith(OWN_USER_AGENT);
+}
+
+/** The connections of a Unix socket have no address, so the user agent is all that distinguishes them. */
+function keyOf({ node, caller }: Sighting): string {
+  return `${node}\n${caller.address}\n${caller.userAgent}`;
+}

@@ -1,0 +1,44 @@
+import type { RequestBatch } from '../../contract/clients/rows.ts';
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import type { Weight } from '../session/stream.ts';
+import type { ClientInspector } from './inspector.ts';
+
+const ROW_BYTES = 300;
+/** The most that a node keeps of a request and its response. */
+const MAX_MESSAGES_BYTES = 64 * 1024;
+
+export function clientHandlers(
+  clients: ClusterLookup<ClientInspector>,
+): FeatureHandlers<`clients.${string}`> {
+  return {
+    calls: {
+      'clients.messages': async (input) => clients(input).log.at(input.seq)?.messages() ?? null,
+      'clients.detail': (input) => clients(input).detail(input.client),
+      'clients.ofKey': (input) => clients(input).ofKey(input.key),
+      'clients.clear': async (input) => {
+        clients(input).log.clear();
+        return {};
+      },
+    },
+    streams: {
+      'clients.follow': {
+        mode: 'latest',
+        open: (input, sink) => clients(input).follow(input.record, sink),
+      },
+      'clients.requests': {
+        mode: 'queue',
+        weigh: weighBatch,
+        open: (input, sink) => clients(input).requests(input, sink),
+      },
+    },
+  };
+}
+
+function weighBatch({ rows }: RequestBatch): Weight {
+  let bytes = 0;
+  for (const { messages, requestBytes, responseBytes } of rows) {
+    bytes +=
+      ROW_BYTES + (messages ? Math.min(requestBytes + responseBytes, MAX_MESSAGES_BYTES) : 0);
+  }
+  return { count: Math.max(1, rows.length), bytes };
+}

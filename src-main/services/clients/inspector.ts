@@ -1,0 +1,238 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/disposable.ts';
+import { Sequencer } from '../../base/sequencer.ts';
+import type {
+  ClientDetail,
+  ClientList,
+  ClientRef,
+  KeyClients,
+  RecordingState,
+  RequestBatch,
+} from '../../contract/clients/rows.ts';
+import type { StreamParsed } from '../../contract/streams.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import { findConnectionOwners } from '../../supervisor/port-clients.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import type { StreamSink, StreamSource } from '../session/stream.ts';
+import { Poller } from '../shared/poller.ts';
+import { Signal } from '../shared/signal.ts';
+import { clientDetail } from './client-detail.ts';
+import { ClientDirectory, type NodeClients, type Sighting } from './directory.ts';
+import { NodeCalls, type NodeSource } from './node-calls.ts';
+import type { RecordedRequest } from './recorded-request.ts';
+import { Recording } from './recording.ts';
+import { RequestLog } from './request-log.ts';
+import { RequestStream } from './request-stream.ts';
+
+const REQUESTS_POLL_MS = 200;
+const CLIENTS_POLL_MS = 1_000;
+const LIMITS = { timeoutMs: 3_000 };
+const NO_KEY: Buffer = Buffer.alloc(0);
+const LOOPBACK = /^(?:::ffff:)?127\.|^::1:/;
+
+interface InspectorDeps {
+  etcd: EtcdConnection;
+  monitor: ClusterMonitor;
+  /** True if the nodes run on this machine. */
+  isLocal: boolean;
+  clock: Clock;
+  wallClockMs: () => number;
+}
+
+/** Lists the clients of a cluster's nodes, and records their requests while a stream asks for that. */
+export class ClientInspector implements Disposable {
+  readonly log = new RequestLog();
+  readonly #deps: InspectorDeps;
+  readonly #source: NodeSource;
+  readonly #directory: ClientDirectory;
+  readonly #clientCalls: NodeCalls;
+  readonly #reports = new Map<string, NodeClients>();
+  readonly #clientPoller: Poller;
+  readonly #requestPoller: Poller;
+  readonly #onRequests = new Signal<void>();
+  /** Keeps the last requests of a recording in order with those of a round that is still running. */
+  readonly #appends = new Sequencer();
+  #recording: Recording | null = null;
+  /** The state of the current recording, or else the losses of the last. */
+  #state: RecordingState = { nodes: [], dropped: 0, interruptions: 0 };
+
+  constructor(deps: InspectorDeps) {
+    const { etcd, monitor, clock } = deps;
+    this.#deps = deps;
+    this.#source = {
+      etcd,
+      clock,
+      nodes: () => monitor.overview().nodes,
+      urlOf: (name) => monitor.urlOf(name),
+    };
+    this.#directory = new ClientDirectory(
+      (sightings) => findConnectionOwners(sightings.map((one) => this.#portsOf(one))),
+      () => clock.nowMs(),
+    );
+    this.#clientCalls = new NodeCalls(this.#source);
+    const poller = (read: () => Promise<void>, intervalMs: number) =>
+      new Poller({ read, intervalMs, clock });
+    this.#clientPoller = poller(() => this.#readClients(), CLIENTS_POLL_MS);
+    this.#requestPoller = poller(() => this.#readRequests(), REQUESTS_POLL_MS);
+  }
+
+  follow(record: boolean, sink: StreamSink<ClientList>): StreamSource {
+    const recording = record ? this.#record() : null;
+    const clients = this.#followClients(() => {
+      const list = this.#list();
+      if (list !== null) sink.push(list);
+    });
+    return {
+      dispose: () => {
+        clients.dispose();
+        recording?.dispose();
+      },
+    };
+  }
+
+  requests(input: StreamParsed<'clients.requests'>, sink: StreamSink<RequestBatch>): StreamSource {
+    const stream = new RequestStream(this.log, input, sink);
+    const recording = input.record ? this.#record() : null;
+    // The first batch of a recording stream is the promise that later requests are recorded.
+    const send = () => {
+      if (!input.record || this.#recording?.state()) stream.send(this.#state);
+    };
+    const subscription = this.#onRequests.on(send);
+    if (!input.record) send();
+    return {
+      pause: () => {
+        stream.isPaused = true;
+      },
+      resume: () => {
+        stream.isPaused = false;
+        send();
+      },
+      dispose: () => {
+        subscription.dispose();
+        recording?.dispose();
+      },
+    };
+  }
+
+  async detail(client: string): Promise<ClientDetail | null> {
+    const holdings = this.#directory.holdingsOf(client);
+    return holdings && clientDetail(this.#deps.etcd, holdings);
+  }
+
+  async ofKey(key: Uint8Array): Promise<KeyClients> {
+    const calls = new NodeCalls(this.#source);
+    const sightings: Sighting[] = [];
+    await calls.round(async (node, url) => {
+      const { watches } = await this.#deps.etcd.clients(url, Buffer.from(key), LIMITS);
+      for (const { caller } of watches) if (caller !== undefined) sightings.push({ node, caller });
+    });
+    await calls.settled();
+    await this.#directory.learn(sightings);
+    const refs = new Set(sightings.map((one) => this.#directory.refOf(one)));
+    return {
+      nodes: calls.coverage() ?? [],
+      watchers: [...refs].filter((ref): ref is ClientRef => ref !== null && !ref.isOwn),
+      isRecording: this.#recording !== null,
+      writer: this.log.writerOf(key),
+    };
+  }
+
+  dispose(): void {
+    this.#clientPoller.dispose();
+    this.#requestPoller.dispose();
+  }
+
+  /** Records until the result is disposed, and for as long as another caller does. */
+  #record(): Disposable {
+    this.#recording ??= new Recording(this.#source);
+    const recording = this.#recording;
+    // An expiry is attributed through the leases that the nodes list.
+    const clients = this.#followClients(() => {});
+    const requests = this.#requestPoller.follow(() => {});
+    return {
+      dispose: () => {
+        clients.dispose();
+        requests.dispose();
+        if (this.#requestPoller.hasListeners || this.#recording !== recording) return;
+        this.#recording = null;
+        this.#clientPoller.runSoon();
+        void recording.stop().then((last) => this.#append(last));
+      },
+    };
+  }
+
+  #followClients(onRound: () => void): Disposable {
+    // The monitor provides the member list.
+    let members = 0;
+    const interest = this.#deps.monitor.follow(({ nodes }) => {
+      if (members === 0 && nodes.length > 0) this.#clientPoller.runSoon();
+      members = nodes.length;
+    }, 'background');
+    const rounds = this.#clientPoller.follow(onRound);
+    return {
+      dispose: () => {
+        interest.dispose();
+        rounds.dispose();
+      },
+    };
+  }
+
+  async #readRequests(): Promise<void> {
+    const recording = this.#recording;
+    if (recording === null) return;
+    const wasStarting = recording.state() === null;
+    const requests = await recording.read();
+    if (wasStarting && recording.state() !== null) this.#clientPoller.runSoon();
+    this.#state = recording.state() ?? this.#state;
+    await this.#append(requests);
+  }
+
+  #append(requests: RecordedRequest[]): Promise<void> {
+    return this.#appends.take(async () => {
+      await this.#directory.learn(new Map(requests.map((one) => [one.caller, one])).values());
+      for (const request of requests) {
+        request.client = this.#directory.attribute(request);
+        this.log.add(request);
+      }
+      this.#onRequests.emit();
+    });
+  }
+
+  async #readClients(): Promise<void> {
+    await this.#clientCalls.round(async (node, url) => {
+      const response = await this.#deps.etcd.clients(url, NO_KEY, LIMITS);
+      this.#reports.set(node, { ...response, node, atMs: this.#deps.wallClockMs() });
+    });
+    const nodes = this.#clientCalls.coverage();
+    for (const name of nodes === null ? [] : this.#reports.keys()) {
+      if (nodes?.find((one) => one.name === name)?.problem !== null) this.#reports.delete(name);
+    }
+    await this.#directory.update([...this.#reports.values()]);
+  }
+
+  #list(): ClientList | null {
+    const covered = this.#clientCalls.coverage();
+    if (covered === null) return null;
+    const recorded = this.#recording?.state()?.nodes;
+    const nodes = covered.map(({ name, problem }) => ({
+      name,
+      problem: problem ?? recorded?.find((one) => one.name === name)?.problem ?? null,
+    }));
+    const isRecording = recorded !== undefined;
+    return {
+      ...this.#state,
+      nodes,
+      isRecording,
+      clients: this.#directory.views(isRecording),
+      isPartial: [...this.#reports.values()].some(({ isPartial }) => isPartial),
+    };
+  }
+
+  /** Returns port 0 for a client on another machine, whose port could match an unrelated local process. */
+  #portsOf({ node, caller: { address } }: Sighting): { clientPort: number; serverPort: number } {
+    const portOf = (text: string) => Number(/:(\d+)\/?$/.exec(text)?.[1] ?? 0);
+    const isHere = this.#deps.isLocal || LOOPBACK.test(address);
+    const serverPort = portOf(this.#source.urlOf(node) ?? '');
+    return { clientPort: isHere ? portOf(address) : 0, serverPort };
+  }
+}

@@ -1,0 +1,31 @@
+<!-- The counts below a stream's list. -->
+<script lang="ts">
+import type { Snippet } from 'svelte';
+
+const { children, end = '' }: { children: Snippet; end?: string | undefined } = $props();
+</script>
+
+<footer>
+  {@render children()}
+  <span class="end">{end}</span>
+</footer>
+
+<style>
+  footer {
+    display: flex;
+    align-items: center;
+    gap: var(--s-4);
+    flex: none;
+    height: 24px;
+    padding: 0 var(--gutter);
+    border-top: 1px solid var(--line-1);
+    background: var(--bg-1);
+    font-size: var(--text-xs);
+    color: var(--fg-3);
+    white-space: nowrap;
+    overflow: hidden;
+  }
+  .end {
+    margin-left: auto;
+  }
+</style>

@@ -1,0 +1,34 @@
+/**
+ * The latest result of a call that is repeated while its component exists. It starts again, without a value, when the
+ * state that `input` reads changes. A failed call clears the value, so that nothing stale is shown.
+ */
+export class Polled<Input, Value> {
+  value = $state.raw<Value | null>(null);
+  error = $state.raw<unknown>(null);
+
+  constructor(intervalMs: number, input: () => Input, read: (input: Input) => Promise<Value>) {
+    const current = $derived.by(input);
+    $effect(() => {
+      const of = current;
+      let timer: ReturnType<typeof setTimeout> | undefined;
+      let isActive = true;
+      const poll = async () => {
+        const [value, error] = await read(of).then(
+          (result) => [result, null] as const,
+          (failure: unknown) => [null, failure] as const,
+        );
+        if (!isActive) return;
+        this.value = value;
+        this.error = error;
+        timer = setTimeout(poll, intervalMs);
+      };
+      this.value = null;
+      this.error = null;
+      timer = setTimeout(poll);
+      return () => {
+        isActive = false;
+        clearTimeout(timer);
+      };
+    });
+  }
+}

@@ -1,0 +1,100 @@
+<script lang="ts">
+import type { ClientView } from '../../../src-main/contract/clients/rows.ts';
+import Checkbox from '../../components/Checkbox.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { useMessages } from '../../lib/context.ts';
+import { formatInteger } from '../../lib/format.ts';
+import { clientsMessages } from './messages.ts';
+
+interface Props {
+  clients: readonly ClientView[];
+  selected: string | undefined;
+  withOwn: boolean;
+  onselect: (id: string | undefined) => void;
+}
+
+let { clients, selected, withOwn = $bindable(), onselect }: Props = $props();
+const w = useMessages(clientsMessages);
+
+function summary({ isConnected, user, library, watches, leases, locks }: ClientView): string {
+  const counts = [
+    watches > 0 && w('watchCount', { n: watches }),
+    leases > 0 && w('leaseCount', { n: leases }),
+    locks > 0 && w('lockCount', { n: locks }),
+  ].filter(Boolean);
+  const parts = [
+    !isConnected && w('disconnected'),
+    user,
+    ...(counts.length > 0 ? counts : [library]),
+  ];
+  return displayText(parts.filter(Boolean).join(' · '));
+}
+
+function rate(perSecond: number): string {
+  return perSecond < 10 && perSecond > 0
+    ? perSecond.toFixed(1)
+    : formatInteger(Math.round(perSecond));
+}
+</script>
+
+<nav aria-label={w('clientsLabel')}>
+  <div class="list">
+    <button type="button" aria-current={selected === undefined} data-testid="clients-all" onclick={() => onselect(undefined)}>
+      {w('allClients')}
+    </button>
+    {#each clients as one (one.id)}
+      <button type="button" aria-current={selected === one.id} data-testid="client-row" onclick={() => onselect(one.id)}>
+        <span class="line">
+          <span class={['grow ell', one.isConnected ? 'med' : 'dim']}>{displayText(one.name)}</span>
+          {#if one.perSecond !== null && one.isConnected}
+            <span class="dim">{w('perSecond', { n: rate(one.perSecond) })}</span>
+          {/if}
+        </span>
+        <span class="xs faint ell">{summary(one)}</span>
+      </button>
+    {/each}
+  </div>
+  <div class="own sm"><Checkbox bind:checked={withOwn} testid="clients-own">{w('showOwn')}</Checkbox></div>
+</nav>
+
+<style>
+  nav {
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+    border-right: 1px solid var(--line-1);
+  }
+  .list {
+    flex: 1;
+    min-height: 0;
+    overflow: auto;
+  }
+  button {
+    display: grid;
+    align-content: center;
+    width: 100%;
+    min-height: var(--h-bar);
+    padding: 6px var(--s-3) 6px var(--gutter);
+    border: 0;
+    border-bottom: 1px solid var(--line-1);
+    background: none;
+    font-size: var(--text-sm);
+    text-align: left;
+    outline-offset: -2px;
+  }
+  button:hover {
+    background: var(--row-hover);
+  }
+  button[aria-current="true"] {
+    background: var(--accent-soft);
+    box-shadow: inset 2px 0 0 var(--accent);
+  }
+  .line {
+    display: flex;
+    gap: var(--s-2);
+    min-width: 0;
+  }
+  .own {
+    padding: var(--s-2) var(--s-2) var(--s-2) var(--gutter);
+  }
+</style>

@@ -1,0 +1,128 @@
+<!-- The selected client, with its watches, leases and locks. -->
+<script lang="ts">
+import type {
+  ClientLease,
+  ClientView,
+  ClientWatch,
+} from '../../../src-main/contract/clients/rows.ts';
+import { spanText } from '../../../src-main/contract/clients/wording.ts';
+import { type ContractClient, errorText } from '../../api/client.ts';
+import ExactText from '../../components/ExactText.svelte';
+import FactStrip from '../../components/FactStrip.svelte';
+import { displayBytes, displayText } from '../../lib/bytes.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { formatDuration } from '../../lib/format.ts';
+import { Polled } from '../../lib/poll.svelte.ts';
+import { clientsMessages } from './messages.ts';
+
+interface Props {
+  view: ClientView;
+  client: ContractClient;
+  clusterId: string;
+}
+
+const { view, client, clusterId }: Props = $props();
+const app = useApp();
+const w = useMessages(clientsMessages);
+
+const POLL_MS = 1_000;
+const MAX_ADDRESSES = 3;
+
+const detail = new Polled(
+  POLL_MS,
+  () => view.id,
+  (id) => client.call('clients.detail', { clusterId, client: id }),
+);
+const facts = $derived.by(() => {
+  const more = view.addresses.length - MAX_ADDRESSES;
+  const addresses = view.addresses.slice(0, MAX_ADDRESSES).join(', ');
+  return [
+    { label: w('client'), text: displayText(view.name) },
+    { label: w('pid'), text: view.pid === null ? null : `${view.pid}` },
+    { label: w('user'), text: displayText(view.user) },
+    { label: w('library'), text: displayText(view.library) },
+    {
+      label: w('address'),
+      text: more > 0 ? `${addresses} ${w('moreKeys', { n: more })}` : addresses,
+      isCode: true,
+    },
+  ];
+});
+
+function watchText({ events, isEmpty }: ClientWatch): string {
+  return events > 0 ? w('events', { n: events }) : w(isEmpty ? 'noEventsNoKeys' : 'noEvents');
+}
+
+function leaseText({ ttl, sinceMs, isRenewed, keys: [first], keyCount }: ClientLease): string {
+  const ago = formatDuration(Math.max(0, app.nowMs - sinceMs), app.i18n.language);
+  const state = w(isRenewed ? 'renewedAgo' : 'grantedAgo', { ttl, ago });
+  if (first === undefined) return state;
+  return `${state} · ${displayBytes(first)} ${keyCount > 1 ? w('moreKeys', { n: keyCount - 1 }) : ''}`;
+}
+</script>
+
+{#snippet link(label: string, params: Record<string, string>)}
+  <button type="button" class="link mono ell" onclick={() => app.navigate('leases', params)}>{label}</button>
+{/snippet}
+
+<!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must take the focus) -->
+<section tabindex="0" aria-label={displayText(view.name)} data-testid="client-panel">
+  <FactStrip {facts} />
+  {#if detail.error !== null}
+    <p class="t-danger" role="alert">{errorText(detail.error)}</p>
+  {:else if detail.value !== null}
+    {@const { watches, leases, locks } = detail.value}
+    <ul>
+      {#each watches as watch, index (index)}
+        <li data-testid="client-watch">
+          <span class="faint">{w('watch')}</span>
+          <span class="mono ell"><ExactText shown={spanText(watch)} /></span>
+          <span class={['ell', watch.isEmpty ? 't-warn' : 'dim']}>{watchText(watch)}</span>
+        </li>
+      {/each}
+      {#each leases as lease (lease.id)}
+        <li data-testid="client-lease">
+          <span class="faint">{w('lease')}</span>
+          {@render link(lease.id, { id: lease.id })}
+          <span class="ell dim" title={leaseText(lease)}>{leaseText(lease)}</span>
+        </li>
+      {/each}
+      {#each locks as { name, isHolder }, index (index)}
+        <li data-testid="client-lock">
+          <span class="faint">{w('lock')}</span>
+          {@render link(displayBytes(name), { tab: 'locks', lock: displayBytes(name) })}
+          <span class="dim">{isHolder === null ? '' : w(isHolder ? 'holder' : 'waiter')}</span>
+        </li>
+      {/each}
+    </ul>
+    {#if watches.length + leases.length === 0}<p class="faint">{w('noHoldings')}</p>{/if}
+  {/if}
+</section>
+
+<style>
+  section {
+    flex: none;
+    max-height: 35%;
+    padding-block: var(--s-2);
+    border-bottom: 1px solid var(--line-2);
+    overflow: auto;
+    font-size: var(--text-sm);
+    outline-offset: -2px;
+  }
+  p,
+  ul {
+    padding-inline: var(--gutter);
+  }
+  ul {
+    display: grid;
+    grid-template-columns: auto fit-content(45%) minmax(0, 1fr);
+    column-gap: var(--s-4);
+  }
+  li {
+    display: grid;
+    grid-column: 1 / -1;
+    grid-template-columns: subgrid;
+    align-items: center;
+    min-height: 24px;
+  }
+</style>

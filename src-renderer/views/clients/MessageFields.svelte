@@ -1,0 +1,88 @@
+<!-- A decoded request or response. A value shows as a preview, and completely on a click. -->
+<script lang="ts">
+import type { Fields } from '../../../src-main/contract/clients/rows.ts';
+import type { ContractClient } from '../../api/client.ts';
+import ExactText from '../../components/ExactText.svelte';
+import ValuePreview from '../../components/values/ValuePreview.svelte';
+import ValueText from '../../components/values/ValueText.svelte';
+import { useMessages } from '../../lib/context.ts';
+import { messageLines } from './message-lines.ts';
+import { clientsMessages } from './messages.ts';
+
+interface Props {
+  title: string;
+  fields: Fields;
+  isCut: boolean;
+  client: ContractClient;
+  clusterId: string;
+  testid: string;
+}
+
+const { title, fields, isCut, client, clusterId, testid }: Props = $props();
+const w = useMessages(clientsMessages);
+
+const MAX_LINES = 400;
+const INDENT_PX = 14;
+
+const lines = $derived(messageLines(fields));
+let opened = $state.raw<object | null>(null);
+</script>
+
+<section data-testid={testid}>
+  <h2>{title}</h2>
+  {#each lines.slice(0, MAX_LINES) as line (line)}
+    <div class="line mono" style:margin-left="{line.depth * INDENT_PX}px">
+      <span class="faint">{line.name}</span>
+      {#if line.stored}
+        <button
+          type="button"
+          class="link ell"
+          title={w('showValue')}
+          aria-expanded={opened === line}
+          data-testid="request-value"
+          onclick={() => (opened = opened === line ? null : line)}
+        ><ValuePreview {client} {clusterId} {...line.stored} /></button>
+      {:else if line.text !== undefined}
+        <span class="text"><ExactText shown={line.text} /></span>
+      {/if}
+    </div>
+    {#if line.stored && opened === line}
+      <div class="value"><ValueText {client} {clusterId} {...line.stored} /></div>
+    {/if}
+  {:else}
+    <p class="faint">{w('noFields')}</p>
+  {/each}
+  {#if lines.length > MAX_LINES}<p class="t-warn">{w('moreFields', { n: lines.length - MAX_LINES })}</p>{/if}
+  {#if isCut}<p class="t-warn">{w('cut')}</p>{/if}
+</section>
+
+<style>
+  section {
+    padding-block: var(--s-2);
+    border-top: 1px solid var(--line-1);
+    font-size: var(--text-sm);
+  }
+  h2 {
+    font-weight: var(--weight-strong);
+  }
+  h2,
+  p,
+  .line {
+    padding-inline: var(--gutter);
+  }
+  .line {
+    display: flex;
+    gap: var(--s-2);
+    line-height: 19px;
+  }
+  .line > .faint {
+    flex: none;
+  }
+  .text {
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+  .value {
+    border-bottom: 1px solid var(--line-1);
+  }
+</style>

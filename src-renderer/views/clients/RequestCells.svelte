@@ -1,0 +1,45 @@
+<script lang="ts">
+import type { RequestRow } from '../../../src-main/contract/clients/rows.ts';
+import { clientText, resultText, spanText } from '../../../src-main/contract/clients/wording.ts';
+import TruncatedKey from '../../components/TruncatedKey.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { formatBytes, formatClockMs, formatInteger, formatLatency } from '../../lib/format.ts';
+import { inLanguage } from '../../lib/i18n/main-messages.ts';
+import { clientsMessages } from './messages.ts';
+
+const { row }: { row: RequestRow } = $props();
+const app = useApp();
+const w = useMessages(clientsMessages);
+
+const key = $derived(row.span && spanText(row.span));
+const bytes = $derived(row.requestBytes + row.responseBytes);
+const result = $derived(inLanguage(resultText(row.result), app.i18n.language));
+</script>
+
+<div class="cells request-columns" data-testid="request-row" data-method={row.method} data-failed={row.isFailure}>
+  <span role="gridcell" class="faint time">{formatClockMs(row.atMs)}</span>
+  <span role="gridcell" class="ell dim who" title={row.client && clientText(row.client)}>
+    {displayText(row.client?.name ?? '')}
+  </span>
+  <span role="gridcell" class="ell">{row.method}</span>
+  <span role="gridcell" class="ell" title={key}>
+    {#if key !== null}
+      <TruncatedKey shown={key} />
+    {:else if row.lease !== null}
+      <span class="mono faint">{w('leaseId', { id: row.lease })}</span>
+    {/if}
+  </span>
+  <span role="gridcell" class={['ell', row.isFailure ? 't-danger' : 'dim']} title={result}>{result}</span>
+  <span role="gridcell" class="num more">{row.revision === null ? '' : formatInteger(row.revision)}</span>
+  <span role="gridcell" class="num faint more">{bytes === 0 ? '' : formatBytes(bytes)}</span>
+  <span role="gridcell" class="num faint took">{row.durationMs === null ? '' : formatLatency(row.durationMs)}</span>
+</div>
+
+<style>
+  .cells {
+    grid-template-rows: 100%;
+    height: 100%;
+    white-space: nowrap;
+  }
+</style>

@@ -1,0 +1,160 @@
+<script lang="ts">
+import { untrack } from 'svelte';
+import type { ClientList } from '../../../src-main/contract/clients/rows.ts';
+import { ContractCallError, errorText } from '../../api/client.ts';
+import { followNewest } from '../../api/follow.ts';
+import Button from '../../components/Button.svelte';
+import EmptyState from '../../components/EmptyState.svelte';
+import Notice from '../../components/Notice.svelte';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { joinSentences } from '../../lib/format.ts';
+import type { ViewProps } from '../../lib/view.ts';
+import ClientNav from './ClientNav.svelte';
+import ClientPanel from './ClientPanel.svelte';
+import { clientsMessages } from './messages.ts';
+import RequestPane from './RequestPane.svelte';
+import { RecordingSwitch } from './recording-switch.svelte.ts';
+import { RequestList } from './request-list.svelte.ts';
+
+const { cluster, client, params }: ViewProps = $props();
+const app = useApp();
+const w = useMessages(clientsMessages);
+// The view is remounted when the cluster changes.
+const clusterId = untrack(() => cluster.id);
+const recording = app.keep(
+  clusterId,
+  'clients',
+  () => new RecordingSwitch(client, clusterId, () => w('rec')),
+);
+const requests = new RequestList();
+
+let list = $state.raw<ClientList | null>(null);
+let failure = $state.raw<ContractCallError | null>(null);
+let withOwn = $state(false);
+
+const only = $derived(params.client);
+const isStopped = $derived(cluster.health === 'stopped');
+const clients = $derived(
+  list?.clients.filter(({ id, isOwn }) => withOwn || !isOwn || id === only) ?? [],
+);
+const selected = $derived(clients.find(({ id }) => id === only));
+const problems = $derived.by(() => {
+  const errors =
+    list?.nodes.flatMap(({ problem }) => (problem ? ContractCallError.from(problem) : [])) ?? [];
+  return [...new Set([...errors, ...(failure ? [failure] : [])].map(errorText))];
+});
+/** True if no node reports, so that an empty list would be a false claim. */
+const isUnavailable = $derived(
+  problems.length > 0 && (list?.nodes.every(({ problem }) => problem) ?? true),
+);
+const sentence = $derived.by(() => {
+  if (list === null || isStopped || isUnavailable) return '';
+  const n = list.clients.filter(({ isConnected, isOwn }) => isConnected && !isOwn).length;
+  const state = list.isRecording ? 'recording' : recording.isOn ? 'starting' : 'notRecording';
+  return joinSentences(w('connected', { n }), w(state));
+});
+
+$effect(() => {
+  const stream = followNewest(
+    client,
+    'clients.follow',
+    { clusterId },
+    {
+      onState: (state) => {
+        list = state;
+        failure = null;
+      },
+      onEnd: (error) => {
+        list = null;
+        failure = error;
+      },
+    },
+  );
+  return () => stream.close();
+});
+$effect(() =>
+  app.offer(() => [
+    {
+      id: 'clients.record',
+      label: () => w(recording.isOn ? 'stop' : 'start'),
+      run: () => recording.toggle(),
+    },
+  ]),
+);
+
+async function clear(): Promise<void> {
+  try {
+    await client.call('clients.clear', { clusterId });
+    requests.clear();
+  } catch (error) {
+    app.toasts.failed(errorText(error));
+  }
+}
+</script>
+
+<div class="view" data-testid="clients-view">
+  <header class="view-head">
+    <h1>{w('title')}</h1>
+    <p class="say ell" data-testid="clients-say">{sentence}</p>
+    <div class="acts">
+      {#if requests.rows.length > 0}<Button testid="clients-clear" onclick={clear}>{w('clear')}</Button>{/if}
+      {#if recording.isOn || !(isStopped || isUnavailable)}
+        <Button
+          variant={recording.isOn ? 'default' : 'primary'}
+          icon={recording.isOn ? 'stop' : 'play'}
+          testid="clients-record"
+          onclick={() => recording.toggle()}
+        >{w(recording.isOn ? 'stop' : 'start')}</Button>
+      {/if}
+    </div>
+  </header>
+  <!-- Recorded requests stay readable after the nodes are gone. -->
+  {#if isStopped && requests.rows.length === 0}
+    <EmptyState title={w('stoppedTitle')} text={w('stoppedText')} testid="clients-stopped">
+      <Button onclick={() => app.navigate('overview')}>{w('openOverview')}</Button>
+    </EmptyState>
+  {:else if isUnavailable && requests.rows.length === 0}
+    <EmptyState title={w('unavailableTitle')} text={joinSentences(...problems)} testid="clients-unavailable" />
+  {:else}
+    {#each problems as problem (problem)}<Notice tone="warn" testid="clients-problem">{problem}</Notice>{/each}
+    {#if list?.isPartial}<Notice>{w('partial')}</Notice>{/if}
+    <div class="desk">
+      <ClientNav
+        {clients}
+        selected={only}
+        bind:withOwn
+        onselect={(id) => app.navigate('clients', id === undefined ? {} : { client: id })}
+      />
+      <div class="main">
+        {#if selected}<ClientPanel view={selected} {client} {clusterId} />{/if}
+        <RequestPane {requests} {list} {only} {withOwn} {client} {cluster} />
+      </div>
+    </div>
+  {/if}
+</div>
+
+<style>
+  .desk {
+    display: grid;
+    grid-template-columns: 240px minmax(0, 1fr);
+    flex: 1;
+    min-height: 0;
+  }
+  .main {
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+    overflow-y: auto;
+  }
+  @container pane (max-width: 1132px) {
+    .desk {
+      grid-template-columns: 200px minmax(0, 1fr);
+    }
+  }
+  @container pane (max-width: 560px) {
+    .desk {
+      grid-template-columns: minmax(0, 1fr);
+      grid-template-rows: minmax(0, 120px) minmax(0, 1fr);
+    }
+  }
+</style>

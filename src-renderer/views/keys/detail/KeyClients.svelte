@@ -1,0 +1,99 @@
+<!-- The clients that watch the open key, and the one that last wrote it. -->
+<script lang="ts">
+import { clientText } from '../../../../src-main/contract/clients/wording.ts';
+import { ContractCallError, type ContractClient, errorText } from '../../../api/client.ts';
+import { typedBytes } from '../../../lib/bytes.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
+import { formatClock } from '../../../lib/format.ts';
+import { Polled } from '../../../lib/poll.svelte.ts';
+import { keyClientMessages } from './client-messages.ts';
+
+interface Props {
+  client: ContractClient;
+  clusterId: string;
+  /** The key in display form. */
+  text: string;
+  modRevision: number;
+}
+
+const { client, clusterId, text, modRevision }: Props = $props();
+const app = useApp();
+const w = useMessages(keyClientMessages);
+
+const POLL_MS = 1_500;
+const MAX_NAMED = 4;
+
+const about = new Polled(
+  POLL_MS,
+  () => text,
+  (key) => client.call('clients.ofKey', { clusterId, key: typedBytes(key) }),
+);
+const problem = $derived(about.value?.nodes.find((node) => node.problem !== null)?.problem);
+const watchers = $derived(about.value?.watchers ?? []);
+const writer = $derived(about.value?.writer ?? null);
+const isUnknown = $derived(
+  about.error !== null || Boolean(problem) || about.value?.nodes.length === 0,
+);
+const cause = $derived(problem ? ContractCallError.from(problem) : about.error);
+</script>
+
+{#snippet link(label: string, params: Record<string, string>)}
+  <button type="button" class="link" onclick={() => app.navigate('clients', params)}>{label}</button>
+{/snippet}
+
+<dl data-testid="key-clients">
+  <div>
+    <dt>{w('watchedBy')}</dt>
+    <dd data-testid="key-watchers">
+      {#each watchers.slice(0, MAX_NAMED) as one (one.id)}
+        {@render link(clientText(one), { client: one.id })}
+      {/each}
+      {#if watchers.length > MAX_NAMED}<span>{w('more', { n: watchers.length - MAX_NAMED })}</span>{/if}
+      {#if isUnknown}
+        <span title={cause ? errorText(cause) : undefined}>{w(watchers.length > 0 ? 'maybeMore' : 'unknown')}</span>
+      {:else if about.value !== null && watchers.length === 0}
+        {w('nobody')}
+      {/if}
+    </dd>
+  </div>
+  <div>
+    <dt>{w('writtenBy')}</dt>
+    <dd data-testid="key-writer">
+      {#if writer !== null && writer.revision >= modRevision}
+        {@render link(clientText(writer.client), { client: writer.client.id })}
+        <span>{formatClock(writer.atMs)}</span>
+      {:else if about.value !== null}
+        {@render link(w('notRecorded'), {})}
+      {/if}
+    </dd>
+  </div>
+</dl>
+
+<style>
+  dl {
+    display: flex;
+    flex: none;
+    flex-wrap: wrap;
+    gap: 0 var(--s-6);
+    padding: 0 var(--gutter) var(--s-2);
+    font-size: var(--text-sm);
+    line-height: 18px;
+  }
+  div,
+  dd {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: 0 var(--s-2);
+  }
+  dt {
+    font-size: var(--text-xs);
+    color: var(--fg-3);
+  }
+  /* In a short window the value needs the space. */
+  @media (max-height: 560px) {
+    dl {
+      display: none;
+    }
+  }
+</style>

@@ -1,4 +1,5 @@
 import type { Clock } from '../base/clock.ts';
+import { followLeasePause } from '../base/lease-pause.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Backend } from './api/backend.ts';
 import type { ApiDeps } from './api/deps.ts';
@@ -52,6 +53,7 @@ export async function listenForClients(
     secrets,
     counters: counters.streams,
     stopping: stopping.signal,
+    lastPausedMs: followLeasePause(config.leasePauseFile, clock),
     watchProgressIntervalMs: config.watchProgressIntervalMs,
     // As in etcd, the leader is checked once per election timeout, and three failed checks close the stream.
     leaderCheckIntervalMs: config.electionTimeoutMs,
@@ -91,6 +93,7 @@ export async function listenForClients(
       createSecureServer(secure, serve),
     maxStreamsPerConnection: config.maxConcurrentStreams,
     minPingIntervalMs: config.minPingIntervalMs,
+    keepalive: config.keepalive,
   };
   const calls = config.jsonGateway
     ? new JsonCalls({ ...forCalls, services, recorder, stopping: stopping.signal })

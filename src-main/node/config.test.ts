@@ -107,15 +107,26 @@ describe('flags', () => {
     expect(parse(interval, '1ms').watchProgressIntervalMs).toBe(100);
   });
 
+  test.each([
+    [[], { idleMs: 7_200_000, responseMs: 20_000 }],
+    [
+      ['--grpc-keepalive-interval=1ms', '--grpc-keepalive-timeout=3s'],
+      { idleMs: 1_000, responseMs: 3_000 },
+    ],
+    [['--grpc-keepalive-interval=0'], undefined],
+    [['--grpc-keepalive-timeout=-1s'], undefined],
+  ])('reads the keepalive times from %j', (flags, times) => {
+    expect(parse(...flags).keepalive).toEqual(times);
+  });
+
   test('what etcd takes and we need not act on', () => {
     const config = parse(
       ...['--logger=zap', '--max-wals=0', '--max-snapshots', '3', '--log-level=panic'],
-      ...['--unsafe-no-fsync', '--experimental-enable-lease-checkpoint', '--proxy=off'],
+      ...['--experimental-enable-lease-checkpoint', '--proxy=off'],
       ...['--force-new-cluster=false', '--metrics', 'extensive'],
     );
     expect(config.logLevel).toBe('fatal');
     expect(config.idleFlags).toMatchObject({
-      '--unsafe-no-fsync': 'every write is synced before it is acknowledged',
       '--metrics': 'the "extensive" metrics are always served',
     });
     expect(config.idleFlags).not.toHaveProperty('--proxy');

@@ -34,6 +34,8 @@ export {
 /** etcd's default for --experimental-watch-progress-notify-interval. */
 const DEFAULT_WATCH_PROGRESS_INTERVAL_MS = 10 * 60_000;
 const MIN_WATCH_PROGRESS_INTERVAL_MS = 100;
+/** gRPC's minimum for --grpc-keepalive-interval. */
+const MIN_KEEPALIVE_INTERVAL_MS = 1_000;
 /** etcd's default for --auth-token-ttl. */
 const DEFAULT_TOKEN_TTL_SECONDS = 300;
 const DEFAULT_BCRYPT_COST = 10;
@@ -88,6 +90,12 @@ export interface NodeConfig {
   maxConcurrentStreams: number;
   /** Undefined if the keepalive policy is not enforced. */
   minPingIntervalMs: number | undefined;
+  /** When a silent client is pinged, and how long it has to respond. Undefined if clients are not pinged. */
+  keepalive: { idleMs: number; responseMs: number } | undefined;
+  /** Skips every sync to disk. */
+  noSync: boolean;
+  /** The file that pauses lease expiry (base/lease-pause.ts). */
+  leasePauseFile: string | undefined;
   /** Compare the data with the other members before serving. */
   initialCorruptCheck: boolean;
   /** The interval between hash comparisons with the other members; 0 disables them. */
@@ -185,6 +193,9 @@ function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags' | 'unreco
     maxRequestBytes: settings['max-request-bytes'],
     maxConcurrentStreams: settings['max-concurrent-streams'],
     minPingIntervalMs: settings['grpc-keepalive-min-time'],
+    keepalive: keepalive(settings),
+    noSync: settings['unsafe-no-fsync'],
+    leasePauseFile: settings['experimental-lease-pause-file'],
     initialCorruptCheck:
       settings['experimental-initial-corrupt-check'] ||
       settings['feature-gates'].has('InitialCorruptCheck=true'),
@@ -241,6 +252,13 @@ function restoreFile(settings: Settings): string | undefined {
     '--experimental-restore-from is for members of a new cluster',
     'Remove the flag: a joining member receives its data from the cluster.',
   );
+}
+
+function keepalive(settings: Settings): NodeConfig['keepalive'] {
+  const idleMs = settings['grpc-keepalive-interval'];
+  const responseMs = settings['grpc-keepalive-timeout'];
+  if (idleMs === 0 || responseMs === 0) return undefined;
+  return { idleMs: Math.max(MIN_KEEPALIVE_INTERVAL_MS, idleMs), responseMs };
 }
 
 /** As in etcd, 0 selects the default, and the minimum is 100 ms. */

@@ -1,4 +1,5 @@
 import type { Clock } from '../base/clock.ts';
+import type { LastPausedMs } from '../base/lease-pause.ts';
 import type { Random } from '../base/prng.ts';
 import type { PeerMembers } from '../proto/raftdeck/internal.ts';
 import type { Schedule } from './mvcc/schedule.ts';
@@ -55,6 +56,8 @@ export interface NodeIo {
   readonly startMs: number;
   /** Wall-clock time in Unix milliseconds, for display only: it can jump. */
   readonly unixMs: () => number;
+  /** Absent if lease expiry cannot be paused. */
+  readonly lastPausedMs?: LastPausedMs | undefined;
   readonly schedule: Schedule;
   readonly disk: NodeDisk;
   readonly network: NodeNetwork;

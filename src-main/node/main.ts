@@ -88,7 +88,7 @@ async function serve(
   const secrets = await openSecrets(config, clock);
   const { io, faults } = ioFor(config, clock, counters, tls.peers);
   const opened = await openNode(config, io, logger);
-  await tidyDataDir(config.dataDir, logger);
+  await tidyDataDir(config, logger);
   let fail: (error: unknown) => void = () => {};
   const failed = new Promise<number>((resolve) => {
     fail = (error) => {
@@ -185,7 +185,7 @@ function ioFor(
   tls: SecurePeers,
 ): { io: NodeIo; faults: Faults | undefined } {
   const faults = config.faultLab ? new Faults(clock) : undefined;
-  const real = systemIo(clock, counters, tls);
+  const real = systemIo(clock, counters, tls, config);
   const io = faults === undefined ? real : faultyIo(real, faults);
   // Timing wraps the faults, so that the metrics show an injected disk delay.
   const files = timedFiles(io.disk.files, counters.walSync);
@@ -193,11 +193,13 @@ function ioFor(
 }
 
 /** Removes files that a crash left, and warns of folders that others can read. The folder must be locked. */
-async function tidyDataDir(dir: string, logger: Logger): Promise<void> {
+async function tidyDataDir({ dataDir: dir, noSync }: NodeConfig, logger: Logger): Promise<void> {
   for (const { path, mode } of exposedFolders(dir)) {
     logger.warn('folder can be read by others; mode 0700 is recommended', { path, mode });
   }
-  if (!(await syncFolder(dir))) {
+  if (noSync) {
+    logger.warn('--unsafe-no-fsync is set: a crash of the machine can lose or corrupt the data');
+  } else if (!(await syncFolder(dir))) {
     logger.warn(
       'this file system cannot sync directories: a power failure may lose the newest files',
       {

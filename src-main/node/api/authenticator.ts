@@ -24,7 +24,12 @@ export class Authenticator {
     this.#backend = backend;
     this.#deps = deps;
     this.#users = backend.state.users;
-    this.#simple = new SimpleTokens(this.#users, deps.clock, deps.secrets.tokenTtlMs);
+    this.#simple = new SimpleTokens(
+      this.#users,
+      deps.clock,
+      deps.secrets.tokenTtlMs,
+      deps.lastPausedMs,
+    );
   }
 
   /** True if authentication is enabled. */

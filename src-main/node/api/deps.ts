@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { LastPausedMs } from '../../base/lease-pause.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Secrets } from '../auth/types.ts';
 import type { StreamCounters } from '../metrics/stream-counters.ts';
@@ -16,6 +17,8 @@ export interface ApiDeps {
   /** Undefined if no metrics are served. */
   counters?: StreamCounters;
   leaderCheckIntervalMs?: number;
+  /** Simple tokens do not expire while lease expiry is paused, because renewing a lease needs a valid token. */
+  lastPausedMs?: LastPausedMs;
   /** Aborted when the server starts to stop, which ends the calls that wait for other clients. */
   stopping?: AbortSignal;
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { type LastPausedMs, NEVER_PAUSED } from '../../base/lease-pause.ts';
 import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { LoginListener } from '../auth/types.ts';
@@ -17,8 +18,15 @@ export class SimpleTokens implements LoginListener {
   readonly #clock: Clock;
   readonly #ttlMs: number;
   readonly #precisionMs: number;
+  readonly #lastPausedMs: LastPausedMs;
 
-  constructor(users: AccessTable, clock: Clock, ttlMs: number) {
+  constructor(
+    users: AccessTable,
+    clock: Clock,
+    ttlMs: number,
+    lastPausedMs: LastPausedMs = NEVER_PAUSED,
+  ) {
+    this.#lastPausedMs = lastPausedMs;
     this.#users = users;
     this.#clock = clock;
     this.#ttlMs = ttlMs;
@@ -30,7 +38,7 @@ export class SimpleTokens implements LoginListener {
   read(token: string): Principal | undefined {
     const nowMs = this.#clock.nowMs();
     const session = this.#sessions.get(token);
-    if (session === undefined || session.expiresAtMs <= nowMs) return undefined;
+    if (session === undefined || this.#isExpired(session, nowMs)) return undefined;
     const isCurrent = session.principal.authRevision === this.#users.revision;
     // Most calls closely follow the previous one, so the update can be skipped.
     if (isCurrent && session.expiresAtMs - nowMs > this.#ttlMs - this.#precisionMs) {
@@ -63,10 +71,14 @@ export class SimpleTokens implements LoginListener {
     return principal;
   }
 
+  #isExpired({ expiresAtMs }: Session, nowMs: number): boolean {
+    return expiresAtMs <= nowMs && this.#lastPausedMs() + this.#ttlMs <= nowMs;
+  }
+
   #forgetOld(): void {
     const nowMs = this.#clock.nowMs();
-    for (const [token, { expiresAtMs }] of this.#sessions) {
-      if (expiresAtMs > nowMs) return;
+    for (const [token, session] of this.#sessions) {
+      if (!this.#isExpired(session, nowMs)) return;
       this.#sessions.delete(token);
     }
   }

@@ -10,15 +10,12 @@ const IGNORED: ByReason = {
   'the state is stored in LMDB, not in bbolt':
     'backend-batch-interval backend-batch-limit backend-bbolt-freelist-type memory-mlock' +
     ' bootstrap-defrag-threshold-megabytes txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag',
-  'a dead client is detected within three minutes':
-    'grpc-keepalive-interval grpc-keepalive-timeout',
   'members use their own peer protocol':
     'raft-read-timeout raft-write-timeout set-member-localaddr',
   'a new cluster elects its leader immediately': 'initial-election-tick-advance',
   'a port can be reused as soon as its node exits': 'socket-reuse-port socket-reuse-address',
   'there is no v2 store': 'v2-deprecation',
   'the JSON gateway makes no client connections': 'client-cert-file client-key-file',
-  'every write is synced before it is acknowledged': 'unsafe-no-fsync',
   'remaining lease TTLs are always persisted':
     'enable-lease-checkpoint enable-lease-checkpoint-persist',
   '--experimental-corrupt-check-time compares all the data':
@@ -61,7 +58,7 @@ const REMOVED = new Set(['ca-file', 'peer-ca-file', 'discovery', 'proxy', 'enabl
 const SWITCHES = new Set(
   (
     'memory-mlock txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag set-member-localaddr' +
-    ' initial-election-tick-advance socket-reuse-port socket-reuse-address unsafe-no-fsync' +
+    ' initial-election-tick-advance socket-reuse-port socket-reuse-address' +
     ' enable-lease-checkpoint enable-lease-checkpoint-persist compact-hash-check-enabled' +
     ' enable-log-rotation enable-pprof enable-distributed-tracing discovery-insecure-transport' +
     ' discovery-insecure-skip-tls-verify debug force snapshot v vv'

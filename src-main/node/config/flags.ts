@@ -23,10 +23,15 @@ function logLevel(value: string): (typeof LEVELS)[number] {
   return choice(...LEVELS)(value.toLowerCase().replace(/^warning$/, 'warn') || 'info');
 }
 
-/** As in etcd, zero or a negative duration selects gRPC's default of five minutes. */
-function keepaliveMinTime(value: string): number {
+/** As in etcd, a negative keepalive duration is the same as zero. */
+function keepaliveTime(value: string): number {
   const ms = duration(value.replace(/^-/, ''));
-  return ms === 0 || value.startsWith('-') ? 5 * 60_000 : ms;
+  return value.startsWith('-') ? 0 : ms;
+}
+
+/** As in etcd, zero selects gRPC's default of five minutes. */
+function keepaliveMinTime(value: string): number {
+  return keepaliveTime(value) || 5 * 60_000;
 }
 
 /** Every setting of a node. Names and meanings are etcd's, unless marked "Raftdeck only". */
@@ -151,6 +156,22 @@ export const FLAGS = {
     unlessEmpty(keepaliveMinTime),
     "disconnect clients that ping more often (default: only log those that exceed etcd's 5s)",
   ),
+  'grpc-keepalive-interval': flag(
+    '<duration>',
+    keepaliveTime,
+    '2h',
+    'ping a client that has been silent for this long, at least 1s; 0 disables the pings',
+  ),
+  'grpc-keepalive-timeout': flag(
+    '<duration>',
+    keepaliveTime,
+    '20s',
+    'disconnect a client that does not acknowledge a ping within this time; 0 disables the pings',
+  ),
+  'unsafe-no-fsync': onOff(
+    false,
+    'never sync to disk; a crash of the machine can lose or corrupt the data',
+  ),
   'experimental-max-learners': flag('<n>', integer(0), '1', 'maximum learners in the cluster'),
   'feature-gates': flag(
     '<list>',
@@ -189,6 +210,11 @@ export const FLAGS = {
   'experimental-fault-lab': onOff(
     false,
     'allow clients to inject network and disk faults into this member; requires 127.0.0.1 (Raftdeck only)',
+  ),
+  'experimental-lease-pause-file': optional(
+    '<file>',
+    unlessEmpty(text),
+    'no lease or simple token expires while this file contains "paused" (Raftdeck only)',
   ),
   'experimental-restore-from': optional(
     '<file>',

@@ -61,6 +61,8 @@ export function readSettings(
   for (const [name, value] of flags) given.add({ name, ...value });
   if (given.byName.has('database-url')) {
     checkBesideDatabase((name) => given.byName.get(name as FlagName)?.where);
+    const noSync = given.byName.get('unsafe-no-fsync');
+    if (noSync !== undefined) given.idle[noSync.where] = 'the database decides when it syncs';
   }
   const settings = Object.fromEntries(
     Object.entries<Flag<unknown>>(FLAGS).map(([name, flag]) => [

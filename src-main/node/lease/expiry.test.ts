@@ -229,3 +229,40 @@ it('the heap gives what is due first, whatever was moved and removed', () => {
     expect(heap.peek()?.dueMs ?? Number.POSITIVE_INFINITY).toBe(first);
   }
 });
+
+describe('a pause', () => {
+  let resumedAtMs: number | undefined;
+  beforeEach(() => {
+    resumedAtMs = Number.NEGATIVE_INFINITY;
+    leases = new LeaseClock(clock, 2, () => resumedAtMs ?? now);
+    leases.promote([lease(1n, 10), lease(2n, 400)], 0);
+  });
+
+  it('keeps every lease renewable, also under a new leader', () => {
+    resumedAtMs = undefined;
+    seconds(600);
+    expect(leases.renew(1n)).toBe(10);
+    expect(leases.checkpointsDue(10)).toEqual([]);
+    expect(leases.expired(10)).toEqual([]);
+    leases.promote([lease(1n, 10), lease(2n, 400, 3)], 0);
+    seconds(600);
+    expect(leases.expired(10)).toEqual([]);
+    expect(leases.timeToLive(2n)).toEqual({ ttl: 400, grantedTtl: 400 });
+  });
+
+  it.each([9.9, 600])('gives a lease its full TTL when it ends after %d s', (length) => {
+    seconds(length);
+    resumedAtMs = now;
+    seconds(9.9);
+    expect(leases.expired(10)).toEqual([]);
+    seconds(0.2);
+    expect(leases.expired(10)).toEqual([1n]);
+  });
+
+  it('does not revive a lease whose revocation may be in the log', () => {
+    seconds(10);
+    expect(leases.expired(10)).toEqual([1n]);
+    resumedAtMs = undefined;
+    expect(leases.renew(1n)).toBeUndefined();
+  });
+});

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { type LastPausedMs, NEVER_PAUSED } from '../../base/lease-pause.ts';
 import type { LeaseCheckpoint } from '../../proto/etcd/rpc.ts';
 import { DueHeap, type HeapItem } from './heap.ts';
 import type { ExpiredLease, LeaseEvents, LeaseView } from './types.ts';
@@ -59,6 +60,7 @@ interface Due extends HeapItem {
 export class LeaseClock implements LeaseEvents {
   readonly #clock: Clock;
   readonly #minimumTtl: number;
+  readonly #lastPausedMs: LastPausedMs;
   readonly #leases = new Map<bigint, Lease>();
   #expiries = new DueHeap<Due>();
   #checkpoints = new DueHeap<Due>();
@@ -69,8 +71,9 @@ export class LeaseClock implements LeaseEvents {
   readonly #waiting = new Map<bigint, (() => void)[]>();
 
   /** `minimumTtl` is in seconds. A shorter TTL is raised to it. */
-  constructor(clock: Clock, minimumTtl: number) {
+  constructor(clock: Clock, minimumTtl: number, lastPausedMs: LastPausedMs = NEVER_PAUSED) {
     this.#clock = clock;
+    this.#lastPausedMs = lastPausedMs;
     this.#minimumTtl = minimumTtl;
   }
 
@@ -174,6 +177,7 @@ export class LeaseClock implements LeaseEvents {
   timeToLive(id: bigint): { ttl: number; grantedTtl: number } | undefined {
     const lease = this.#leases.get(id);
     if (lease === undefined) return undefined;
+    this.#extendForPause(lease);
     const leftMs = this.#isOver(lease) ? 0 : lease.expiresMs - this.#clock.nowMs();
     return { ttl: Math.floor(leftMs / 1_000), grantedTtl: lease.ttl };
   }
@@ -184,6 +188,7 @@ export class LeaseClock implements LeaseEvents {
     const ids: bigint[] = [];
     for (let due = this.#expiries.peek(); ids.length < limit; due = this.#expiries.peek()) {
       if (due === undefined || due.dueMs > now) break;
+      if (this.#extendForPause(due.lease)) continue;
       ids.push(due.lease.id);
       due.lease.isEnding = true;
       this.#schedule(this.#expiries, due, now + EXPIRED_RETRY_MS);
@@ -203,6 +208,7 @@ export class LeaseClock implements LeaseEvents {
     const due: LeaseCheckpoint[] = [];
     for (let next = this.#checkpoints.peek(); due.length < limit; next = this.#checkpoints.peek()) {
       if (next === undefined || next.dueMs > now) break;
+      this.#extendForPause(next.lease);
       const checkpoint = checkpointOf(next.lease, now);
       if (checkpoint !== undefined) {
         due.push(checkpoint);
@@ -220,7 +226,21 @@ export class LeaseClock implements LeaseEvents {
   }
 
   #isOver(lease: Lease): boolean {
-    return lease.isEnding || lease.expiresMs <= this.#clock.nowMs();
+    const now = this.#clock.nowMs();
+    if (lease.expiresMs <= now) this.#extendForPause(lease);
+    return lease.isEnding || lease.expiresMs <= now;
+  }
+
+  /**
+   * A pause renews every lease for as long as it lasts, so each has its full TTL when expiry resumes. Returns true if
+   * that moved the deadline.
+   */
+  #extendForPause(lease: Lease): boolean {
+    const expiresMs = this.#lastPausedMs() + lease.ttl * 1_000;
+    if (lease.isEnding || expiresMs <= lease.expiresMs) return false;
+    lease.expiresMs = expiresMs;
+    this.#schedule(this.#expiries, lease.expiry, expiresMs);
+    return true;
   }
 
   #settle(id: bigint): void {

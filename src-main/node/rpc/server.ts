@@ -32,6 +32,8 @@ export interface RpcServerOptions {
   maxHalfRequestBytes?: number;
   /** Disconnects clients that ping more often. If undefined, violations of etcd's default policy are only logged. */
   minPingIntervalMs?: number | undefined;
+  /** When a silent client is pinged, and how long it has to respond. Without it no client is pinged. */
+  keepalive?: { idleMs: number; responseMs: number } | undefined;
   /** Handles HTTP/1.1 on the same ports. Without it such connections are closed. */
   http1?: RequestListener;
   /** The call counters. */

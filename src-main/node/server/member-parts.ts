@@ -162,6 +162,7 @@ function createDuties(deps: MemberDeps, core: Core) {
       ...common,
       leader,
       calls,
+      lastPausedMs: deps.lastPausedMs,
       confirmLeadership: linearizableRead,
       propose: (request, term) => group.propose(request, MEMBER, undefined, term),
     }),

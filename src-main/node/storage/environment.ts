@@ -78,6 +78,8 @@ interface Appending {
 export interface Flushing {
   thread: FlushThread;
   threadRows: number;
+  /** Commits and copies are not synced. */
+  noSync?: boolean;
 }
 
 /**
@@ -97,6 +99,7 @@ export class LmdbEnvironment {
   );
 
   readonly #flushing: Flushing | undefined;
+  readonly #options: typeof OPTIONS & { noSync: boolean };
   /** The most frequently scanned table, opened so that scans borrow rows instead of copying them. */
   readonly #lentCurrent: LentTable;
 
@@ -104,7 +107,8 @@ export class LmdbEnvironment {
     this.path = path;
     // Windows has no fixed-size map, so a file that grows under two threads would need coordination.
     this.#flushing = process.platform === 'win32' ? undefined : flushing;
-    this.#root = open<Buffer, Buffer>({ path, ...OPTIONS });
+    this.#options = { ...OPTIONS, noSync: flushing?.noSync === true };
+    this.#root = open<Buffer, Buffer>({ path, ...this.#options });
     this.#tables = Object.fromEntries(
       TABLES.map((name) => [name, this.#root.openDB<Buffer, Buffer>({ name, ...TABLE })]),
     ) as Record<TableName, BinaryDatabase>;
@@ -189,7 +193,7 @@ export class LmdbEnvironment {
     if (changed.some(({ overlay }) => overlay.longestKeyBytes > CHUNK_BYTES)) return false;
     if (!(await thread.start())) return false;
     await thread.write(
-      { path: this.path, options: OPTIONS, names: TABLES },
+      { path: this.path, options: this.#options, names: TABLES },
       changed.map(({ table, overlay }) => ({ table, pieces: overlay.pieces() })),
     );
     return true;
@@ -227,6 +231,7 @@ export class LmdbEnvironment {
   /** Writes and syncs a copy without free pages, on a thread. `path` must not exist. */
   async compactTo(path: string): Promise<void> {
     await this.#root.backup(path, true);
+    if (this.#options.noSync) return;
     const file = await openFile(path, 'r+');
     try {
       await file.sync();

@@ -48,17 +48,21 @@ export async function readGeneration(dir: string): Promise<{ generation: number;
 }
 
 /** Activates a generation. Its file must already be synced. */
-export async function writeGeneration(dir: string, generation: number): Promise<void> {
+export async function writeGeneration(
+  dir: string,
+  generation: number,
+  noSync = false,
+): Promise<void> {
   const temporary = join(dir, `${POINTER}.tmp`);
   const file = await open(temporary, 'w', 0o600);
   try {
     await file.writeFile(`${stateFile('', generation)}\n`);
-    await file.sync();
+    if (!noSync) await file.sync();
   } finally {
     await file.close();
   }
   await retryWhileHeld(() => rename(temporary, join(dir, POINTER)));
-  await syncFolder(dir);
+  if (!noSync) await syncFolder(dir);
 }
 
 /** Removes a state file and its LMDB lock file. */

@@ -57,6 +57,8 @@ export interface LmdbStoreOptions {
   /** The minimum number of rows for which a flush uses the flush thread. */
   threadRows?: number;
   overlayLimitBytes?: number;
+  /** Skips every sync. The state then survives a killed process, but not a crash of the machine. */
+  noSync?: boolean;
   /** Receives the duration of each flush. */
   onFlush?: (ms: number) => void;
   /** Called once when a flush fails. Every later write and flush throws the same error. */
@@ -128,11 +130,12 @@ export class LmdbStateStore implements StateStore {
       const flushing = {
         thread: new FlushThread({ clock: options.clock ?? systemClock }),
         threadRows: options.threadRows ?? THREAD_ROWS,
+        noSync: options.noSync === true,
       };
       const environment = openEnvironment(path, flushing);
       if (isNew) {
-        await syncFolder(dir);
-        await writeGeneration(dir, generation);
+        if (!flushing.noSync) await syncFolder(dir);
+        await writeGeneration(dir, generation, flushing.noSync);
       }
       // If this fails, the first flush fails too, and reports the reason.
       await environment.prepare().catch(() => {});
@@ -315,7 +318,7 @@ export class LmdbStateStore implements StateStore {
     try {
       await removeFile(path);
       await this.#environment.compactTo(path);
-      await syncFolder(this.#dir);
+      if (!this.#flushing.noSync) await syncFolder(this.#dir);
       checkStateFile(path);
       environment = openEnvironment(path, this.#flushing);
       await environment.prepare();
@@ -337,7 +340,7 @@ export class LmdbStateStore implements StateStore {
     const environment = openEnvironment(path, this.#flushing);
     try {
       await importRows(environment, chunks);
-      await syncFolder(this.#dir);
+      if (!this.#flushing.noSync) await syncFolder(this.#dir);
     } catch (error) {
       await environment.close();
       await removeFile(path);
@@ -358,7 +361,7 @@ export class LmdbStateStore implements StateStore {
     onSwap: () => void = () => {},
   ): Promise<void> {
     try {
-      await writeGeneration(this.#dir, generation);
+      await writeGeneration(this.#dir, generation, this.#flushing.noSync);
     } catch (error) {
       await environment.close();
       const failure = writeFailed(`the state in ${this.#dir} cannot be replaced`, error);

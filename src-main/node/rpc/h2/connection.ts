@@ -47,8 +47,8 @@ export interface ConnectionOptions {
   readonly unsent?: Unsent;
   /** Default: PREFACE_TIMEOUT_MS. */
   readonly prefaceTimeoutMs?: number;
-  /** Default: KEEPALIVE. */
-  readonly keepalive?: KeepaliveTimes;
+  /** Without it, a silent client is never pinged. */
+  readonly keepalive?: KeepaliveTimes | undefined;
   /** See RpcServerOptions. */
   readonly minPingIntervalMs?: number | undefined;
 }
@@ -105,7 +105,7 @@ export class H2Connection {
       limits.MAX_FRAME_BYTES,
     );
     this.#keepalive = new Keepalive(
-      options.keepalive ?? limits.KEEPALIVE,
+      options.keepalive,
       () => this.#ping(0, PING_PAYLOAD),
       () => socket.destroy(),
     );

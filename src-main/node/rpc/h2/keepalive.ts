@@ -1,3 +1,8 @@
+import { systemClock } from '../../../base/clock.ts';
+
+/** Silence is checked this often per interval, so a PING is at most a quarter of the interval late. */
+const CHECKS_PER_INTERVAL = 4;
+
 export interface KeepaliveTimes {
   /** After this much silence the client gets a PING. */
   readonly idleMs: number;
@@ -10,27 +15,31 @@ export interface KeepaliveTimes {
  * sends no probes, and retransmission continues for about 15 minutes.
  */
 export class Keepalive {
-  readonly #times: KeepaliveTimes;
+  readonly #times: KeepaliveTimes | undefined;
   readonly #ping: () => void;
   readonly #lost: () => void;
-  #timer: NodeJS.Timeout | undefined;
-  #heard = false;
+  #cancelTimer: () => void = () => {};
+  /** The number of checks since the client was last heard. */
+  #checks = 0;
   /** A PING is awaiting its acknowledgement. */
   #pingPending = false;
 
-  constructor(times: KeepaliveTimes, ask: () => void, lost: () => void) {
+  constructor(times: KeepaliveTimes | undefined, ping: () => void, lost: () => void) {
     this.#times = times;
-    this.#ping = ask;
+    this.#ping = ping;
     this.#lost = lost;
   }
 
   start(): void {
-    this.#timer = setTimeout(() => this.#onSilence(), this.#times.idleMs);
+    const times = this.#times;
+    if (times === undefined) return;
+    const delayMs = times.idleMs / CHECKS_PER_INTERVAL;
+    this.#cancelTimer = systemClock.setTimer(delayMs, () => this.#check(times));
   }
 
   /** Call for every chunk that arrives. It must be cheap. */
   beat(): void {
-    this.#heard = true;
+    this.#checks = 0;
     if (!this.#pingPending) return;
     this.#pingPending = false;
     this.stop();
@@ -38,17 +47,16 @@ export class Keepalive {
   }
 
   stop(): void {
-    clearTimeout(this.#timer);
+    this.#cancelTimer();
   }
 
-  #onSilence(): void {
-    if (this.#heard) {
-      this.#heard = false;
+  #check({ responseMs }: KeepaliveTimes): void {
+    if (++this.#checks <= CHECKS_PER_INTERVAL) {
       this.start();
       return;
     }
     this.#pingPending = true;
     this.#ping();
-    this.#timer = setTimeout(this.#lost, this.#times.responseMs);
+    this.#cancelTimer = systemClock.setTimer(responseMs, this.#lost);
   }
 }

@@ -41,8 +41,6 @@ export const FAIR_UNSENT_BYTES = 64 * 1024;
 
 /** The deadline for the client's preface and SETTINGS. */
 export const PREFACE_TIMEOUT_MS = 10_000;
-/** A silent client is probed with a PING, which gRPC libraries acknowledge automatically. */
-export const KEEPALIVE = { idleMs: 120_000, responseMs: 60_000 };
 /** TCP keep-alive probes detect clients that vanished without closing. */
 export const TCP_KEEPALIVE_DELAY_MS = 60_000;
 /** How long a client has to close after the last frame before it is disconnected. */

@@ -151,6 +151,7 @@ class H2Server implements RpcServer {
     const client = this.#track(socket, peer, false);
     const connection = new H2Connection(socket, {
       minPingIntervalMs: this.#options.minPingIntervalMs,
+      keepalive: this.#options.keepalive,
       logger: this.#options.logger,
       maxStreams: this.#options.maxStreamsPerConnection ?? DEFAULT_MAX_STREAMS_PER_CONNECTION,
       commonName,

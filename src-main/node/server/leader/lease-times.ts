@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
+import type { LastPausedMs } from '../../../base/lease-pause.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { PeerCall, PeerCall_Kind, type PeerReply } from '../../../proto/raftdeck/raft.ts';
 import type { PassedBarrier } from '../../api/backend.ts';
@@ -28,6 +29,7 @@ export interface LeaseTimesDeps {
   logger: Logger;
   leader(): bigint;
   calls: PeerCalls;
+  lastPausedMs?: LastPausedMs | undefined;
   /** Confirms that this member is still the leader (ReadIndex). */
   confirmLeadership(): Promise<void>;
   propose: ProposeInTerm;
@@ -44,7 +46,8 @@ export class LeaseTimes {
 
   constructor(deps: LeaseTimesDeps) {
     this.#deps = deps;
-    this.#leases = new LeaseClock(deps.clock, minimumTtlSeconds(deps.electionTimeoutMs));
+    const minimumTtl = minimumTtlSeconds(deps.electionTimeoutMs);
+    this.#leases = new LeaseClock(deps.clock, minimumTtl, deps.lastPausedMs);
     deps.state.onLeaseEvents(this.#leases);
     deps.state.onLeaseEvents({
       granted: () => this.#counts.leasesGranted++,

@@ -1,6 +1,8 @@
 import { createReadStream, statfsSync } from 'node:fs';
 import type { Clock } from '../../../base/clock.ts';
+import { followLeasePause } from '../../../base/lease-pause.ts';
 import { seededRandom } from '../../../base/prng.ts';
+import type { NodeConfig } from '../../config.ts';
 import type { NodeDisk, NodeIo, NodeNetwork } from '../../io.ts';
 import { NodeCounters } from '../../metrics/node-counters.ts';
 import { askMembers } from '../../peer/ask-members.ts';
@@ -8,6 +10,7 @@ import { PeerTransport } from '../../peer/transport.ts';
 import { LmdbStateStore } from '../../storage/lmdb-store.ts';
 import type { SecurePeers } from '../../tls/peers.ts';
 import { systemFiles } from '../../wal/files.ts';
+import { unsyncedFiles } from '../../wal/unsynced-files.ts';
 import { claimDataDir } from './data-dir.ts';
 
 export const systemDisk: NodeDisk = {
@@ -26,6 +29,7 @@ export function systemIo(
   clock: Clock,
   counters: NodeCounters = new NodeCounters(),
   tls?: SecurePeers,
+  { noSync = false, leasePauseFile }: Partial<NodeConfig> = {},
 ): NodeIo {
   const { stateCommit, peers: traffic } = counters;
   const onFlush = (ms: number) => stateCommit.observe(ms);
@@ -39,7 +43,12 @@ export function systemIo(
     startMs: Date.now(),
     unixMs: Date.now,
     schedule: setImmediate,
-    disk: { ...systemDisk, openStore: (dir) => LmdbStateStore.open(dir, { onFlush }) },
+    lastPausedMs: followLeasePause(leasePauseFile, clock),
+    disk: {
+      ...systemDisk,
+      files: noSync ? unsyncedFiles(systemFiles) : systemFiles,
+      openStore: (dir) => LmdbStateStore.open(dir, { onFlush, noSync }),
+    },
     network,
   };
 }

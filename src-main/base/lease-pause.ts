@@ -1,0 +1,57 @@
+/**
+ * The file that pauses lease expiry for all nodes of a cluster on this machine. It holds "paused", or the Unix time in
+ * milliseconds at which expiry was resumed. Unlike replicated state, a file can be changed without a quorum or a login,
+ * and is in no snapshot.
+ */
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Clock } from './clock.ts';
+
+const PAUSED = 'paused';
+
+/** Returns the last time, by the node's clock, at which expiry was paused: now during a pause, or -Infinity if never. */
+export type LastPausedMs = () => number;
+
+export const NEVER_PAUSED: LastPausedMs = () => Number.NEGATIVE_INFINITY;
+
+export function leasePauseFile(clusterDir: string): string {
+  return join(clusterDir, 'lease-pause');
+}
+
+export function isLeaseExpiryPaused(file: string): boolean {
+  return read(file) === PAUSED;
+}
+
+export function setLeaseExpiryPaused(file: string, isPaused: boolean): void {
+  if (isPaused === isLeaseExpiryPaused(file)) return;
+  // A node must never read a partial file, which it would take for no pause.
+  const temporary = `${file}.${process.pid}.tmp`;
+  writeFileSync(temporary, `${isPaused ? PAUSED : Date.now()}\n`, { mode: 0o600 });
+  renameSync(temporary, file);
+}
+
+/** The returned function reads the file on every call, so a change needs no notification. */
+export function followLeasePause(file: string | undefined, clock: Clock): LastPausedMs {
+  if (file === undefined) return NEVER_PAUSED;
+  let known = '';
+  let resumedAtMs = Number.NEGATIVE_INFINITY;
+  return () => {
+    const text = read(file);
+    if (text !== known && text !== PAUSED) {
+      // Converted only once, because the wall clock can jump. A deleted file ends a pause now.
+      const agoMs = /^\d+$/.test(text) ? Math.max(0, Date.now() - Number(text)) : undefined;
+      if (agoMs !== undefined || known === PAUSED) resumedAtMs = clock.nowMs() - (agoMs ?? 0);
+    }
+    known = text;
+    return text === PAUSED ? clock.nowMs() : resumedAtMs;
+  };
+}
+
+function read(file: string): string {
+  try {
+    // The file is usually missing, and an exception would cost ten times as much as this check.
+    return existsSync(file) ? readFileSync(file, 'latin1').trim() : '';
+  } catch {
+    return '';
+  }
+}

@@ -57,12 +57,16 @@ export async function prepareCertificates(
   definition: ClusterDefinition,
   clusterDir: string,
 ): Promise<void> {
-  if (!isSecure(definition)) return;
+  if (isSecure(definition)) await issueCertificates(definition.id, clusterDir);
+}
+
+/** Like `prepareCertificates`, for a cluster without a definition. */
+export async function issueCertificates(id: string, clusterDir: string): Promise<void> {
   const files = certificateFiles(clusterDir);
   await mkdir(join(clusterDir, 'tls'), { recursive: true, mode: 0o700 });
   let authority = await readText(files.authority);
   if (authority === null) {
-    const commonName = `Raftdeck ${definition.id}`;
+    const commonName = `Raftdeck ${id}`;
     const { makeCertificate } = await loadX509();
     const made = makeCertificate({
       ...{ commonName, isAuthority: true, days: AUTHORITY_YEARS * DAYS_PER_YEAR },

@@ -4,7 +4,6 @@
  */
 
 import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
@@ -13,29 +12,15 @@ import { supervisorMessage } from '../messages/supervisor.ts';
 import { temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 
+export { defaultDataDir } from './default-data-dir.ts';
+
 export const MARKER_FILE = 'raftdeck.json';
 const MARKER_VERSION = 1;
 
 export type DataDirKind = 'app' | 'up';
 
-const markerSchema = z.object({ raftdeck: z.number().int(), kind: z.enum(['app', 'up']) });
-
-/** Returns RAFTDECK_DATA_DIR, or the platform's standard location for application data. */
-export function defaultDataDir(
-  env: NodeJS.ProcessEnv = process.env,
-  platform: NodeJS.Platform = process.platform,
-  home: string = homedir(),
-): string {
-  const { RAFTDECK_DATA_DIR, XDG_DATA_HOME, LOCALAPPDATA } = env;
-  if (RAFTDECK_DATA_DIR) return resolve(RAFTDECK_DATA_DIR);
-  if (platform === 'darwin') return join(home, 'Library', 'Application Support', 'Raftdeck');
-  if (platform === 'win32') {
-    return join(LOCALAPPDATA || join(home, 'AppData', 'Local'), 'Raftdeck');
-  }
-  // The XDG base directory specification requires a relative path to be ignored.
-  const dataHome = XDG_DATA_HOME?.startsWith('/') ? XDG_DATA_HOME : join(home, '.local', 'share');
-  return join(dataHome, 'raftdeck');
-}
+/** A function, so that a command that only needs the folder's path does not pay for zod's start. */
+const markerSchema = () => z.object({ raftdeck: z.number().int(), kind: z.enum(['app', 'up']) });
 
 /**
  * Ensures that `dir` is a data folder of this kind, initializing it if it is missing or empty. Throws DataDirForeign or
@@ -93,9 +78,9 @@ async function isFolder(path: string): Promise<boolean> {
 
 async function checkMarker(dir: string, kind: DataDirKind): Promise<void> {
   const file = join(dir, MARKER_FILE);
-  let marker: z.infer<typeof markerSchema>;
+  let marker: z.infer<ReturnType<typeof markerSchema>>;
   try {
-    marker = markerSchema.parse(JSON.parse(await readFile(file, 'utf8')));
+    marker = markerSchema().parse(JSON.parse(await readFile(file, 'utf8')));
   } catch (error) {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',

@@ -1,6 +1,6 @@
 /** The five failures, as a client that we did not write meets them. */
 import { Etcd3 } from 'etcd3';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '../../src-main/hosts/testing/api.d.ts';
 import { startCluster } from '../../src-main/hosts/testing/index.ts';
 import { inFull } from '../support/full.ts';
@@ -71,6 +71,58 @@ it('healing cancels a pending loss', async () => {
   await cluster.fail('lost-response');
   await cluster.heal();
   expect(await put(cluster.endpoints[0] as string, 'a')).toBe(200);
+});
+
+it('each armed loss happens once, to a write with its own prefix', async () => {
+  const [a, b] = [
+    await cluster.fail('lost-response', { prefix: 'a' }),
+    await cluster.fail('lost-response', { prefix: 'b' }),
+  ];
+  const [first = '', second = ''] = cluster.endpoints;
+  expect(a).toEqual({ leader: expect.any(String), count: 1 });
+  expect(await put(first, 'a')).toBe(503);
+  await a.happened({ timeoutMs: 0 });
+  await expect(b.happened({ timeoutMs: 0 })).rejects.toThrow('has not happened');
+  const waiting = b.happened({ timeoutMs: 60_000 });
+  expect([await put(second, 'a'), await put(second, 'b'), await put(first, 'b')]).toEqual([
+    200, 503, 200,
+  ]);
+  await waiting;
+});
+
+it('a range deletion loses its response only if it deletes a key with the prefix', async () => {
+  const [endpoint = ''] = cluster.endpoints;
+  const send = async (route: string, body: unknown) =>
+    (await fetch(`${endpoint}/v3/kv/${route}`, { method: 'POST', body: JSON.stringify(body) }))
+      .status;
+  const range = (key: string, end: string) => ({ key: btoa(key), range_end: btoa(end) });
+  for (const key of ['/app/a', '/app/jobs/1', '/app/z', '/other/jobs/1']) await put(endpoint, key);
+  await cluster.fail('lost-response', { prefix: '/app/jobs/' });
+  expect(await send('deleterange', range('/app/', '/app/jobs/1'))).toBe(200);
+  expect(await send('deleterange', range('/app/jobs/2', '/app0'))).toBe(200);
+  expect(await send('deleterange', range('/app/', '/app0'))).toBe(503);
+  await cluster.fail('lost-response', { prefix: '/other/jobs/' });
+  expect(await send('txn', { success: [{ request_delete_range: range('\0', '\0') }] })).toBe(503);
+});
+
+it('reset warns of a loss that never happened, and of a misspelled option', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const loss = await cluster.fail('lost-response', { prefix: '/typo', leese: 1 } as never);
+  expect(await put(cluster.endpoints[0] as string, '/k')).toBe(200);
+  await cluster.reset();
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([
+    expect.stringContaining('"leese" is ignored'),
+    expect.stringMatching(/has not happened.*"\/typo"/),
+  ]);
+  await expect(loss.happened()).rejects.toThrow('was cancelled');
+});
+
+it('a second leader-dies restarts only the second leader', async () => {
+  const { leader: first } = await cluster.fail('leader-dies');
+  await cluster.fail('leader-dies');
+  const down = cluster.nodes.filter(({ pid }) => pid === undefined);
+  expect(down.map(({ name }) => name)).toEqual([first]);
 });
 
 it('only the selected leases expire', async () => {

@@ -1,13 +1,14 @@
 /** `raftdeck run` and `raftdeck fault`. */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { processStat } from '../../src-main/base/fs/process-stat.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';
 import { BIN, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
@@ -80,6 +81,85 @@ describe('raftdeck run', () => {
     expect((await run.exit).signal).toBe('SIGKILL');
   });
 
+  it.runIf(has('etcdctl'))('passes TLS and node flags, and only the chosen variables', async () => {
+    const script = 'etcdctl --endpoints "$URL" put a 123456789 2>&1; echo "$AT" "$URL"';
+    const flags = ['--tls', '--env', 'URL,ETCDCTL_CACERT', '--env', 'AT={port}'];
+    const command = ['run', ...flags, '--node-flag', 'max-request-bytes=8', 'sh', '-c', script];
+    const { stdout } = await raftdeck(command, { ETCDCTL_ENDPOINTS: 'inherited' }).exit;
+    expect(stdout).toMatch(/request is too large\n(\d+) https:\/\/127.0.0.1:\1\n$/);
+  });
+
+  it.runIf(has('etcdctl'))('keeps the data of a failed command only', async () => {
+    const TMPDIR = await tempDir();
+    const run = (script: string) =>
+      raftdeck(['run', '--keep-on-failure', 'sh', '-c', script, process.execPath, BIN], { TMPDIR })
+        .exit;
+    expect(await run('true')).toMatchObject({ code: 0, stderr: '' });
+    expect(await leftIn(TMPDIR)).toEqual([]);
+
+    const { code, stderr } = await run(
+      'etcdctl put /kept yes; "$0" "$1" fault kill --node n1; exit 3',
+    );
+    const [, snapshot = ''] = /raftdeck open (\S+)/.exec(stderr) ?? [];
+    const kept = dirname(snapshot);
+    expect([code, await leftIn(TMPDIR)]).toEqual([3, [basename(kept)]]);
+    expect(readFileSync(join(kept, 'n1.log'), 'utf8')).toContain('serving clients');
+    expect(JSON.parse(readFileSync(join(kept, 'requests.jsonl'), 'utf8'))).toMatchObject({
+      node: 'n1',
+      method: 'Put',
+      key: '/kept',
+    });
+    const read = await raftdeck(['keys', 'get', '/kept', '--snapshot', snapshot]).exit;
+    expect([read.stdout.trim(), read.stderr]).toEqual(['yes', '']);
+  });
+
+  it.each(['pause', 'stop'])(
+    'is unlisted and deleted after kill -9, also after %s',
+    inFull,
+    async (action) => {
+      const env = { TMPDIR: await tempDir(), RAFTDECK_DATA_DIR: await tempDir() };
+      const script = `list=$("$0" "$1" clusters --json); "$0" "$1" fault ${action} --node leader >&2
+      echo "$list"; exec sleep 600`;
+      const run = raftdeck(['run', 'sh', '-c', script, process.execPath, BIN], env);
+      expect(JSON.parse(await run.firstLine())).toMatchObject([{ kind: 'test' }]);
+      run.process.kill('SIGKILL');
+      await run.exit;
+      expect((await raftdeck(['clusters', '--json'], env).exit).stdout).toBe('[]\n');
+      await expect.poll(() => leftIn(env.TMPDIR)).toEqual([]);
+    },
+  );
+
+  it.runIf(has('strace') && has('etcdctl'))(
+    'never syncs, unless a flag turns that off',
+    inFull,
+    async () => {
+      const syncs = async (...flags: string[]) => {
+        const trace = join(await tempDir(), 'trace');
+        const traced = [
+          '-f',
+          '-o',
+          trace,
+          '-e',
+          'trace=fsync,fdatasync,msync',
+          process.execPath,
+          BIN,
+        ];
+        const script = 'etcdctl put a b && etcdctl defrag';
+        await promisify(execFile)(programPath('strace'), [
+          ...traced,
+          'run',
+          ...flags,
+          'sh',
+          '-c',
+          script,
+        ]);
+        return readFileSync(trace, 'utf8').match(/sync\(/g)?.length ?? 0;
+      };
+      expect(await syncs()).toBe(0);
+      expect(await syncs('--node-flag=--unsafe-no-fsync=false')).toBeGreaterThan(0);
+    },
+  );
+
   it('has its own exit codes for its own failures', inFull, async () => {
     const TMPDIR = await tempDir();
     const fails = async (args: string[], code: number, text: string) =>
@@ -89,6 +169,7 @@ describe('raftdeck run', () => {
       });
     await fails([], 2, 'missing required argument');
     await fails(['--seed', TMPDIR, 'true'], 125, 'not a');
+    await fails(['--node-flag', 'auto-tls', 'true'], 125, 'add --tls');
     await fails([TMPDIR], 126, 'EACCES');
     await fails(['echo a | cat'], 127, 'command not found');
     expect(await leftIn(TMPDIR)).toEqual([]);
@@ -120,6 +201,19 @@ describe('raftdeck fault', () => {
     const { code, stdout, stderr } = await run.exit;
     expect([code, stdout]).toEqual([1, '{"leader":"n1","count":1}\na\nb\n']);
     expect(stderr).toMatch(/connection lost[\s\S]*no open watch/);
+  });
+
+  it.runIf(has('etcdctl'))('reports whether a lost response has happened', inFull, async () => {
+    const script = `fault() { "$0" "$BIN" fault "$@"; }
+      fault lost-response --prefix a; etcdctl put a b; fault happened
+      fault lost-response --prefix typo; etcdctl put a b; fault happened`;
+    const { code, stdout, stderr } = await raftdeck(['run', 'sh', '-c', script, process.execPath], {
+      BIN,
+    }).exit;
+    expect([code, stdout]).toEqual([1, expect.stringContaining('have happened: 1\n')]);
+    expect(stderr).toMatch(
+      /has not happened[\s\S]*Warning: lost-response has not happened.*"typo"/,
+    );
   });
 
   it.runIf(has('etcdctl'))('acts on a saved local cluster', inFull, async () => {

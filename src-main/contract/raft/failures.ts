@@ -8,9 +8,19 @@ export const FAILURES = [
 ] as const;
 export type Failure = (typeof FAILURES)[number];
 
+/** What a test can do to a chosen node of a temporary cluster. */
+export const NODE_ACTIONS = ['stop', 'kill', 'pause', 'isolate'] as const;
+
 /** Returns true if the failure can be limited to the keys with a prefix. */
 export function takesPrefix(failure: string): boolean {
   return failure === 'lost-response' || failure === 'lease-expires';
+}
+
+/** Returns the names of the options that apply to a failure. */
+export function optionsOfFailure(failure: string): string[] {
+  if (failure === 'watch-compacted') return ['meanwhile'];
+  if (failure === 'lease-expires') return ['prefix', 'lease'];
+  return takesPrefix(failure) ? ['prefix'] : [];
 }
 
 export interface FailureResult {

@@ -3,25 +3,38 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { CodedError } from '../../base/errors.ts';
-import { type Failure, type FailureResult, takesPrefix } from '../../contract/raft/failures.ts';
+import {
+  type Failure,
+  type FailureResult,
+  NODE_ACTIONS,
+  takesPrefix,
+} from '../../contract/raft/failures.ts';
 import type { CommonOptions } from './clusters.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
 import { CONTROL_VARIABLE } from './run-control.ts';
 
-export type FaultName = Failure | 'heal';
+type NodeAction = (typeof NODE_ACTIONS)[number];
+export type FaultName = Failure | NodeAction | 'happened' | 'heal';
+type Result = Partial<FailureResult> & { node?: string };
 
 export interface FaultOptions extends CommonOptions {
   prefix?: string;
   lease?: string;
+  node?: string;
 }
 
-const SUMMARIES: Record<FaultName, (result: Partial<FailureResult>) => string> = {
+const SUMMARIES: Record<FaultName, (result: Result) => string> = {
   'leader-dies': ({ leader }) => `Killed the leader, ${leader}`,
   'lost-response': () => 'The next write will be applied, but its response will be lost',
   'connections-cut': ({ count }) => `Connections cut: ${count}`,
   'lease-expires': ({ count }) => `Leases expired: ${count}`,
   'watch-compacted': ({ count }) => `Watches left behind a compaction: ${count}`,
-  heal: () => 'Healed the cluster',
+  stop: ({ node }) => `Stopped ${node}`,
+  kill: ({ node }) => `Killed ${node}`,
+  pause: ({ node }) => `Paused ${node}`,
+  isolate: ({ node }) => `Isolated ${node}`,
+  happened: ({ count }) => `Failures that have happened: ${count}`,
+  heal: ({ node }) => `Healed ${node ?? 'the cluster'}`,
 };
 
 export async function runFault(
@@ -30,13 +43,22 @@ export async function runFault(
   options: FaultOptions,
   output: Output,
 ): Promise<number> {
-  const { prefix, lease } = options;
-  const selection = { ...(prefix && { prefix }), ...(lease && { lease }) };
+  const { prefix, lease, node } = options;
+  const selection = { ...(prefix && { prefix }), ...(lease && { lease }), ...(node && { node }) };
   if (prefix !== undefined && !takesPrefix(name)) throw notFor('--prefix', name);
   if (lease !== undefined && name !== 'lease-expires') throw notFor('--lease', name);
+  const isOnNode = NODE_ACTIONS.some((action) => action === name);
+  if (node !== undefined && !isOnNode && name !== 'heal') throw notFor('--node', name);
+  if (cluster !== undefined && (isOnNode || node !== undefined || name === 'happened')) {
+    const hint = 'omit the cluster; for the nodes of a saved cluster, see raftdeck nodes --help';
+    throw new UsageError(`this works only inside "raftdeck run"`, hint);
+  }
+  if (isOnNode && node === undefined) {
+    throw new UsageError(`${name} needs a node`, 'add --node n2, or --node leader');
+  }
   const result = await (cluster === undefined
     ? inRun(name, selection)
-    : inSaved(name, cluster, selection, options));
+    : inSaved(name as Failure | 'heal', cluster, selection, options));
   output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result)}\n`);
   return EXIT_OK;
 }
@@ -46,7 +68,7 @@ function notFor(flag: string, name: FaultName): UsageError {
 }
 
 async function inSaved(
-  failure: FaultName,
+  failure: Failure | 'heal',
   cluster: string,
   selection: Record<string, string>,
   options: FaultOptions,
@@ -61,10 +83,7 @@ async function inSaved(
   });
 }
 
-async function inRun(
-  name: FaultName,
-  selection: Record<string, string>,
-): Promise<Partial<FailureResult>> {
+async function inRun(name: FaultName, selection: Record<string, string>): Promise<Result> {
   const control = process.env[CONTROL_VARIABLE];
   if (!control) {
     const hint = `name a local cluster (raftdeck fault ${name} dev), or use this inside "raftdeck run"`;
@@ -75,7 +94,7 @@ async function inRun(
     const hint = `unset ${CONTROL_VARIABLE}, and name a local cluster`;
     throw new CodedError('Unavailable', 'the enclosing "raftdeck run" has exited', { hint, cause });
   })) as [IncomingMessage];
-  const body = (await json(response)) as Partial<FailureResult> & { error?: string; hint?: string };
+  const body = (await json(response)) as Result & { error?: string; hint?: string };
   if (body.error !== undefined) throw new CodedError('Failed', body.error, { hint: body.hint });
   return body;
 }

@@ -4,14 +4,56 @@
 export interface ClusterOptions {
   /** The number of nodes, from 1 to 9. Default: 1. */
   nodes?: number | undefined;
-  /** The path of a snapshot, or of any file that `raftdeck keys import` reads. */
-  seed?: string | undefined;
+  /** The path of a snapshot, or of any file that `raftdeck keys import` reads, or the values by key. */
+  seed?: string | Readonly<Record<string, string | Uint8Array>> | undefined;
   /** The format of the seed, as for `raftdeck keys import --format`. Default: detected. */
   seedFormat?: string | undefined;
   /** The text encoding of the seed, as for `raftdeck keys import --encoding`. Default: detected. */
   seedEncoding?: string | undefined;
   /** Further etcd flags for every node, such as `['--max-txn-ops', '1000']`. */
   flags?: readonly string[] | undefined;
+  /** The client port of n1. Each further node adds 2. Default: free ports. */
+  port?: number | undefined;
+  /** Serves clients over TLS, with generated certificates unless `flags` names others. */
+  tls?: boolean | undefined;
+  /**
+   * The variables of `env`, instead of the default ones. `NAME` gets the URLs. `NAME=TEMPLATE` may contain {endpoints},
+   * {endpoint}, {addresses}, {host} and {port}, and with TLS {ca}, {cert} and {key}.
+   */
+  variables?: readonly string[] | undefined;
+  /** No lease expires by its TTL, so that a test can stop at a breakpoint. */
+  pauseLeaseExpiry?: boolean | undefined;
+  /** Records the logs and requests of the nodes, for `keep`. */
+  record?: boolean | undefined;
+  /** The data folder of the app that lists this cluster. Nothing is written to it. Default: the app's default. */
+  dataDir?: string | undefined;
+  /** How long a call waits for a node or a leader. Default: 30 seconds, and more with a large seed. */
+  timeoutMs?: number | undefined;
+}
+
+/** The paths of PEM files. One is undefined if `flags` replaces the certificate or the CA that it belongs to. */
+export interface Certificates {
+  /** The CA that signed the nodes' certificate. */
+  ca: string | undefined;
+  /** A client certificate for the user root, and its key. Only `--client-cert-auth` makes them necessary. */
+  cert: string | undefined;
+  key: string | undefined;
+}
+
+/** The paths of the files that `keep` has saved. */
+export interface Kept {
+  folder: string;
+  snapshot: string | undefined;
+  /** JSON Lines, as `raftdeck requests --messages` prints them. Undefined without the option `record`. */
+  requests: string | undefined;
+  logs: string[];
+  /** The files that are missing or incomplete, each with the reason. */
+  errors: string[];
+}
+
+export interface WaitOptions {
+  /** Default: 4 seconds. With 0, the call only asserts. */
+  timeoutMs?: number | undefined;
 }
 
 export type Failure =
@@ -40,6 +82,11 @@ export interface FailureResult {
   leader: string;
   /** The number of killed nodes, responses to lose, cut connections, expired leases or held watches. */
   count: number;
+  /**
+   * Resolves once the failure has happened, which only `lost-response` has not when `fail` returns. Rejects after the
+   * timeout, or if the failure was cancelled.
+   */
+  happened(options?: WaitOptions): Promise<void>;
 }
 
 export interface ClusterNode {
@@ -49,28 +96,45 @@ export interface ClusterNode {
   readonly endpoint: string;
   /** Undefined while the node is down. */
   readonly pid: number | undefined;
+  /** Shuts the node down gracefully: a leader hands over first. */
+  stop(): Promise<void>;
+  /** Kills the node with SIGKILL. */
+  kill(): Promise<void>;
+  /** Freezes the node. Its connections stay open, and it responds to nothing. */
+  pause(): Promise<void>;
+  /** Cuts the node off from the other nodes. Clients still reach it. */
+  isolate(): Promise<void>;
+  /** Restarts, resumes or reconnects this node only. */
+  heal(): Promise<void>;
 }
 
 export interface Cluster extends AsyncDisposable {
+  /** The name of the cluster in the app, and for `--cluster`. */
+  readonly id: string;
   /** The client URLs, such as `http://127.0.0.1:40123`. */
   readonly endpoints: string[];
-  /** The variables that point a child process at the cluster. */
-  readonly env: { ETCDCTL_ENDPOINTS: string; ETCD_ENDPOINTS: string };
+  /** The variables that point a child process at the cluster. The option `variables` replaces these two. */
+  readonly env: { ETCDCTL_ENDPOINTS: string; ETCD_ENDPOINTS: string; [name: string]: string };
+  /** Undefined without TLS. */
+  readonly certificates: Certificates | undefined;
   readonly nodes: readonly ClusterNode[];
   /** Returns the leader, and waits for an election that is in progress. */
   leader(): Promise<ClusterNode>;
   /**
    * Heals the cluster, clears its alarms, and restores the keys, leases, users and roles of the seed. Connections and
-   * watches stay open, and the watches receive the changes as events. The revision does not go back.
+   * watches stay open, and the watches receive the changes as events. The revision does not go back. If the
+   * members were changed or a node cannot start, all nodes are replaced, and clients must reconnect.
    */
   reset(): Promise<void>;
   /** Triggers a failure. Rejects if there is no lease or watch for it to affect. */
   fail(failure: Failure, options?: FailureOptions): Promise<FailureResult>;
-  /** Restarts the nodes that are down, and cancels a loss of a response that is still pending. */
+  /** Restarts, resumes and reconnects the nodes, and cancels the losses of responses that are still pending. */
   heal(): Promise<void>;
+  /** Saves the logs, the requests and a snapshot in a new folder that outlives the cluster. It revives the nodes. */
+  keep(): Promise<Kept>;
   /** Stops the nodes and deletes their data. That also happens when this process exits or is killed. */
   stop(): Promise<void>;
 }
 
-/** Starts a temporary cluster on free ports of 127.0.0.1, and resolves once every node serves. */
+/** Starts a temporary cluster on 127.0.0.1, and resolves once every node serves. */
 export declare function startCluster(options?: ClusterOptions): Promise<Cluster>;

@@ -1,49 +1,90 @@
 /** A cluster that exists for as long as the process that started it. */
 import { randomUUID } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { systemClock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import { cleanUpSync } from '../../base/fs/clean-up.ts';
+import { leasePauseFile, setLeaseExpiryPaused } from '../../base/lease-pause.ts';
+import { newLossLease } from '../../base/loss-lease.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { Guarded } from '../../base/temporary-node.ts';
+import { TEST_FOLDER_PREFIX } from '../../base/test-cluster-record.ts';
+import { optionsOfFailure } from '../../contract/raft/failures.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import type { FailureTarget } from '../../services/raft/failures.ts';
-import { MAX_NODES } from '../../supervisor/limits.ts';
-import type { Cluster, ClusterOptions, Failure, FailureOptions, FailureResult } from './api.d.ts';
-import { TemporaryNode } from './node.ts';
+import { announce } from './announce.ts';
+import type * as Api from './api.d.ts';
+import { ownerClock } from './deadline.ts';
+import { NodeFlags } from './flags.ts';
+import { Losses } from './losses.ts';
+import { holdPorts, type NodeOwner, TemporaryNode } from './node.ts';
+import { NodeProcess } from './node-process.ts';
+import { checkOptions, clientPorts, type Warn, warnOfUnknown } from './options.ts';
+import { Recovery } from './recovery.ts';
+import type { Seed } from './seed.ts';
+import { variablesOf } from './variables.ts';
 
 /** Loaded on first use, because the codecs would slow down every start. */
 const failures = () => import('../../services/raft/failures.ts');
 
-export class TemporaryCluster implements Cluster {
-  readonly nodes: TemporaryNode[] = [];
-  readonly #folder = join(resolve(tmpdir()), `raftdeck-run-${randomUUID()}`);
+/** The default deadline, which grows with the seed because a start and a reset may read all of it. */
+const TIMEOUT_MS = 30_000;
+const SEED_BYTES_PER_MS = 200;
+
+const emitWarning: Warn = (message) => process.emitWarning(message, 'RaftdeckWarning');
+
+export class TemporaryCluster implements Api.Cluster {
+  readonly id: string;
+  readonly nodes: Api.ClusterNode[] = [];
+  certificates: Api.Certificates | undefined;
+  readonly #options: Api.ClusterOptions;
+  readonly #warn: Warn;
+  readonly #userFlags: NodeFlags;
+  readonly #owner: NodeOwner;
+  readonly #nodes: TemporaryNode[] = [];
+  readonly #recovery: Recovery;
+  readonly #losses = new Losses();
   /** Keeps concurrent resets and restarts apart. */
   readonly #sequencer = new Sequencer();
-  #flags: string[] = [];
-  /** The keys differ from the seed only by changes after this revision. */
-  #matchedAt = 0;
+  #tlsFlags: string[] = [];
+  #seedSnapshot: string | undefined;
   #guarded: Guarded = null;
+  /** A process without a member, which cleans up after the owner if a test has stopped every node. */
+  #standby: NodeProcess | undefined;
   #stopped: Promise<void> | undefined;
+
+  private constructor(options: Api.ClusterOptions, warn: Warn) {
+    checkOptions(options, warn);
+    const unique = randomUUID();
+    this.id = `test_${unique.slice(0, 6)}`;
+    this.#options = options;
+    this.#warn = warn;
+    this.#userFlags = new NodeFlags(options);
+    this.#owner = {
+      folder: join(resolve(tmpdir()), TEST_FOLDER_PREFIX + unique),
+      timeoutMs: options.timeoutMs ?? TIMEOUT_MS + fileBytes(options.seed) / SEED_BYTES_PER_MS,
+      recordsRequests: options.record === true,
+      onLost: (lease) => this.#losses.settle(lease, true),
+      flags: (node) => this.#flagsOf(node),
+      losses: () => this.#losses.pending,
+      guarded: () => this.#guarded,
+    };
+    this.#recovery = new Recovery(this.#nodes, this.#owner);
+  }
 
   /** `signal` stops a cluster that is still starting. */
   static async start(
-    options: ClusterOptions = {},
+    options: Api.ClusterOptions = {},
     signal?: AbortSignal,
+    warn: Warn = emitWarning,
   ): Promise<TemporaryCluster> {
-    const { nodes = 1 } = options;
-    if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
-      throw new CodedError('InvalidArgument', failuresMessage('badNodeCount', { max: MAX_NODES }));
-    }
-    const cluster = new TemporaryCluster();
+    const cluster = new TemporaryCluster(options, warn);
     try {
-      for (let i = 1; i <= nodes; i++) {
-        cluster.nodes.push(await TemporaryNode.spawn(`n${i}`, cluster.#folder));
-      }
+      await cluster.#spawn();
       signal?.throwIfAborted();
       signal?.addEventListener('abort', () => void cluster.stop());
-      await cluster.#start(options);
+      await cluster.#start();
       return cluster;
     } catch (error) {
       await cluster.stop();
@@ -51,62 +92,109 @@ export class TemporaryCluster implements Cluster {
     }
   }
 
-  async #start(options: ClusterOptions): Promise<void> {
-    const { seed: path, flags = [] } = options;
-    await Promise.all(this.nodes.map((node) => node.takePorts()));
-    const seed =
-      path === undefined
-        ? undefined
-        : await (await import('./seed.ts')).prepareSeed(resolve(path), options, this.#folder);
-    const members = this.nodes.map(({ name, peerUrl }) => `${name}=${peerUrl}`);
-    this.#flags = ['--initial-cluster', members.join(','), ...flags, ...(seed?.flags ?? [])];
-    await Promise.all(this.nodes.map((node) => node.start(this.#flags)));
-    const { process } = this.#named('n1');
-    for await (const pairs of seed?.pages ?? []) await process.call('seed', pairs);
-    this.#matchedAt = await process.call('saveBaseline');
-    await this.#catchUp();
+  async #spawn(): Promise<void> {
+    const ports = clientPorts(this.#options);
+    // The chosen ports come first, so that no free port is one of them.
+    const held = await holdPorts([...ports, ...ports.map(() => 0)]);
+    for (const i of ports.keys()) {
+      const own = held.filter((_, at) => at % ports.length === i);
+      const scheme = this.#options.tls ? 'https' : 'http';
+      const node = new TemporaryNode(`n${i + 1}`, scheme, own, this.#owner);
+      this.#nodes.push(node);
+      this.nodes.push(this.#handleOf(node));
+    }
+  }
+
+  async #start(): Promise<void> {
+    const options = this.#options;
+    const { folder } = this.#owner;
+    await Promise.all(this.#nodes.map((node) => node.takePorts()));
+    if (options.tls) {
+      const tls = await (await import('./tls.ts')).prepareTls(this.id, folder, this.#userFlags);
+      this.#tlsFlags = tls.flags;
+      this.certificates = tls.certificates;
+    }
+    // Reports a bad variable now instead of on first use.
+    void this.env;
+    if (options.pauseLeaseExpiry) setLeaseExpiryPaused(leasePauseFile(folder), true);
+    const seed: Seed =
+      options.seed === undefined
+        ? {}
+        : await (await import('./seed.ts')).prepareSeed(options.seed, options, folder);
+    this.#seedSnapshot = seed.snapshot;
+    const [ignored = {}] = await Promise.all(this.#nodes.map((node) => node.start()));
+    for (const [flag, reason] of Object.entries(ignored)) {
+      this.#warn(`${failuresMessage('flagIgnored', { flag, reason })}`);
+    }
+    await Promise.all(this.#nodes.map(({ process }) => process.call('ready')));
+    const first = this.#named('n1');
+    for await (const pairs of seed.pages ?? []) await first.process.call('seed', pairs);
+    await this.#recovery.saveBaseline(first);
+    announce(this, folder, options.dataDir);
   }
 
   get endpoints(): string[] {
-    return this.nodes.map(({ endpoint }) => endpoint);
+    return this.#nodes.map(({ endpoint }) => endpoint);
   }
 
-  get env(): Cluster['env'] {
-    const endpoints = this.endpoints.join(',');
-    return { ETCDCTL_ENDPOINTS: endpoints, ETCD_ENDPOINTS: endpoints };
+  get env(): Api.Cluster['env'] {
+    const { variables } = this.#options;
+    return variablesOf(variables, this.endpoints, this.certificates) as Api.Cluster['env'];
   }
 
-  async leader(): Promise<TemporaryNode> {
-    return this.#named(await (await failures()).findLeader(this.#target()));
+  async leader(): Promise<Api.ClusterNode> {
+    const name = await this.#withTarget((await failures()).findLeader);
+    return this.nodes.find((node) => node.name === name) as Api.ClusterNode;
   }
 
   reset(): Promise<void> {
-    return this.#sequencer.take(async () => {
-      await this.#heal();
-      this.#matchedAt = await (await this.leader()).process.call('reset', this.#matchedAt);
-      await this.#catchUp();
+    return this.#exclusively(async () => {
+      await this.#recovery.reset();
+      await this.#warnOfPendingLosses();
     });
   }
 
-  async fail(failure: Failure, options?: FailureOptions): Promise<FailureResult> {
-    return (await failures()).triggerFailure(this.#target(), failure, options);
+  async fail(failure: Api.Failure, given?: Api.FailureOptions): Promise<Api.FailureResult> {
+    const { triggerFailure } = await failures();
+    const options = given ?? {};
+    warnOfUnknown(options, optionsOfFailure(failure), this.#warn);
+    const lease = newLossLease();
+    const happened =
+      failure === 'lost-response' ? this.#losses.add(lease, options.prefix ?? '') : async () => {};
+    try {
+      const result = await this.#withTarget((target) =>
+        triggerFailure(target, failure, options, lease),
+      );
+      // Not enumerable, so that the result still compares equal to a plain object.
+      return Object.defineProperty(result as Api.FailureResult, 'happened', { value: happened });
+    } catch (error) {
+      this.#losses.settle(lease, false);
+      throw error;
+    }
   }
 
   heal(): Promise<void> {
-    return this.#sequencer.take(() => this.#heal());
+    return this.#exclusively(async () => {
+      await this.#recovery.heal();
+      await this.#losses.cancel();
+    });
+  }
+
+  keep(): Promise<Api.Kept> {
+    return this.#exclusively(async () =>
+      (await import('./keep.ts')).keep(this.id, this.#nodes, this.#recovery),
+    );
   }
 
   /** Has the nodes kill a process if this one dies first. Null clears that. */
   async guard(command: Guarded): Promise<void> {
     this.#guarded = command;
-    await Promise.allSettled(this.#running().map(({ process }) => process.call('guard', command)));
+    const processes = [...this.#nodes.map(({ process }) => process), this.#standby];
+    await Promise.allSettled(processes.map((process) => process?.call('guard', command)));
   }
 
   stop(): Promise<void> {
-    this.#stopped ??= Promise.all(this.nodes.map((node) => node.stop())).then(() => {
-      // The nodes have deleted it, unless all of them were down.
-      cleanUpSync(this.#folder);
-    });
+    this.#stopped ??= this.#stop();
     return this.#stopped;
   }
 
@@ -114,54 +202,98 @@ export class TemporaryCluster implements Cluster {
     return this.stop();
   }
 
-  /** Otherwise a serializable read or a new watch on a follower could still see the previous state. */
-  async #catchUp(): Promise<void> {
-    await Promise.all(this.#running().map(({ process }) => process.call('catchUp')));
+  async #stop(): Promise<void> {
+    await this.#warnOfPendingLosses();
+    await Promise.all([...this.#nodes.map((node) => node.close()), this.#standby?.stop()]);
+    // The nodes have deleted it, unless all of them were down.
+    cleanUpSync(this.#owner.folder);
   }
 
-  async #heal(): Promise<void> {
-    this.#assertRunning();
-    await Promise.all(
-      this.nodes.map((node) =>
-        // The call also detects a node that has just been killed.
-        node.process.call('heal').catch((error: unknown) => {
-          if (node.pid !== undefined) throw error;
-          return this.#restart(node);
-        }),
-      ),
-    );
+  async #warnOfPendingLosses(): Promise<void> {
+    for (const prefix of await this.#losses.cancel()) {
+      this.#warn(`${failuresMessage('notLost', { prefix })}`);
+    }
   }
 
-  async #restart(node: TemporaryNode): Promise<void> {
-    await node.kill();
-    // `stop` may have been called during the kill, and would then miss the ports and the new process.
-    if (this.#stopped !== undefined) await node.stop();
-    this.#assertRunning();
-    await Promise.all([node.restart(this.#flags), node.process.call('guard', this.#guarded)]);
+  #flagsOf(node: TemporaryNode): string[] {
+    const members = this.#nodes.map(({ name, peerUrl }) => `${name}=${peerUrl}`);
+    const level = this.#options.record ? 'info' : 'error';
+    const defaults = ['--initial-cluster', members.join(), '--log-level', level, ...this.#tlsFlags];
+    const snapshot = this.#recovery.restoreFrom ?? this.#seedSnapshot;
+    const final = snapshot === undefined ? [] : ['--experimental-restore-from', snapshot];
+    return this.#userFlags.of(node, this.#owner.folder, defaults, final);
   }
 
-  #target(): FailureTarget {
-    this.#assertRunning();
+  #handleOf(node: TemporaryNode): Api.ClusterNode {
+    const takeDown = (how: 'stop' | 'kill') => () =>
+      this.#exclusively(async () => {
+        if (this.#nodes.every((other) => other === node || other.pid === undefined)) {
+          this.#standby ??= new NodeProcess('standby', this.#owner);
+          await this.#standby.call('guard', this.#guarded);
+        }
+        await node[how]();
+      });
+    const isolate = async () => {
+      if (this.#nodes.length > 1) return node.isolate();
+      throw new CodedError('FailedPrecondition', failuresMessage('noPeers'));
+    };
     return {
-      clock: systemClock,
-      quorum: Math.floor(this.nodes.length / 2) + 1,
-      running: () => this.#running().map(({ name }) => name),
-      step: (name, request) => this.#named(name).process.call('step', request),
-      kill: (name) => this.#named(name).kill(),
-      start: () => this.heal(),
+      name: node.name,
+      endpoint: node.endpoint,
+      get pid() {
+        return node.pid;
+      },
+      stop: takeDown('stop'),
+      kill: takeDown('kill'),
+      pause: () => this.#exclusively(() => node.pause()),
+      isolate: () => this.#exclusively(isolate),
+      heal: () => this.#exclusively(() => this.#recovery.revive([node])),
     };
   }
 
-  #running(): TemporaryNode[] {
-    return this.nodes.filter(({ pid }) => pid !== undefined);
+  /** If there is no leader, the error describes the nodes. */
+  async #withTarget<T>(action: (target: FailureTarget) => Promise<T>): Promise<T> {
+    this.#assertRunning();
+    const running = () => this.#nodes.filter(({ state }) => state === 'running');
+    const target: FailureTarget = {
+      clock: ownerClock,
+      timeoutMs: this.#options.timeoutMs,
+      quorum: Math.floor(this.#nodes.length / 2) + 1,
+      running: () => running().map(({ name }) => name),
+      step: (name, request) => this.#named(name).process.call('step', request),
+      kill: (name) => this.#exclusively(() => this.#named(name).kill()),
+      start: (name) => this.#exclusively(() => this.#recovery.revive([this.#named(name)])),
+    };
+    return action(target).catch((error: CodedError | undefined) => {
+      if (error?.code !== 'NoLeader') throw error;
+      const nodes = this.#nodes.map(({ name, state }) => `${name} ${state}`).join(', ');
+      const hint = failuresMessage('healOrReset');
+      throw new CodedError('NoLeader', failuresMessage('noLeaderAmong', { nodes }), { hint });
+    });
+  }
+
+  #exclusively<T>(action: () => Promise<T>): Promise<T> {
+    return this.#sequencer.take(() => {
+      this.#assertRunning();
+      return action();
+    });
   }
 
   #named(name: string): TemporaryNode {
-    return this.nodes.find((node) => node.name === name) as TemporaryNode;
+    return this.#nodes.find((node) => node.name === name) as TemporaryNode;
   }
 
   #assertRunning(): void {
     if (this.#stopped === undefined) return;
     throw new CodedError('FailedPrecondition', failuresMessage('stopped'));
+  }
+}
+
+/** Returns 0 for a seed that is not a readable file. Reading the seed reports the reason. */
+function fileBytes(seed: Api.ClusterOptions['seed']): number {
+  try {
+    return typeof seed === 'string' ? statSync(seed).size : 0;
+  } catch {
+    return 0;
   }
 }

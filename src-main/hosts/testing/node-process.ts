@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { settlesWithin } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import {
+  type LossNotice,
   TEMPORARY_MODE,
   type TemporaryCalls,
   type TemporaryRequest,
@@ -12,6 +13,7 @@ import {
 } from '../../base/temporary-node.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import { nodeRuntimeEnvironment } from '../../supervisor/node-runtime.ts';
+import { ownerClock, within } from './deadline.ts';
 
 /** The path is the same from the sources and from the bundle. */
 const NODE_ENTRY = fileURLToPath(new URL('../../../dist/main/node/main.js', import.meta.url));
@@ -24,14 +26,25 @@ const MAX_STDERR_CHARS = 4_000;
  */
 const NOT_INHERITED = /^(ETCD_|NODE_(OPTIONS|V8_COVERAGE|EXTRA_CA_CERTS)$)/;
 
+export interface ProcessOwner {
+  readonly folder: string;
+  /** The deadline of every call. */
+  readonly timeoutMs: number;
+  onLost(lease: bigint): void;
+}
+
 export class NodeProcess {
+  readonly #name: string;
+  readonly #timeoutMs: number;
   readonly #child: ChildProcess;
   readonly #pending = new Map<number, (response: TemporaryResponse | Error) => void>();
   readonly #exited: Promise<void>;
   #exit: Error | undefined;
   #nextId = 0;
 
-  constructor(name: string, folder: string) {
+  constructor(name: string, { folder, timeoutMs, onLost }: ProcessOwner) {
+    this.#name = name;
+    this.#timeoutMs = timeoutMs;
     const env = Object.entries(process.env).filter(([variable]) => !NOT_INHERITED.test(variable));
     // NODE_EXEC_ARGV is left out, because V8 flags invalidate the code cache of Node's own modules.
     this.#child = spawn(process.execPath, [NODE_ENTRY, TEMPORARY_MODE, folder], {
@@ -42,12 +55,16 @@ export class NodeProcess {
       detached: true,
       windowsHide: true,
     });
+    // Only the deadline of a call keeps the owner running, so a test that forgets `stop` still exits.
+    for (const handle of [this.#child, this.#child.channel, this.#child.stderr as Socket | null]) {
+      handle?.unref();
+    }
     let stderr = '';
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       stderr = (stderr + text).slice(-MAX_STDERR_CHARS);
     });
-    this.#child.on('message', (response: TemporaryResponse) =>
-      this.#pending.get(response.id)?.(response),
+    this.#child.on('message', (message: TemporaryResponse | LossNotice) =>
+      'lost' in message ? onLost(message.lost) : this.#pending.get(message.id)?.(message),
     );
     this.#exited = new Promise((resolve) => {
       const exited = (fallback: string) => {
@@ -77,58 +94,82 @@ export class NodeProcess {
     return this.#exit === undefined ? this.#child.pid : undefined;
   }
 
+  /** Throws Timeout, or Unavailable if the call fails or the node exits. */
   call<Name extends keyof TemporaryCalls>(
     name: Name,
     ...args: Parameters<TemporaryCalls[Name]>
   ): Promise<ReturnType<TemporaryCalls[Name]>> {
-    return this.#send(name, args) as Promise<ReturnType<TemporaryCalls[Name]>>;
+    return this.callWithin(this.#timeoutMs, name, ...args);
+  }
+
+  /** Like `call`, with a deadline that may be shorter than the cluster's. */
+  callWithin<Name extends keyof TemporaryCalls>(
+    ms: number,
+    name: Name,
+    ...args: Parameters<TemporaryCalls[Name]>
+  ): Promise<ReturnType<TemporaryCalls[Name]>> {
+    const response = this.#send(Math.min(ms, this.#timeoutMs), name, args);
+    return response as Promise<ReturnType<TemporaryCalls[Name]>>;
   }
 
   /** Passes a listening socket to the node, and closes this process's copy. */
   async handOver(server: Server): Promise<void> {
     try {
-      await this.#send('inherit', [], server);
+      await this.#send(this.#timeoutMs, 'inherit', [], server);
     } finally {
       server.close();
     }
   }
 
   kill(): Promise<void> {
-    this.#keepOwnerAlive(true);
     this.#child.kill('SIGKILL');
-    return this.#exited;
+    return within(this.#timeoutMs, this.#exited, () => this.#late('SIGKILL', this.#timeoutMs));
+  }
+
+  /** Resumes a process that a test has stopped with SIGSTOP. */
+  continue(): void {
+    if (process.platform !== 'win32') this.#child.kill('SIGCONT');
+  }
+
+  /** Starts a graceful shutdown, and waits for the exit. */
+  async shutDown(): Promise<void> {
+    // The node may exit before it responds.
+    this.call('shutDown').catch(() => {});
+    await within(this.#timeoutMs, this.#exited, () => this.#late('shutDown', this.#timeoutMs));
   }
 
   /** Closes the channel, which makes the node exit. Unlike a kill, that lets it save its code cache. */
   async stop(): Promise<void> {
-    this.#keepOwnerAlive(true);
     if (this.#child.connected) this.#child.disconnect();
-    if (!(await settlesWithin(EXIT_WITHIN_MS, this.#exited))) await this.kill();
+    if (!(await settlesWithin(EXIT_WITHIN_MS, this.#exited, ownerClock))) await this.kill();
   }
 
-  #send(name: keyof TemporaryCalls, args: unknown[], server?: Server): Promise<unknown> {
+  #send(
+    ms: number,
+    call: keyof TemporaryCalls,
+    args: unknown[],
+    server?: Server,
+  ): Promise<unknown> {
     if (this.#exit !== undefined) return Promise.reject(this.#exit);
-    const request: TemporaryRequest = { id: this.#nextId++, name, args };
-    return new Promise((resolve, reject) => {
-      this.#pending.set(request.id, (response) => {
-        this.#pending.delete(request.id);
-        if (this.#pending.size === 0 && this.#child.connected) this.#keepOwnerAlive(false);
-        if (response instanceof Error) reject(response);
-        else if (response.error === undefined) resolve(response.result);
-        else reject(new CodedError('Unavailable', response.error));
-      });
-      this.#keepOwnerAlive(true);
+    const request: TemporaryRequest = { id: this.#nextId++, name: call, args };
+    const responded = new Promise<TemporaryResponse | Error>((resolve) => {
+      this.#pending.set(request.id, resolve);
       // A send fails only if the node has exited, which rejects the call with the reason.
       this.#child.send(request, server, () => {});
     });
+    return within(ms, responded, () => this.#late(call, ms))
+      .finally(() => this.#pending.delete(request.id))
+      .then((response) => {
+        if (response instanceof Error) throw response;
+        if (response.error === undefined) return response.result;
+        const failure = { name: this.#name, call, cause: response.error };
+        throw new CodedError('Unavailable', failuresMessage('nodeFailed', failure));
+      });
   }
 
-  /** An idle node does not keep its owner running, so a test that forgets `stop` still exits. */
-  #keepOwnerAlive(isNeeded: boolean): void {
-    const child = this.#child;
-    for (const handle of [child, child.channel, child.stderr as Socket | null]) {
-      if (isNeeded) handle?.ref();
-      else handle?.unref();
-    }
+  #late(call: string, ms: number): Error {
+    const late = { name: this.#name, call, seconds: String(Math.round(ms / 100) / 10) };
+    const hint = failuresMessage('nodeSilentHint');
+    return new CodedError('Timeout', failuresMessage('nodeSilent', late), { hint });
   }
 }

@@ -1,6 +1,6 @@
 /** Reads the seed of a temporary cluster with the app's importer, or recognises it as a snapshot. */
 import { type FileHandle, open } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
 import { formatOf, HEAD_BYTES } from '../../contract/snapshots/formats.ts';
@@ -14,18 +14,31 @@ import { isArchive, unpack } from '../../services/snapshots/unpack.ts';
 import type { ClusterOptions } from './api.d.ts';
 
 export interface Seed {
-  /** The flags that make the nodes restore a snapshot. */
-  flags?: string[];
+  /** The path of a snapshot for the nodes to restore. */
+  snapshot?: string;
   /** The keys to write once the nodes serve. */
-  pages?: AsyncIterable<{ key: Buffer; value: Buffer }[]>;
+  pages?: AsyncIterable<Pair[]> | Iterable<Pair[]>;
+}
+
+interface Pair {
+  key: Buffer;
+  value: Buffer;
 }
 
 /** Validates the complete file, and writes intermediate files to `folder`. Throws NotFound, InvalidArgument. */
 export async function prepareSeed(
-  path: string,
+  seed: NonNullable<ClusterOptions['seed']>,
   { seedFormat: formatName, seedEncoding }: ClusterOptions,
   folder: string,
 ): Promise<Seed> {
+  if (typeof seed !== 'string') {
+    const pairs = Object.entries(seed).map(([key, value]) => ({
+      key: Buffer.from(key),
+      value: Buffer.from(value),
+    }));
+    return { pages: [pairs] };
+  }
+  const path = resolve(seed);
   const format = IMPORT_FORMATS.find((one) => one === formatName) ?? null;
   if (format === null && formatName !== undefined) {
     throw new CodedError(
@@ -41,7 +54,7 @@ export async function prepareSeed(
   }
   const given = await openFile(path);
   const snapshot = await snapshotIn(given, path, folder).finally(() => given.close());
-  if (snapshot !== undefined) return { flags: ['--experimental-restore-from', snapshot] };
+  if (snapshot !== undefined) return { snapshot };
 
   const staged = join(folder, 'seed.jsonl');
   const job = { from: path, to: staged, format, encoding, prefix: new Uint8Array() };
@@ -90,7 +103,7 @@ async function snapshotIn(
   }
 }
 
-async function* pagesOf(staged: string): NonNullable<Seed['pages']> {
+async function* pagesOf(staged: string): AsyncIterable<Pair[]> {
   for await (const { entries } of readStaged(staged)) {
     yield entries.map(({ key, value }) => ({ key, value }));
   }

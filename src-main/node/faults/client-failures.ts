@@ -1,11 +1,13 @@
 /** One member's part in the failures that clients see. The steps are described in inspect.proto. */
-import { startsWith } from '../../base/bytes.ts';
+import { compareBytes, prefixEnd, startsWith } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { CodedError } from '../../base/errors.ts';
+import { isLossLease, LOSS_LEASE } from '../../base/loss-lease.ts';
 import {
   DeleteRangeRequest,
   type DeleteRangeResponse,
   PutRequest,
+  RangeRequest,
   type TxnRequest,
   type TxnResponse,
 } from '../../proto/etcd/rpc.ts';
@@ -16,14 +18,10 @@ import type { InternalRequestBody } from '../apply/types.ts';
 import { MEMBER } from '../auth/types.ts';
 import { type NodeErrorCode, nodeError } from '../errors.ts';
 import type { OnExpired } from '../lease/types.ts';
-import type { Watcher } from '../mvcc/types.ts';
+import { isOpenEnd, keyRangeOf } from '../mvcc/key-range.ts';
+import type { KeyRange, Watcher } from '../mvcc/types.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
-/**
- * This lease exists while a response is to be lost. Only one revocation of a lease succeeds, so the members lose
- * exactly one response between them, and no revision is used up. The ID spells "raftdeck".
- */
-const LOSS_LEASE = 0x726166746465636bn;
 const LOSS_LEASE_TTL_SECONDS = 3_600;
 /** Held watches resume after this time, in case the caller has crashed. */
 const MAX_HOLD_MS = 300_000;
@@ -47,8 +45,10 @@ interface FailingMember {
 export class ClientFailures {
   readonly #member: FailingMember;
   readonly #clock: Clock;
-  /** The prefix of the writes that may lose their response; undefined if none may. */
-  #lossPrefix: Buffer | undefined;
+  /** Called with the lease of a loss, just before the client gets its error. */
+  onLost: (lease: bigint) => void = () => {};
+  /** The prefix of the writes that may lose their response, by the lease of the loss, oldest first. */
+  readonly #losses = new Map<bigint, Buffer>();
   #held: Watcher[] = [];
   #cancelRelease: () => void = () => {};
   #cut: (exceptPeer?: string) => number = () => 0;
@@ -77,22 +77,49 @@ export class ClientFailures {
     applied: Promise<T>,
     principal: Principal | undefined,
   ): Promise<T> {
-    const prefix = this.#lossPrefix;
-    if (prefix === undefined || principal === MEMBER) return applied;
+    if (this.#losses.size === 0 || principal === MEMBER) return applied;
+    // These leases were granted before the request was proposed, so one that is missing afterwards has been revoked.
+    const losses = [...this.#losses];
     return applied.then(async (result) => {
-      const keys = writtenKeys(request, result.response);
-      const isLost =
-        keys.some((key) => startsWith(key, prefix)) && (await this.#expire(LOSS_LEASE));
-      if (isLost) throw nodeError('TimeoutDueToConnectionLost');
+      const written = writtenRanges(request, result.response);
+      for (const [lease, prefix] of losses) {
+        if (this.#member.state.lease(lease) === undefined) this.#losses.delete(lease);
+        const isSelected = written.some((range) => this.#changed(range, prefix, result.revision));
+        if (!isSelected || !(await this.#expire(lease))) continue;
+        this.onLost(lease);
+        throw nodeError('TimeoutDueToConnectionLost');
+      }
       return result;
     });
   }
 
-  /** Resumes the held watches and cancels a pending loss of a response. */
+  /** Lets one write to a key with this prefix lose its response. The lease of the loss must have been granted. */
+  selectWrites(lease: bigint, prefix: Buffer): void {
+    this.#losses.set(lease, prefix);
+  }
+
+  /** Resumes the held watches and cancels the pending losses of responses. */
   async heal(): Promise<void> {
     this.#release();
-    this.#lossPrefix = undefined;
-    await this.#expire(LOSS_LEASE);
+    this.#losses.clear();
+    const leases = this.#member.state.leases().filter(({ id }) => isLossLease(id));
+    await Promise.all(leases.map(({ id }) => this.#expire(id)));
+  }
+
+  /** Returns true if the write of a key, or the deletion of a range, at `revision` changed a key with the prefix. */
+  #changed({ key, end }: KeyRange, prefix: Buffer, revision: number): boolean {
+    if (end === undefined || prefix.length === 0) return startsWith(key, prefix);
+    const { state } = this.#member;
+    if (state.compactRevision >= revision) return startsWith(key, prefix);
+    const limit = prefixEnd(prefix);
+    const endsFirst = isOpenEnd(limit) || (!isOpenEnd(end) && compareBytes(end, limit) < 0);
+    const overlap = RangeRequest.create({
+      key: Buffer.from(compareBytes(key, prefix) > 0 ? key : prefix),
+      rangeEnd: Buffer.from(endsFirst ? end : limit),
+      revision: revision - 1,
+      countOnly: true,
+    });
+    return state.range(overlap).count > 0;
   }
 
   async #perform({ step, prefix, lease }: StepRequest, peer: string | undefined): Promise<number> {
@@ -100,10 +127,10 @@ export class ClientFailures {
       case FailureStep.PROBE_LEADER:
         return 0;
       case FailureStep.SELECT_WRITES:
-        this.#lossPrefix = Buffer.from(prefix);
+        this.selectWrites(lease || LOSS_LEASE, Buffer.from(prefix));
         return 0;
       case FailureStep.LOSE_RESPONSE: {
-        const value = { ID: LOSS_LEASE, TTL: LOSS_LEASE_TTL_SECONDS };
+        const value = { ID: lease || LOSS_LEASE, TTL: LOSS_LEASE_TTL_SECONDS };
         return Number(await this.#proposeUnless('LeaseExist', { $case: 'leaseGrant', value }));
       }
       case FailureStep.CUT_CONNECTIONS:
@@ -125,7 +152,7 @@ export class ClientFailures {
     const { state } = this.#member;
     const ids = (wanted === 0n ? state.leases().map(({ id }) => id) : [wanted]).filter(
       (id) =>
-        id !== LOSS_LEASE &&
+        !isLossLease(id) &&
         (prefix.length === 0 || state.leaseKeys(id).some((key) => startsWith(key, prefix))),
     );
     let count = 0;
@@ -141,7 +168,7 @@ export class ClientFailures {
       'LeaseNotFound',
       { $case: 'leaseRevoke', value: { ID } },
       (applied) => {
-        if (ID === LOSS_LEASE) return;
+        if (isLossLease(ID)) return;
         this.#member.requests?.expired({ id: ID, ttl, since: 'injected', ageMs: 0 }, applied);
       },
     );
@@ -193,13 +220,15 @@ export class ClientFailures {
   }
 }
 
-/** Returns the keys that an applied request changed. A deleted range counts as its first key. */
-function writtenKeys(request: InternalRequestBody, response: unknown): Buffer[] {
+/** Returns the keys that an applied request put, and the ranges in which it deleted a key. */
+function writtenRanges(request: InternalRequestBody, response: unknown): KeyRange[] {
   switch (request.$case) {
     case 'put':
-      return [request.value.key];
-    case 'deleteRange':
-      return (response as DeleteRangeResponse).deleted > 0 ? [request.value.key] : [];
+      return [{ key: request.value.key, end: undefined }];
+    case 'deleteRange': {
+      const { key, rangeEnd } = request.value;
+      return (response as DeleteRangeResponse).deleted > 0 ? [keyRangeOf(key, rangeEnd)] : [];
+    }
     case 'txn':
       return writtenInTxn(request.value, response as TxnResponse);
     default:
@@ -207,14 +236,14 @@ function writtenKeys(request: InternalRequestBody, response: unknown): Buffer[] 
   }
 }
 
-function writtenInTxn(txn: TxnRequest, { succeeded, responses }: TxnResponse): Buffer[] {
+function writtenInTxn(txn: TxnRequest, { succeeded, responses }: TxnResponse): KeyRange[] {
   return (succeeded ? txn.success : txn.failure).flatMap(({ request }, i) => {
     const response = responses[i]?.response?.value;
     switch (request?.$case) {
       case 'requestPut':
-        return [request.value.key];
+        return [{ key: request.value.key, end: undefined }];
       case 'requestDeleteRange':
-        return writtenKeys({ $case: 'deleteRange', value: request.value }, response);
+        return writtenRanges({ $case: 'deleteRange', value: request.value }, response);
       case 'requestTxn':
         return writtenInTxn(request.value, response as TxnResponse);
       default:

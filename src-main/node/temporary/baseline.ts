@@ -61,16 +61,10 @@ export class Baseline {
   }
 
   /** Returns a revision after which the next call must look for changes. */
-  async restore(matchedAt: number): Promise<number> {
-    this.#saved ??= deserialize(readFileSync(this.#file)) as Saved;
-    const { keys, leases, access } = this.#saved;
+  async restore(matchedAt: number | null): Promise<number> {
+    const { keys, leases, access } = this.#load();
     const { state } = this.#node;
-    await this.#node.linearizableRead();
-    // An alarm would reject the writes below.
-    for (const alarm of state.alarms()) {
-      const action = AlarmRequest_AlarmAction.DEACTIVATE;
-      await this.#propose({ $case: 'alarm', value: { ...alarm, action } });
-    }
+    await this.#clearAlarms();
     await this.#restoreLeases(leases);
     if (!isDeepStrictEqual(this.#access(), access)) await this.#restoreAccess(access);
     // A client may write during the reset, so the next one checks everything after this revision.
@@ -80,25 +74,52 @@ export class Baseline {
     return revision;
   }
 
+  /** Frees the space that the tests have used. It only deletes, because a full quota would reject a put. */
+  async shrink(): Promise<void> {
+    const { keys } = this.#load();
+    const { state } = this.#node;
+    await this.#clearAlarms();
+    const grown: RequestOp[] = [];
+    for (const [name, { value }] of this.#allKeys()) {
+      if (value.length > (keys.get(name)?.value.length ?? -1)) grown.push(deleteOp(name));
+    }
+    await this.#write(grown);
+    const { revision, compactRevision } = state;
+    if (revision === compactRevision) return;
+    await this.#propose({ $case: 'compaction', value: { revision, physical: false } });
+  }
+
+  #load(): Saved {
+    this.#saved ??= deserialize(readFileSync(this.#file)) as Saved;
+    return this.#saved;
+  }
+
+  /** An alarm would reject writes. */
+  async #clearAlarms(): Promise<void> {
+    await this.#node.linearizableRead();
+    for (const alarm of this.#node.state.alarms()) {
+      const action = AlarmRequest_AlarmAction.DEACTIVATE;
+      await this.#propose({ $case: 'alarm', value: { ...alarm, action } });
+    }
+  }
+
   #correction(name: string, keys: Saved['keys']): RequestOp[] {
     const key = Buffer.from(name, 'latin1');
     const [now] = this.#node.state.range(RangeRequest.create({ key })).kvs;
     const wanted = keys.get(name);
-    if (wanted === undefined) {
-      const value = DeleteRangeRequest.create({ key });
-      return now === undefined ? [] : [{ request: { $case: 'requestDeleteRange', value } }];
-    }
+    if (wanted === undefined) return now === undefined ? [] : [deleteOp(name)];
     const isSame = now?.lease === wanted.lease && equalBytes(now.value, wanted.value);
     return isSame ? [] : [putOp({ key, ...wanted })];
   }
 
   /**
    * Lists the changed keys from the history, so that the cost does not depend on the size of the seed. Returns
-   * undefined if the history is compacted.
+   * undefined if the history does not cover the revision.
    */
-  async #changedSince(revision: number): Promise<Set<string> | undefined> {
+  async #changedSince(revision: number | null): Promise<Set<string> | undefined> {
     const { state } = this.#node;
     const upTo = state.revision;
+    if (revision === null || revision > upTo) return undefined;
     const names = new Set<string>();
     let isCompacted = false;
     const watcher = state.hub.watch(
@@ -199,6 +220,11 @@ export class Baseline {
 
 function putOp(put: Partial<PutRequest>): RequestOp {
   return { request: { $case: 'requestPut', value: { ...PutRequest.create(), ...put } } };
+}
+
+function deleteOp(name: string): RequestOp {
+  const value = DeleteRangeRequest.create({ key: Buffer.from(name, 'latin1') });
+  return { request: { $case: 'requestDeleteRange', value } };
 }
 
 /** Runs the actions concurrently, but stays below the limit on pending proposals. */

@@ -2,22 +2,28 @@
  * A node of a temporary cluster. Its owner controls it over IPC. The system closes that channel however the owner
  * exits, and the node then deletes the cluster's folder and exits too.
  */
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { cleanUpSync } from '../../base/fs/clean-up.ts';
-import { killTree, processStat, startedWith } from '../../base/fs/process-stat.ts';
+import { isAlive, killTree, processStat, startedWith } from '../../base/fs/process-stat.ts';
 import { inheritListener } from '../../base/inherited-listeners.ts';
 import type {
   Guarded,
+  LossNotice,
   TemporaryCalls,
   TemporaryRequest,
   TemporaryResponse,
 } from '../../base/temporary-node.ts';
 import type { StepRequest } from '../../proto/raftdeck/inspect.ts';
+import { parseNodeFlags } from '../config.ts';
 import type { NodeServer } from '../server/node-server.ts';
 import { Baseline } from './baseline.ts';
+import { recordRequests } from './request-file.ts';
+import { RunningNode } from './running-node.ts';
+
+const PAUSE_POLL_MS = 20;
 
 type Handlers = {
   [Name in keyof TemporaryCalls]: (
@@ -49,24 +55,38 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
     return Promise.resolve(1);
   }
   return new Promise((exit) => {
-    let node: NodeServer;
+    let node: RunningNode;
     let baseline: Baseline;
+    let flushRequests = (): void => {};
     const handlers: Handlers = {
       inherit: () => {},
-      start: async (flags) => {
-        node = await new Promise((serving) => void runNode(flags, serving).then(exit));
-        baseline = new Baseline(node, join(folder, 'baseline'));
-        await node.whenReady();
+      start: async (flags, losses, requestFile) => {
+        node = new RunningNode(
+          await new Promise((serving) => void runNode(flags, serving).then(exit)),
+        );
+        node.select(losses);
+        if (requestFile !== null) flushRequests = recordRequests(node.server.requests, requestFile);
+        node.server.failures.onLost = (lost) => send({ lost });
+        baseline = new Baseline(node.server, join(folder, 'baseline'));
+        return parseNodeFlags(flags)?.idleFlags ?? {};
       },
+      flushRequests: () => flushRequests(),
+      ready: async () => void (await node.server.whenReady()),
+      report: () => node.report(),
       seed: (pairs) => baseline.seed(pairs),
       saveBaseline: () => baseline.save(),
       reset: (matchedAt) => baseline.restore(matchedAt),
-      catchUp: () => node.linearizableRead(),
-      step: (request) => node.failures.step(request as StepRequest),
-      heal: () => {
-        node.faults?.heal();
-        return node.failures.heal();
-      },
+      shrink: () => baseline.shrink(),
+      defragment: () => node.defragment(),
+      catchUp: () => node.server.linearizableRead(),
+      snapshot: (file) => node.snapshot(file),
+      step: (request) => node.server.failures.step(request as StepRequest),
+      isolate: () => node.isolate(),
+      // The pause begins once the response is sent.
+      pause: () => flushRequests(),
+      shutDown: () => void process.emit('SIGTERM', 'SIGTERM'),
+      rejoin: (losses) => node.rejoin(losses),
+      disarm: () => node.server.failures.heal(),
       guard: (command) => {
         guarded = command;
       },
@@ -79,8 +99,20 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
       } catch (error) {
         response.error = errorMessage(error);
       }
-      // The callback takes the error if the owner has exited.
-      process.send?.(response, () => {});
+      send(response, name === 'pause' ? () => blockWhile(args[0] as string, owner) : undefined);
     });
   });
+}
+
+/** The callback takes the error if the owner has exited. */
+function send(message: TemporaryResponse | LossNotice, onSent: () => void = () => {}): void {
+  process.send?.(message, onSent);
+}
+
+/** Blocks the event loop while the file exists and the owner is alive. */
+function blockWhile(file: string, owner: number): void {
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  while (existsSync(file) && process.ppid === owner && isAlive(owner)) {
+    Atomics.wait(never, 0, 0, PAUSE_POLL_MS);
+  }
 }

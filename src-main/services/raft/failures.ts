@@ -2,19 +2,24 @@
  * Triggers the failures that clients meet in production. The app and temporary clusters share this code, and differ
  * only in how they reach a node.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
+import { type Clock, settlesWithin, sleep } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
+import { newLossLease } from '../../base/loss-lease.ts';
 import { FAILURES, type Failure, type FailureResult } from '../../contract/raft/failures.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import { FailureStep, type StepRequest, type StepResponse } from '../../proto/raftdeck/inspect.ts';
 
 const LEADER_WITHIN_MS = 20_000;
 const PROBE_INTERVAL_MS = 20;
+/** The nodes hold watches for five minutes, so a later compaction would leave none behind. */
+const MEANWHILE_WITHIN_MS = 290_000;
 /** Probing again would not change these errors. */
 const REFUSALS = ['Unsupported', 'PermissionDenied', 'Unauthenticated'];
 
 export interface FailureTarget {
   readonly clock: Clock;
+  /** How long to wait for a leader. Default: 20 seconds. */
+  readonly timeoutMs?: number | undefined;
   /** The number of nodes that make a majority. */
   readonly quorum: number;
   /** Returns the names of the nodes that are running. */
@@ -38,6 +43,7 @@ export async function triggerFailure(
   target: FailureTarget,
   failure: Failure,
   { prefix = '', lease, meanwhile }: FailureOptions = {},
+  lossLease: bigint = newLossLease(),
 ): Promise<FailureResult> {
   if (!FAILURES.includes(failure)) {
     const names = FAILURES.join(', ');
@@ -47,6 +53,7 @@ export async function triggerFailure(
     );
   }
   const selection = { prefix: Buffer.from(prefix), lease: leaseId(lease) };
+  if (failure === 'lost-response') selection.lease = lossLease;
   const leader = await findLeader(target);
   const on = async (nodes: string[], step: FailureStep): Promise<number> => {
     const all = await Promise.all(nodes.map((node) => target.step(node, { step, ...selection })));
@@ -61,8 +68,8 @@ export async function triggerFailure(
       return { leader, count: 1 };
     }
     case 'lost-response':
-      await on(target.running(), FailureStep.SELECT_WRITES);
       await on([leader], FailureStep.LOSE_RESPONSE);
+      await on(target.running(), FailureStep.SELECT_WRITES);
       return { leader, count: 1 };
     case 'connections-cut':
       return { leader, count: await on(target.running(), FailureStep.CUT_CONNECTIONS) };
@@ -75,7 +82,7 @@ export async function triggerFailure(
       try {
         const count = await on(target.running(), FailureStep.HOLD_WATCHES);
         if (count === 0) throw nobodyAffected('noWatch');
-        await meanwhile?.();
+        await finish(Promise.resolve(meanwhile?.()), target.clock);
         await on([leader], FailureStep.COMPACT);
         return { leader, count };
       } finally {
@@ -88,7 +95,7 @@ export async function triggerFailure(
 export async function findLeader(target: FailureTarget): Promise<string> {
   const { clock } = target;
   const request = { step: FailureStep.PROBE_LEADER, prefix: Buffer.alloc(0), lease: 0n };
-  const deadlineMs = clock.nowMs() + LEADER_WITHIN_MS;
+  const deadlineMs = clock.nowMs() + (target.timeoutMs ?? LEADER_WITHIN_MS);
   while (target.running().length >= target.quorum && clock.nowMs() < deadlineMs) {
     const probes = target.running().map(async (node) => {
       if ((await target.step(node, request)).isLeader) return node;
@@ -104,6 +111,11 @@ export async function findLeader(target: FailureTarget): Promise<string> {
   }
   const hint = failuresMessage('healFirst');
   throw new CodedError('NoLeader', failuresMessage('noLeader'), { hint });
+}
+
+async function finish(meanwhile: Promise<unknown>, clock: Clock): Promise<unknown> {
+  if (await settlesWithin(MEANWHILE_WITHIN_MS, meanwhile, clock)) return meanwhile;
+  throw new CodedError('Timeout', failuresMessage('meanwhileLate'));
 }
 
 function nobodyAffected(id: 'noLease' | 'noWatch'): Error {

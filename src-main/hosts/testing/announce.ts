@@ -1,0 +1,26 @@
+/** Makes a temporary cluster appear in the app. */
+import { renameSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { processStat } from '../../base/fs/process-stat.ts';
+import { RECORD_FILE, type TestClusterRecord } from '../../base/test-cluster-record.ts';
+import { defaultDataDir } from '../../supervisor/default-data-dir.ts';
+import type { Cluster } from './api.d.ts';
+
+export function announce(cluster: Cluster, folder: string, dataDir: string | undefined): void {
+  const file = join(folder, RECORD_FILE);
+  try {
+    const record: TestClusterRecord = {
+      id: cluster.id,
+      dataDir: resolve(dataDir ?? defaultDataDir()),
+      pid: process.pid,
+      startTicks: processStat(process.pid)?.startTicks,
+      cwd: process.cwd(),
+      endpoints: cluster.endpoints,
+      tls: cluster.certificates,
+    };
+    writeFileSync(`${file}.tmp`, JSON.stringify(record));
+    renameSync(`${file}.tmp`, file);
+  } catch {
+    // A user without a home folder, as in some containers, has no app either, and the tests must still run.
+  }
+}

@@ -1,0 +1,86 @@
+/** Combines the user's node flags with those that a temporary cluster sets itself. */
+import { CodedError } from '../../base/errors.ts';
+import { leasePauseFile } from '../../base/lease-pause.ts';
+import { failuresMessage } from '../../messages/failures.ts';
+import type { ClusterOptions } from './api.d.ts';
+import type { TemporaryNode } from './node.ts';
+
+type Reason = `flag${'Port' | 'Own' | 'Tls' | 'PeerTls' | 'Shared' | 'Seed'}`;
+
+const OWN = new Set([
+  ...['name', 'data-dir', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster'],
+  ...['config-file', 'database-url', 'experimental-lease-pause-file', 'help', 'h', 'version'],
+]);
+const CLIENT_TLS =
+  /^((cert|key|trusted-ca|client-crl)-file|client-cert-(auth|allowed-.*)|auto-tls)$/;
+const PEER_TLS = /^peer-(.*-file|client-cert-auth|cert-allowed-.*|auto-tls)$/;
+/** Every node would get the same address. */
+const PER_NODE = /^(advertise-client|listen-client-http|listen-metrics)-urls$/;
+/** The flags that take no value, among those that this file looks at. */
+const SWITCHES = /(auto-tls|client-cert-auth|force-new-cluster|fault-lab|^help|^h|^version)$/;
+
+/** The user's flags. The node parses them completely; this class finds those that concern the cluster. */
+export class NodeFlags {
+  readonly #args: readonly string[];
+  /** As in the node, the last occurrence wins. */
+  readonly #values = new Map<string, string>();
+
+  /** Throws InvalidArgument for a flag that cannot work in this cluster. */
+  constructor(options: ClusterOptions) {
+    this.#args = options.flags ?? [];
+    for (const [i, arg] of this.#args.entries()) {
+      const [, name, value] = /^--?([a-z][a-z\d-]*)(?:=(.*))?$/s.exec(arg) ?? [];
+      if (name === undefined) continue;
+      this.#values.set(name, value ?? (SWITCHES.test(name) ? 'true' : (this.#args[i + 1] ?? '')));
+    }
+    for (const name of this.#values.keys()) {
+      const reason = this.#objection(name, options);
+      if (reason === undefined) continue;
+      throw new CodedError('InvalidArgument', failuresMessage(reason, { flag: `--${name}` }));
+    }
+  }
+
+  /** Returns true if the flag is given, with a value other than empty or false. */
+  isSet(name: string): boolean {
+    const value = this.#values.get(name) ?? '';
+    return SWITCHES.test(name) ? /^(1|t|true)$/i.test(value) : value !== '';
+  }
+
+  /** Returns all flags of a node. `defaults` yield to the user's flags, and `final` ones override them. */
+  of(node: TemporaryNode, folder: string, defaults: string[], final: string[]): string[] {
+    // A file, because a full pipe would block the node while its owner is at a breakpoint. The list cannot escape commas.
+    const log = node.logFile.includes(',') ? 'stderr' : node.logFile;
+    return [
+      ...['--name', node.name, '--data-dir', node.dataDir],
+      ...['--listen-client-urls', node.endpoint, '--listen-peer-urls', node.peerUrl],
+      ...['--experimental-lease-pause-file', leasePauseFile(folder)],
+      ...['--experimental-fault-lab', '--unsafe-no-fsync'],
+      ...['--log-outputs', [this.#values.get('log-outputs') ?? [], log].flat().join()],
+      ...defaults,
+      ...this.#withoutLogOutputs(),
+      ...final,
+    ];
+  }
+
+  #withoutLogOutputs(): string[] {
+    const isName = (arg = '') => /^--?log-outputs$/.test(arg);
+    return this.#args.filter((arg, i) => !isName(arg.split('=')[0]) && !isName(this.#args[i - 1]));
+  }
+
+  #objection(name: string, { nodes = 1, tls, seed }: ClusterOptions): Reason | undefined {
+    const isSet = this.isSet(name);
+    if (name === 'listen-client-urls') return 'flagPort';
+    if (OWN.has(name)) return 'flagOwn';
+    if (name === 'experimental-fault-lab') return isSet ? undefined : 'flagOwn';
+    if (!isSet) return undefined;
+    if (name === 'initial-cluster-state' && this.#values.get(name) !== 'new') return 'flagOwn';
+    if (name === 'force-new-cluster') return 'flagOwn';
+    if (name === 'experimental-restore-from' && seed !== undefined) return 'flagSeed';
+    if (PER_NODE.test(name) && nodes > 1) return 'flagShared';
+    if (PEER_TLS.test(name)) return 'flagPeerTls';
+    const hasOtherHttps = [...this.#values].some(
+      ([other, value]) => other.startsWith('listen-') && value.includes('https://'),
+    );
+    return CLIENT_TLS.test(name) && tls !== true && !hasOtherHttps ? 'flagTls' : undefined;
+  }
+}

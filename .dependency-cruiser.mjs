@@ -144,7 +144,7 @@ const LAYERS = {
   'src-main/node/': [
     ['main'],
     ['serve-database', 'snapshot', 'temporary'],
-    ['stop-signal'],
+    ['control', 'stop-signal'],
     ['database'],
     ['client-listener'],
     ['gateway', 'server/*'],

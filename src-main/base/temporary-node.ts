@@ -1,4 +1,5 @@
-/** The IPC protocol between a temporary cluster (hosts/testing) and its node processes (node/temporary). */
+/** The calls that a temporary cluster (hosts/testing) adds to the control protocol of its nodes (node/temporary). */
+import type { ControlCalls } from './node-control.ts';
 
 /** The first argument of a temporary node. The second is the cluster's folder. */
 export const TEMPORARY_MODE = '--temporary';
@@ -28,7 +29,7 @@ export interface NodeReport {
 }
 
 /** The calls that a temporary node serves. */
-export interface TemporaryCalls {
+export interface TemporaryCalls extends ControlCalls {
   /** Takes the listening socket that is sent with the call. The folder exists once any call has returned. */
   inherit(): void;
   /**
@@ -66,28 +67,12 @@ export interface TemporaryCalls {
   };
   /** Drops all messages to and from the other members. */
   isolate(): void;
-  /** Responds, and then does nothing at all for as long as the file exists. */
-  pause(file: string): void;
-  /** Starts a graceful shutdown, as SIGTERM does where it exists. */
-  shutDown(): void;
   /** Clears this node's network and disk faults, and adds the losses that it may have missed. Fails like `report`. */
   rejoin(losses: PendingLoss[]): void;
   /** Resumes the held watches and cancels the pending losses. It needs a quorum. */
   disarm(): void;
   /** Names a process that the node kills, with its descendants, if the owner dies. */
   guard(command: Guarded): void;
-}
-
-export interface TemporaryRequest {
-  id: number;
-  name: keyof TemporaryCalls;
-  args: unknown[];
-}
-
-export interface TemporaryResponse {
-  id: number;
-  result?: unknown;
-  error?: string;
 }
 
 /** Sent just before a client gets the error of a lost response. */

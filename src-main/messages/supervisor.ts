@@ -131,9 +131,17 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: 'node {node} (pid {pid}) did not exit after SIGKILL',
     zh: '节点 {node}（pid {pid}）在收到 SIGKILL 后仍未退出',
   },
-  pauseOnWindows: {
-    en: 'pausing a node is not supported on Windows',
-    zh: 'Windows 不支持暂停节点',
+  cannotPause: {
+    en: 'on Windows, only a running Raftdeck node of this release can be paused, and {node} is not one',
+    zh: '在 Windows 上只能暂停本版本中正在运行的 Raftdeck 节点，而 {node} 不是',
+  },
+  stateUnknown: {
+    en: 'cannot tell whether process {pid} is node {node}, because the system did not report its start time',
+    zh: '无法判断进程 {pid} 是否为节点 {node}，因为系统未报告其启动时间',
+  },
+  stateUnknownHint: {
+    en: 'Try again, or end process {pid} yourself if it is the node.',
+    zh: '请重试；如果进程 {pid} 就是该节点，也可以自行结束它。',
   },
   nodeDiskFull: {
     en: 'the disk of {dir} is full: free some space',

@@ -94,6 +94,8 @@ export interface NodeConfig {
   keepalive: { idleMs: number; responseMs: number } | undefined;
   /** Skips every sync to disk. */
   noSync: boolean;
+  /** Set if a supervisor controls the node (base/node-control.ts). */
+  controlDir: string | undefined;
   /** The file that pauses lease expiry (base/lease-pause.ts). */
   leasePauseFile: string | undefined;
   /** Compare the data with the other members before serving. */
@@ -195,6 +197,7 @@ function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags' | 'unreco
     minPingIntervalMs: settings['grpc-keepalive-min-time'],
     keepalive: keepalive(settings),
     noSync: settings['unsafe-no-fsync'],
+    controlDir: settings['experimental-control-dir'],
     leasePauseFile: settings['experimental-lease-pause-file'],
     initialCorruptCheck:
       settings['experimental-initial-corrupt-check'] ||

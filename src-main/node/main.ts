@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { syncFolder } from '../base/fs/sync-folder.ts';
+import { NEVER_PAUSED } from '../base/lease-pause.ts';
 import type { Logger } from '../base/logger.ts';
 import { SNAPSHOT_MODE } from '../base/snapshot-reports.ts';
 import { TEMPORARY_MODE } from '../base/temporary-node.ts';
@@ -9,6 +10,8 @@ import { openSecrets } from './auth/secrets.ts';
 import { type ClientListener, listenForClients } from './client-listener.ts';
 import { loadConfig, warnOfIgnored } from './config/load.ts';
 import { isSecure, type NodeConfig } from './config.ts';
+import { listenForControl } from './control/listener.ts';
+import { followSuspensions } from './control/suspension.ts';
 import { Faults } from './faults/faults.ts';
 import { faultyIo } from './faults/faulty-io.ts';
 import { collectWhenIdle } from './idle-memory.ts';
@@ -73,6 +76,7 @@ async function serve(
   clock: Clock,
   onServing?: (node: NodeServer) => void,
 ): Promise<number> {
+  if (config.controlDir !== undefined) await listenForControl(config.controlDir, logger);
   const tls = await openTls(config, logger);
   if (config.databaseUrl !== undefined) {
     const { serveDatabase } = await import('./serve-database.ts');
@@ -86,7 +90,7 @@ async function serve(
   }
   const counters = new NodeCounters();
   const secrets = await openSecrets(config, clock);
-  const { io, faults } = ioFor(config, clock, counters, tls.peers);
+  const { io, faults } = ioFor(config, clock, counters, tls.peers, logger);
   const opened = await openNode(config, io, logger);
   await tidyDataDir(config, logger);
   let fail: (error: unknown) => void = () => {};
@@ -183,9 +187,13 @@ function ioFor(
   clock: Clock,
   counters: NodeCounters,
   tls: SecurePeers,
+  logger: Logger,
 ): { io: NodeIo; faults: Faults | undefined } {
   const faults = config.faultLab ? new Faults(clock) : undefined;
-  const real = systemIo(clock, counters, tls, config);
+  // A node that runs as a server treats leases as etcd does.
+  const lastResumedMs =
+    config.controlDir === undefined ? NEVER_PAUSED : followSuspensions(clock, logger);
+  const real = systemIo(clock, counters, tls, config, lastResumedMs);
   const io = faults === undefined ? real : faultyIo(real, faults);
   // Timing wraps the faults, so that the metrics show an injected disk delay.
   const files = timedFiles(io.disk.files, counters.walSync);

@@ -19,7 +19,7 @@ describe.runIf(has('ps'))('an adopted process where start times are dear', () =>
   const ended = (child: AdoptedChild) => new Promise((resolve) => child.onExit(resolve));
 
   it('has ended when its number is another one’s', async () => {
-    const child = new AdoptedChild({ pid: process.ppid, startTime: 'before' }, hasty, 'darwin');
+    const child = new AdoptedChild(process.ppid, { startTime: 'before' }, hasty, 'darwin');
     await ended(child);
   });
 
@@ -28,12 +28,12 @@ describe.runIf(has('ps'))('an adopted process where start times are dear', () =>
     onTestFinished(() => void bystander.kill('SIGKILL'));
     await once(bystander, 'spawn');
     const pid = bystander.pid ?? 0;
-    const other = new AdoptedChild({ pid, startTime: 'before' }, hasty, 'darwin');
+    const other = new AdoptedChild(pid, { startTime: 'before' }, hasty, 'darwin');
     other.kill();
     await ended(other);
     expect(bystander.signalCode).toBeNull();
     const startTime = (await processInfo(pid, 'darwin'))?.startTime ?? '';
-    const same = new AdoptedChild({ pid, startTime }, hasty, 'darwin');
+    const same = new AdoptedChild(pid, { startTime }, hasty, 'darwin');
     const exit = once(bystander, 'exit');
     same.terminate();
     await ended(same);

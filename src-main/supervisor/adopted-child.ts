@@ -1,7 +1,8 @@
 import type { Clock } from '../base/clock.ts';
-import { isAlive } from '../base/fs/process-stat.ts';
+import { isAlive, processStat } from '../base/fs/process-stat.ts';
+import { folderLock } from './folder-lock.ts';
 import type { ChildExit, ChildHandle } from './launcher.ts';
-import type { Orphan } from './pid-file.ts';
+import type { Identity } from './orphans.ts';
 import { processInfo, signalIfAlive } from './process-info.ts';
 
 /** An adopted process must be polled, because only its parent is notified when it exits. */
@@ -15,7 +16,7 @@ const FULL_CHECK_EVERY = 150;
 /** A process that an earlier supervisor started. Its exit code is unavailable. */
 export class AdoptedChild implements ChildHandle {
   readonly pid: number;
-  readonly #startTime: string;
+  readonly #identity: Identity;
   readonly #clock: Clock;
   readonly #platform: NodeJS.Platform;
   readonly #listeners: ((exit: ChildExit) => void)[] = [];
@@ -25,12 +26,13 @@ export class AdoptedChild implements ChildHandle {
   #polls = 0;
 
   constructor(
-    orphan: Pick<Orphan, 'pid' | 'startTime'>,
+    pid: number,
+    identity: Identity,
     clock: Clock,
     platform: NodeJS.Platform = process.platform,
   ) {
-    this.pid = orphan.pid;
-    this.#startTime = orphan.startTime;
+    this.pid = pid;
+    this.#identity = identity;
     this.#clock = clock;
     this.#platform = platform;
     this.#schedule();
@@ -71,14 +73,23 @@ export class AdoptedChild implements ChildHandle {
   }
 
   async #isRunning(): Promise<boolean> {
-    const isFull = this.#platform === 'linux' || ++this.#polls % FULL_CHECK_EVERY === 0;
+    const isCheap = this.#platform === 'linux' || 'lockedDir' in this.#identity;
+    const isFull = isCheap || ++this.#polls % FULL_CHECK_EVERY === 0;
     return isFull ? this.#isSame() : isAlive(this.pid);
   }
 
   async #isSame(): Promise<boolean> {
+    const identity = this.#identity;
+    if ('lockedDir' in identity) {
+      const lock = folderLock(identity.lockedDir);
+      // The lock file may have been deleted under a running node, and one of the state is released before the exit.
+      return lock === null
+        ? isAlive(this.pid) && processStat(this.pid)?.isZombie !== true
+        : lock.pid === this.pid && lock.isHeld !== false;
+    }
     const info = await processInfo(this.pid, this.#platform);
     // If the start time cannot be read, the process is assumed to be the same.
-    return info !== null && (info.startTime ?? this.#startTime) === this.#startTime;
+    return info !== null && (info.startTime ?? identity.startTime) === identity.startTime;
   }
 
   #signal(signal: NodeJS.Signals): void {

@@ -118,7 +118,7 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     const supervisor = await openEtcd();
     await supervisor.start();
     const first = await eventualLeader(supervisor);
-    supervisor.pauseNode(first);
+    await supervisor.pauseNode(first);
     expect(await eventualLeader(supervisor)).not.toBe(first);
     supervisor.resumeNode(first);
     await until(

@@ -285,8 +285,8 @@ export class ClusterSupervisor {
     return this.#member(name).node.restart();
   }
 
-  pauseNode(name: string): void {
-    this.#member(name).node.pause();
+  pauseNode(name: string): Promise<void> {
+    return this.#member(name).node.pause();
   }
 
   resumeNode(name: string): void {

@@ -12,6 +12,8 @@ export type SupervisorErrorCode =
   | 'NodeNotFound'
   /** The node has no process to act on. */
   | 'NodeNotRunning'
+  /** It is unknown whether a process is the node. */
+  | 'NodeStateUnknown'
   | 'DataDirForeign'
   | 'DataDirUnwritable'
   | 'DataDirInUse'

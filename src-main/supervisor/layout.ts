@@ -6,6 +6,10 @@ export interface NodePaths {
   nodeDir: string;
   /** The node's write-ahead log and state. */
   dataDir: string;
+  /** Our node locks this folder while it has its state open. */
+  stateDir: string;
+  /** Our node locks this folder while its process exists, and keeps its control channel there. */
+  controlDir: string;
   pidFile: string;
   stderrFile: string;
   logFile: string;
@@ -18,6 +22,8 @@ export function nodePaths(clusterDir: string, node: NodeDefinition): NodePaths {
     clusterDir,
     nodeDir,
     dataDir: join(clusterDir, node.dataDir),
+    stateDir: join(clusterDir, node.dataDir, 'member', 'state'),
+    controlDir: join(nodeDir, 'control'),
     pidFile: join(nodeDir, 'node.pid'),
     stderrFile: join(nodeDir, 'stderr.log'),
     logFile: join(clusterDir, 'logs', `${node.name}.log`),

@@ -1,3 +1,4 @@
+import { CONTROL_FLAG } from '../base/node-control.ts';
 import { certificateFiles } from './certificates.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';
@@ -14,6 +15,7 @@ export function nodeArgs(
     ['--advertise-client-urls', clientUrl(node)],
   ];
   if (cluster.engine.kind !== 'database') args.push(...memberArgs(cluster, node, paths));
+  if (cluster.engine.kind !== 'binary') args.push([CONTROL_FLAG, paths.controlDir]);
   if (cluster.autoCompaction !== null) {
     args.push(
       ['--auto-compaction-mode', cluster.autoCompaction.mode],

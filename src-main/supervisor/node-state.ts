@@ -6,6 +6,7 @@ import { supervisorMessage } from '../messages/supervisor.ts';
  * - crashed: the node exited unexpectedly and will not be restarted.
  * - backoff: the node exited unexpectedly and will be restarted.
  * - orphaned: an earlier supervisor started the node, and it was neither adopted nor stopped.
+ * - unknown: a process has the node's pid, but the system does not say whether it is the node.
  */
 export type NodeState =
   | 'stopped'
@@ -14,7 +15,8 @@ export type NodeState =
   | 'stopping'
   | 'crashed'
   | 'backoff'
-  | 'orphaned';
+  | 'orphaned'
+  | 'unknown';
 
 export interface NodeExit {
   /** The code and signal are null for an adopted process, because only its parent receives them. */
@@ -37,7 +39,7 @@ export interface NodeSnapshot {
   startedAtMs: number | null;
   /** An earlier supervisor started the process, so its exit code will be unknown. */
   adopted: boolean;
-  /** The process is suspended by SIGSTOP and does not respond. */
+  /** The process is paused and does not respond. */
   paused: boolean;
   /** The number of automatic restarts since the last requested start. */
   restarts: number;

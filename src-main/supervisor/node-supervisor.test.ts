@@ -3,16 +3,17 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isAlive } from '../base/fs/process-stat.ts';
 import { FakeClock } from '../base/testing/fake-clock.ts';
 import { freePorts } from '../base/testing/free-ports.ts';
 import { ClusterSupervisor, type ClusterSupervisorOptions } from './cluster-supervisor.ts';
 import { composeDefinition, type Engine } from './definition.ts';
-import { nodePaths } from './layout.ts';
+import { type NodePaths, nodePaths } from './layout.ts';
 import { describeExit, type NodeSnapshot } from './node-state.ts';
-import { findOrphan, writeLaunchMark, writePidFile } from './pid-file.ts';
+import { findOrphan } from './orphans.ts';
+import { writeLaunchMark, writePidFile } from './pid-file.ts';
 import { DEFAULT_RESTART_LIMITS } from './restart-policy.ts';
 import { type FakeMode, type FakeNode, fakeNode, tempDir } from './testing/fixtures.ts';
 
@@ -23,6 +24,7 @@ interface Rig {
   fake: FakeNode;
   open(change?: Partial<ClusterSupervisorOptions>): Promise<ClusterSupervisor>;
   pidFile: string;
+  paths: NodePaths;
   clientPort: number;
 }
 
@@ -49,7 +51,9 @@ async function rig(mode: FakeMode, engine: Engine = { kind: 'bundled' }): Promis
     });
     return supervisor;
   };
-  return { fake, open, pidFile: nodePaths(dir, node).pidFile, clientPort };
+  const paths = nodePaths(dir, node);
+  await mkdir(paths.nodeDir, { recursive: true });
+  return { fake, open, pidFile: paths.pidFile, paths, clientPort };
 }
 
 function n1(supervisor: ClusterSupervisor): NodeSnapshot {
@@ -246,17 +250,17 @@ describe('a supervised node', () => {
   it.skipIf(process.platform === 'win32')('can be paused, and still be stopped', async () => {
     const { open } = await rig('serve');
     const supervisor = await open();
-    expect(() => supervisor.pauseNode('n1')).toThrow('is not running');
+    await expect(supervisor.pauseNode('n1')).rejects.toThrow('is not running');
     await supervisor.start();
     await inState(supervisor, 'running');
-    supervisor.pauseNode('n1');
+    await supervisor.pauseNode('n1');
     expect(n1(supervisor).paused).toBe(true);
     supervisor.resumeNode('n1');
-    supervisor.pauseNode('n1');
+    await supervisor.pauseNode('n1');
     // Starting a paused node resumes it.
     await supervisor.start();
     expect(n1(supervisor).paused).toBe(false);
-    supervisor.pauseNode('n1');
+    await supervisor.pauseNode('n1');
     await supervisor.stop();
     expect(n1(supervisor)).toMatchObject({ paused: false, lastExit: { code: 0, cause: 'stop' } });
   });
@@ -320,7 +324,7 @@ describe('an orphan', () => {
   });
 
   it('is found by its command where the former supervisor ended as it launched it', async () => {
-    const { open, pid, pidFile } = await orphaned();
+    const { open, pid, pidFile, paths } = await orphaned();
     const { command } = JSON.parse(await readFile(pidFile, 'utf8')) as { command: string[] };
     await writeLaunchMark(pidFile, command);
     const supervisor = await open();
@@ -328,7 +332,7 @@ describe('an orphan', () => {
     expect(n1(supervisor)).toMatchObject({ pid, adopted: true });
     await supervisor.stop();
     await writeLaunchMark(pidFile, command);
-    expect(await findOrphan(pidFile)).toBeNull();
+    expect(await findOrphan(paths)).toBeNull();
   });
 
   it('is stopped once it was adopted', async () => {
@@ -366,19 +370,18 @@ describe('a pid file', () => {
   }
 
   it('finds its process while that lives', async () => {
-    const pidFile = join(await tempDir(), 'node.pid');
+    const { pidFile, paths } = await rig('serve');
     const child = await bystander();
     await writePidFile(pidFile, child.pid, ['x']);
-    expect(await findOrphan(pidFile)).toMatchObject({ pid: child.pid, paused: false });
+    expect(await findOrphan(paths)).toMatchObject({ pid: child.pid, paused: false });
     child.kill('SIGKILL');
     await once(child, 'exit');
-    expect(await findOrphan(pidFile)).toBeNull();
+    expect(await findOrphan(paths)).toBeNull();
   });
 
   it('whose pid another process has now leaves that process alone', async () => {
     const made = await rig('serve');
     const child = await bystander();
-    await mkdir(dirname(made.pidFile), { recursive: true });
     await writePidFile(made.pidFile, child.pid, ['x']);
     const content = JSON.parse(await readFile(made.pidFile, 'utf8'));
     await writeFile(made.pidFile, JSON.stringify({ ...content, startTime: 'before:1' }));
@@ -387,9 +390,26 @@ describe('a pid file', () => {
     expect(isAlive(child.pid)).toBe(true);
   });
 
+  it('without a start time makes the state unknown, and no command acts on the process', async () => {
+    const made = await rig('serve');
+    const child = await bystander();
+    const content = { version: 1, pid: child.pid, startTime: null, command: [], launchedAtMs: 0 };
+    await writeFile(made.pidFile, JSON.stringify(content));
+    const supervisor = await made.open({ orphans: 'stop' });
+    expect(n1(supervisor)).toMatchObject({ state: 'unknown', pid: child.pid });
+    for (const command of ['startNode', 'stopNode', 'killNode'] as const) {
+      await expect(supervisor[command]('n1')).rejects.toMatchObject({ code: 'NodeStateUnknown' });
+    }
+    expect(isAlive(child.pid)).toBe(true);
+    child.kill('SIGKILL');
+    await once(child, 'exit');
+    await supervisor.stop();
+    expect(n1(supervisor)).toMatchObject({ state: 'stopped', pid: null });
+  });
+
   it.each(['', '{"pid":1}', 'garbage'])('that reads "%s" finds nothing', async (text) => {
-    const pidFile = join(await tempDir(), 'node.pid');
+    const { pidFile, paths } = await rig('serve');
     await writeFile(pidFile, text);
-    expect(await findOrphan(pidFile)).toBeNull();
+    expect(await findOrphan(paths)).toBeNull();
   });
 });

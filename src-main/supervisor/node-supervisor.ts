@@ -4,6 +4,7 @@ import { type Clock, settlesWithin } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { rotateIfLarger, sizeOf } from '../base/fs/log-rotation.ts';
 import type { Logger } from '../base/logger.ts';
+import { CONTROL_FLAG } from '../base/node-control.ts';
 import { Sequencer } from '../base/sequencer.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { AdoptedChild } from './adopted-child.ts';
@@ -14,6 +15,7 @@ import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts
 import { clientUrl, type NodePaths, peerUrl } from './layout.ts';
 import type { LogTail } from './log-tail.ts';
 import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
+import { clearPause, type NodeProcess, pause, requestStop, resume } from './node-commands.ts';
 import {
   describeExit,
   exitReason,
@@ -21,15 +23,9 @@ import {
   type NodeSnapshot,
   type NodeState,
 } from './node-state.ts';
-import {
-  findOrphan,
-  type Orphan,
-  removePidFile,
-  writeLaunchMark,
-  writePidFile,
-} from './pid-file.ts';
+import { findOrphan, type Orphan } from './orphans.ts';
+import { removePidFile, writeLaunchMark, writePidFile } from './pid-file.ts';
 import { checkPorts } from './ports.ts';
-import { signalIfAlive } from './process-info.ts';
 import { whenListening } from './readiness.ts';
 import type { RestartPolicy } from './restart-policy.ts';
 
@@ -89,6 +85,7 @@ export class NodeSupervisor {
   #child: ChildHandle | null = null;
   /** The command of the current or most recent process. */
   #command: readonly string[] = [];
+  #hasControl = false;
   #adopted = false;
   #paused = false;
   #startedAtMs: number | null = null;
@@ -148,11 +145,12 @@ export class NodeSupervisor {
   recover(policy: OrphanPolicy): Promise<void> {
     return this.#commands.take(async () => {
       if (this.#child !== null) return;
-      this.#orphan = await findOrphan(this.#options.paths.pidFile);
+      this.#orphan = await findOrphan(this.#options.paths);
       if (this.#orphan === null) return;
       this.#options.logger.info('found an orphan', { pid: this.#orphan.pid, policy });
-      if (policy === 'report') this.#enter('orphaned');
-      else this.#adopt(this.#orphan);
+      if (this.#orphan.identity === null) return this.#enter('unknown');
+      if (policy === 'report') return this.#enter('orphaned');
+      await this.#adoptOrphan();
       if (policy === 'stop') await this.#end('stop');
     });
   }
@@ -160,7 +158,7 @@ export class NodeSupervisor {
   /** Resolves once the process runs. The state shows when it starts serving. Throws PortInUse or SpawnFailed. */
   start(): Promise<void> {
     return this.#commands.take(async () => {
-      if (this.#orphan !== null) this.#adopt(this.#orphan);
+      if (this.#orphan !== null) await this.#adoptOrphan();
       if (this.#child !== null) {
         if (this.#paused) this.resume();
         return;
@@ -195,15 +193,20 @@ export class NodeSupervisor {
     await this.start();
   }
 
-  /** Suspends the process with SIGSTOP to simulate a hung machine. Throws NodeNotRunning or Unsupported. */
-  pause(): void {
-    this.#signalRunning('SIGSTOP');
+  /** Suspends the process to simulate a hung machine. Throws NodeNotRunning or Unsupported. */
+  async pause(): Promise<void> {
+    const running = this.#running();
+    if (this.#paused) return;
+    await pause(running, this.#options.node.name);
+    // A stop that began meanwhile would wait for the paused node in vain.
+    if (this.#state === 'stopping') resume(running);
+    if (this.#child !== running.child || this.#state === 'stopping') return;
     this.#paused = true;
     this.#options.onChange();
   }
 
   resume(): void {
-    this.#signalRunning('SIGCONT');
+    resume(this.#running());
     this.#paused = false;
     this.#options.onChange();
   }
@@ -229,6 +232,7 @@ export class NodeSupervisor {
     await mkdir(paths.nodeDir, { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.dataDir), { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.logFile), { recursive: true, mode: 0o700 });
+    clearPause(paths.controlDir);
     await rotateIfLarger(paths.stderrFile, MAX_STDERR_BYTES, LOG_FILES);
     await rotateIfLarger(paths.logFile, MAX_LOG_BYTES, LOG_FILES);
     this.#stderrOffset = await sizeOf(paths.stderrFile);
@@ -248,6 +252,7 @@ export class NodeSupervisor {
       }
       const launched = await launcher.launch(spec);
       this.#command = command;
+      this.#hasControl = command.includes(CONTROL_FLAG);
       this.#attach(launched);
       return launched;
     });
@@ -289,11 +294,22 @@ export class NodeSupervisor {
     };
   }
 
-  #adopt(orphan: Orphan): void {
+  /** Throws NodeStateUnknown, because a process that may not be the node must be neither signalled nor ignored. */
+  async #adoptOrphan(): Promise<void> {
+    const { paths, node, clock } = this.#options;
+    const orphan = this.#orphan?.identity ? this.#orphan : await findOrphan(paths);
+    if (orphan?.identity === null) {
+      const params = { node: node.name, pid: String(orphan.pid) };
+      const hint = supervisorMessage('stateUnknownHint', { pid: params.pid });
+      const message = supervisorMessage('stateUnknown', params);
+      throw new CodedError<SupervisorErrorCode>('NodeStateUnknown', message, { hint });
+    }
     this.#orphan = null;
+    if (orphan === null) return this.#enter('stopped');
     this.#command = orphan.command;
+    this.#hasControl = orphan.hasControl;
     this.#enter('starting');
-    this.#attach(new AdoptedChild(orphan, this.#options.clock));
+    this.#attach(new AdoptedChild(orphan.pid, orphan.identity, clock));
     this.#adopted = true;
     this.#paused = orphan.paused;
     this.#startedAtMs = orphan.launchedAtMs;
@@ -434,7 +450,7 @@ export class NodeSupervisor {
   }
 
   async #end(how: 'stop' | 'kill', withinMs = this.#options.stopDeadlineMs): Promise<void> {
-    if (this.#orphan !== null) this.#adopt(this.#orphan);
+    if (this.#orphan !== null) await this.#adoptOrphan();
     const child = this.#child;
     if (child === null) {
       await this.#ended;
@@ -446,10 +462,10 @@ export class NodeSupervisor {
     this.#requestedExit = how;
     this.#enter('stopping');
     if (how === 'stop') {
-      child.terminate();
-      // A paused process handles the signal only after it resumes.
-      if (this.#paused) signalIfAlive(child.pid, 'SIGCONT');
+      if (this.#paused) resume(this.#running());
       this.#paused = false;
+      // If the request fails, the process is killed after the deadline.
+      requestStop(this.#running(), this.#options.clock).catch(() => {});
       if (await settlesWithin(withinMs, ended, this.#options.clock)) return;
       this.#options.logger.warn('node did not stop in time', { pid: child.pid });
     }
@@ -461,12 +477,8 @@ export class NodeSupervisor {
     );
   }
 
-  #signalRunning(signal: 'SIGSTOP' | 'SIGCONT'): void {
+  #running(): NodeProcess {
     const child = this.#child;
-    if (process.platform === 'win32') {
-      const message = supervisorMessage('pauseOnWindows');
-      throw new CodedError<SupervisorErrorCode>('Unsupported', message);
-    }
     if (child === null) {
       const { name } = this.#options.node;
       throw new CodedError<SupervisorErrorCode>(
@@ -474,6 +486,6 @@ export class NodeSupervisor {
         supervisorMessage('notRunning', { node: name }),
       );
     }
-    signalIfAlive(child.pid, signal);
+    return { child, controlDir: this.#hasControl ? this.#options.paths.controlDir : null };
   }
 }

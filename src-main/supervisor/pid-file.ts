@@ -1,5 +1,5 @@
 /**
- * <nodeDir>/node.pid identifies a node's process, so that a later supervisor can find it:
+ * <nodeDir>/node.pid records a node's command, and identifies a process that holds no control lock, such as etcd:
  *
  *     {"version":1,"pid":4711,"startTime":"5b2c…:818311","command":["/…/main.js","--name","n1"]}
  *
@@ -8,8 +8,9 @@
 import { readFile, rm } from 'node:fs/promises';
 import { z } from 'zod';
 import { systemErrorCode } from '../base/errors.ts';
+import { CONTROL_FLAG } from '../base/node-control.ts';
 import { writeFileAtomic } from './atomic-file.ts';
-import { findProcess, processInfo } from './process-info.ts';
+import { processInfo } from './process-info.ts';
 
 const pidFileSchema = z.object({
   version: z.literal(1),
@@ -28,7 +29,9 @@ export function writeLaunchMark(file: string, command: string[]): Promise<void> 
 }
 
 export async function writePidFile(file: string, pid: number, command: string[]): Promise<void> {
-  const info = await processInfo(pid);
+  // Other systems must run a program for the start time, which the node's lock makes unnecessary.
+  const needsNone = process.platform !== 'linux' && command.includes(CONTROL_FLAG);
+  const info = needsNone ? { startTime: null } : await processInfo(pid);
   // A process that has already exited cannot become an orphan.
   if (info === null) return;
   await writeContent(file, { pid, startTime: info.startTime, command });
@@ -44,26 +47,6 @@ function writeContent(
 
 export async function removePidFile(file: string): Promise<void> {
   await rm(file, { force: true });
-}
-
-export interface Orphan extends PidFile {
-  pid: number;
-  startTime: string;
-  paused: boolean;
-}
-
-/**
- * Returns the running process that a pid file describes, or null. A process whose start time differs or is unknown may
- * merely have the same pid, and is never touched.
- */
-export async function findOrphan(file: string): Promise<Orphan | null> {
-  const known = await readPidFile(file);
-  if (known === null) return null;
-  const pid = known.pid ?? (await findProcess(known.command));
-  const info = pid === null ? null : await processInfo(pid);
-  if (pid === null || info === null || info.startTime === null) return null;
-  if (known.pid !== null && info.startTime !== known.startTime) return null;
-  return { ...known, pid, startTime: info.startTime, paused: info.paused };
 }
 
 export async function readPidFile(file: string): Promise<PidFile | null> {

@@ -93,7 +93,7 @@ describe('experiments on the bundled node', () => {
     await until('a member is cut off', isWaiting, END_MS);
     const cut = stream.items.find((item) => item.kind === 'say')?.params.node as string;
     const { supervisor } = app.clusters.get('notes-experiment');
-    supervisor?.pauseNode(cut);
+    await supervisor?.pauseNode(cut);
     // The experiment queries this node after 2.4 s.
     await setTimeout(6_000);
     supervisor?.resumeNode(cut);

@@ -4,7 +4,7 @@
  * Released versions use both schemes, so neither may change.
  */
 import { execFileSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import {
   closeSync,
   constants,
@@ -13,6 +13,7 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  readlinkSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -36,6 +37,8 @@ export interface LockHolder {
   startTime: string | null;
   /** Absent in locks of early versions. */
   host?: string | undefined;
+  /** Identifies a Linux system whatever its name. */
+  machine?: string | undefined;
   /** The holder keeps the guard file open exclusively for as long as it runs. */
   alone?: true | undefined;
   /** Set if the holder is a command that exits when its work is done. */
@@ -45,13 +48,13 @@ export interface LockHolder {
 
 /** This process as a candidate for a lock. Call `close` after releasing the lock, or after failing to acquire it. */
 export class LockCandidate {
-  readonly identity: Pick<LockHolder, 'pid' | 'host' | 'alone'>;
+  readonly identity: Pick<LockHolder, 'pid' | 'host' | 'machine' | 'alone'>;
   #guardFd: number | null;
 
   constructor(guardFile: string, platform: NodeJS.Platform) {
     this.#guardFd = openExclusively(guardFile, platform);
     const alone = this.#guardFd === null ? undefined : true;
-    this.identity = { pid: process.pid, host: hostName(), alone };
+    this.identity = { pid: process.pid, host: hostName(), machine: machineId(), alone };
   }
 
   /**
@@ -60,9 +63,11 @@ export class LockCandidate {
    */
   classify(holder: LockHolder): 'gone' | 'otherHost' | 'local' {
     if (holder.released) return 'gone';
-    if (holder.host !== undefined && holder.host !== this.identity.host) return 'otherHost';
     // This process could not have opened the guard file if the holder still had it open.
-    return holder.alone && this.identity.alone ? 'gone' : 'local';
+    if (holder.alone && this.identity.alone) return 'gone';
+    if (holder.host === undefined || holder.host === this.identity.host) return 'local';
+    const wasRenamed = holder.machine !== undefined && holder.machine === this.identity.machine;
+    return wasRenamed ? 'local' : 'otherHost';
   }
 
   close(): void {
@@ -150,6 +155,30 @@ function openExclusively(file: string, platform: NodeJS.Platform): number | null
     return openSync(file, constants.O_CREAT | constants.O_RDWR | flag, 0o600);
   } catch {
     return null;
+  }
+}
+
+/** Returns whether a process has the guard file open exclusively, or null if that is unknown. */
+export function isGuardHeld(file: string): boolean | null {
+  const flag = EXCLUSIVE[process.platform];
+  if (flag === undefined) return null;
+  try {
+    closeSync(openSync(file, constants.O_RDWR | flag));
+    return false;
+  } catch (error) {
+    return ['EBUSY', 'EAGAIN'].includes(systemErrorCode(error) ?? '') ? true : null;
+  }
+}
+
+/** Containers can share a machine ID without sharing their pids, so the pid namespace is part of the result. */
+function machineId(): string | undefined {
+  try {
+    const id = readFileSync('/etc/machine-id', 'latin1').trim();
+    // The ID itself is confidential.
+    const hash = createHash('sha256').update(`raftdeck ${id} ${readlinkSync('/proc/self/ns/pid')}`);
+    return id === '' ? undefined : hash.digest('hex').slice(0, 32);
+  } catch {
+    return undefined;
   }
 }
 

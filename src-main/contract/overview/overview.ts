@@ -11,7 +11,9 @@ export type NodeProcessState =
   | 'paused'
   | 'stopping'
   | 'crashed'
-  | 'backoff';
+  | 'backoff'
+  /** A process has the node's pid, but may be another program. */
+  | 'unknown';
 
 /** A node on a database is 'serving', or 'waiting' while it cannot reach the database. */
 export type NodeRole =
@@ -93,6 +95,7 @@ export interface ClusterEvent {
     | 'restarting'
     | 'paused'
     | 'resumed'
+    | 'suspended'
     | 'alarm'
     | 'compacted'
     | 'defragmented'

@@ -5,18 +5,15 @@
  *     {"version":1,"pid":4711,"path":"/home/…/raftdeck/control.sock","token":"q3…"}
  */
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { z } from 'zod';
 import { systemErrorCode } from '../../base/errors.ts';
 import { cleanUp } from '../../base/fs/clean-up.ts';
+import { privateSocketPath, removePrivateSocket } from '../../base/fs/socket-folder.ts';
 import { writeFileAtomic } from '../../supervisor/atomic-file.ts';
 
 const FILE = 'control.json';
-const SOCKET = 'control.sock';
-/** sockaddr_un holds 108 bytes on Linux and 104 on macOS, including the terminating zero. */
-const MAX_SOCKET_PATH_BYTES = 100;
 const TOKEN_BYTES = 32;
 
 const addressSchema = z.object({
@@ -43,7 +40,7 @@ export async function newAddress(
   platform: NodeJS.Platform = process.platform,
 ): Promise<ControlAddress> {
   const token = randomBytes(TOKEN_BYTES).toString('base64url');
-  return { version: 1, pid: process.pid, path: await socketPath(dataDir, platform), token };
+  return { version: 1, pid: process.pid, path: privateSocketPath(dataDir, platform), token };
 }
 
 export function writeAddress(dataDir: string, address: ControlAddress): Promise<void> {
@@ -66,21 +63,5 @@ export async function readAddress(dataDir: string): Promise<ControlAddress | nul
 
 export async function removeAddress(dataDir: string, address: ControlAddress): Promise<void> {
   await cleanUp(join(dataDir, FILE));
-  if (address.path.startsWith('\\\\')) return;
-  await cleanUp(address.path);
-  const folder = dirname(address.path);
-  if (folder !== dataDir) await cleanUp(folder);
-}
-
-async function socketPath(dataDir: string, platform: NodeJS.Platform): Promise<string> {
-  if (platform === 'win32') {
-    return `\\\\.\\pipe\\raftdeck-${randomBytes(16).toString('hex')}`;
-  }
-  const path = join(dataDir, SOCKET);
-  if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES) {
-    // A leftover socket is stale, because this process holds the lock.
-    await cleanUp(path);
-    return path;
-  }
-  return join(await mkdtemp(join(tmpdir(), 'raftdeck-')), SOCKET);
+  removePrivateSocket(dataDir, address.path);
 }

@@ -10,6 +10,7 @@ type Reason = `flag${'Port' | 'Own' | 'Tls' | 'PeerTls' | 'Shared' | 'Seed'}`;
 const OWN = new Set([
   ...['name', 'data-dir', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster'],
   ...['config-file', 'database-url', 'experimental-lease-pause-file', 'help', 'h', 'version'],
+  'experimental-control-dir',
 ]);
 const CLIENT_TLS =
   /^((cert|key|trusted-ca|client-crl)-file|client-cert-(auth|allowed-.*)|auto-tls)$/;

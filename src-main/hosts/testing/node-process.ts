@@ -4,13 +4,8 @@ import type { Server, Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { settlesWithin } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
-import {
-  type LossNotice,
-  TEMPORARY_MODE,
-  type TemporaryCalls,
-  type TemporaryRequest,
-  type TemporaryResponse,
-} from '../../base/temporary-node.ts';
+import type { ControlRequest, ControlResponse } from '../../base/node-control.ts';
+import { type LossNotice, TEMPORARY_MODE, type TemporaryCalls } from '../../base/temporary-node.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import { nodeRuntimeEnvironment } from '../../supervisor/node-runtime.ts';
 import { ownerClock, within } from './deadline.ts';
@@ -37,7 +32,7 @@ export class NodeProcess {
   readonly #name: string;
   readonly #timeoutMs: number;
   readonly #child: ChildProcess;
-  readonly #pending = new Map<number, (response: TemporaryResponse | Error) => void>();
+  readonly #pending = new Map<number, (response: ControlResponse | Error) => void>();
   readonly #exited: Promise<void>;
   #exit: Error | undefined;
   #nextId = 0;
@@ -63,7 +58,7 @@ export class NodeProcess {
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       stderr = (stderr + text).slice(-MAX_STDERR_CHARS);
     });
-    this.#child.on('message', (message: TemporaryResponse | LossNotice) =>
+    this.#child.on('message', (message: ControlResponse | LossNotice) =>
       'lost' in message ? onLost(message.lost) : this.#pending.get(message.id)?.(message),
     );
     this.#exited = new Promise((resolve) => {
@@ -151,8 +146,8 @@ export class NodeProcess {
     server?: Server,
   ): Promise<unknown> {
     if (this.#exit !== undefined) return Promise.reject(this.#exit);
-    const request: TemporaryRequest = { id: this.#nextId++, name: call, args };
-    const responded = new Promise<TemporaryResponse | Error>((resolve) => {
+    const request: ControlRequest<TemporaryCalls> = { id: this.#nextId++, name: call, args };
+    const responded = new Promise<ControlResponse | Error>((resolve) => {
       this.#pending.set(request.id, resolve);
       // A send fails only if the node has exited, which rejects the call with the reason.
       this.#child.send(request, server, () => {});

@@ -211,6 +211,11 @@ export const FLAGS = {
     false,
     'allow clients to inject network and disk faults into this member; requires 127.0.0.1 (Raftdeck only)',
   ),
+  'experimental-control-dir': optional(
+    '<dir>',
+    unlessEmpty(text),
+    "a private folder for the supervisor's lock and control channel (Raftdeck only)",
+  ),
   'experimental-lease-pause-file': optional(
     '<file>',
     unlessEmpty(text),

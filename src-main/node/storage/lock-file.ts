@@ -88,9 +88,7 @@ export class LockFile {
   /** Returns false if the holder has certainly exited. A host name and a pid alone cannot show that in a container. */
   #mayRun(holder: Holder): boolean {
     const isGuarded = this.#releaseGuard !== undefined;
-    if ((holder.guarded && isGuarded) || (holder.alone && this.#candidate.identity.alone)) {
-      return false;
-    }
+    if (holder.guarded && isGuarded) return false;
     const state = this.#candidate.classify(holder);
     if (state === 'local' && holder.pid !== process.pid && isRunning(holder)) return true;
     // A released version on Linux has no guard, but keeps its state file open.

@@ -2,34 +2,22 @@
  * A node of a temporary cluster. Its owner controls it over IPC. The system closes that channel however the owner
  * exits, and the node then deletes the cluster's folder and exits too.
  */
-import { existsSync, mkdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { cleanUpSync } from '../../base/fs/clean-up.ts';
 import { isAlive, killTree, processStat, startedWith } from '../../base/fs/process-stat.ts';
 import { inheritListener } from '../../base/inherited-listeners.ts';
-import type {
-  Guarded,
-  LossNotice,
-  TemporaryCalls,
-  TemporaryRequest,
-  TemporaryResponse,
-} from '../../base/temporary-node.ts';
+import type { ControlRequest, ControlResponse } from '../../base/node-control.ts';
+import type { Guarded, LossNotice, TemporaryCalls } from '../../base/temporary-node.ts';
 import type { StepRequest } from '../../proto/raftdeck/inspect.ts';
 import { parseNodeFlags } from '../config.ts';
+import { CONTROL_HANDLERS, type Handlers, respond } from '../control/calls.ts';
 import type { NodeServer } from '../server/node-server.ts';
 import { Baseline } from './baseline.ts';
 import { recordRequests } from './request-file.ts';
 import { RunningNode } from './running-node.ts';
-
-const PAUSE_POLL_MS = 20;
-
-type Handlers = {
-  [Name in keyof TemporaryCalls]: (
-    ...args: Parameters<TemporaryCalls[Name]>
-  ) => ReturnType<TemporaryCalls[Name]> | Promise<ReturnType<TemporaryCalls[Name]>>;
-};
 
 type RunNode = (flags: string[], onServing: (node: NodeServer) => void) => Promise<number>;
 
@@ -58,7 +46,8 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
     let node: RunningNode;
     let baseline: Baseline;
     let flushRequests = (): void => {};
-    const handlers: Handlers = {
+    const handlers: Handlers<TemporaryCalls> = {
+      ...CONTROL_HANDLERS,
       inherit: () => {},
       start: async (flags, losses, requestFile) => {
         node = new RunningNode(
@@ -82,37 +71,22 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
       snapshot: (file) => node.snapshot(file),
       step: (request) => node.server.failures.step(request as StepRequest),
       isolate: () => node.isolate(),
-      // The pause begins once the response is sent.
       pause: () => flushRequests(),
-      shutDown: () => void process.emit('SIGTERM', 'SIGTERM'),
       rejoin: (losses) => node.rejoin(losses),
       disarm: () => node.server.failures.heal(),
       guard: (command) => {
         guarded = command;
       },
     };
-    process.on('message', async ({ id, name, args }: TemporaryRequest, listener) => {
+    const hasOwner = () => process.ppid === owner && isAlive(owner);
+    process.on('message', (request: ControlRequest<TemporaryCalls>, listener) => {
       if (listener !== undefined) inheritListener(listener as Server);
-      const response: TemporaryResponse = { id };
-      try {
-        response.result = await (handlers[name] as (...args: unknown[]) => unknown)(...args);
-      } catch (error) {
-        response.error = errorMessage(error);
-      }
-      send(response, name === 'pause' ? () => blockWhile(args[0] as string, owner) : undefined);
+      void respond(handlers, request, { send, hasOwner });
     });
   });
 }
 
 /** The callback takes the error if the owner has exited. */
-function send(message: TemporaryResponse | LossNotice, onSent: () => void = () => {}): void {
+function send(message: ControlResponse | LossNotice, onSent: () => void = () => {}): void {
   process.send?.(message, onSent);
-}
-
-/** Blocks the event loop while the file exists and the owner is alive. */
-function blockWhile(file: string, owner: number): void {
-  const never = new Int32Array(new SharedArrayBuffer(4));
-  while (existsSync(file) && process.ppid === owner && isAlive(owner)) {
-    Atomics.wait(never, 0, 0, PAUSE_POLL_MS);
-  }
 }

@@ -74,8 +74,8 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'nodes.start': (input) => done(nodes(input).startNode(input.node)),
       'nodes.stop': async (input) => {
         const supervisor = nodes(input);
-        // Windows has no SIGTERM, on which a leader would hand over. If this fails, the others hold an election.
-        if (process.platform === 'win32') {
+        // On Windows, etcd can only be killed. If the hand-over fails, the others hold an election.
+        if (process.platform === 'win32' && supervisor.definition.engine.kind === 'binary') {
           const { members } = clusters.get(input.clusterId);
           await members.handOver(input.node).catch(() => {});
         }
@@ -84,7 +84,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'nodes.kill': (input) => done(nodes(input).killNode(input.node)),
       'nodes.restart': (input) => done(nodes(input).restartNode(input.node)),
       'nodes.pause': async (input) => {
-        nodes(input).pauseNode(input.node);
+        await nodes(input).pauseNode(input.node);
         return {};
       },
       'nodes.resume': async (input) => {

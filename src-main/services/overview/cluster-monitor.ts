@@ -74,7 +74,7 @@ export class ClusterMonitor implements Disposable {
     this.#clock = clock;
     this.#sampler = sampler;
     this.#state = state;
-    this.#schedule = new PollSchedule({ sampler, state, clock, interest, onChange });
+    this.#schedule = new PollSchedule({ sampler, state, clock, wallClockMs, interest, onChange });
     this.#sources = { ...options, sampler, state, quotaWarning: null };
     this.#collector = new Collector({
       toMembers: sampler.toMembers,

@@ -77,6 +77,14 @@ export class ClusterState {
     return current.leader;
   }
 
+  /** Takes the time by which a poll was late. Local nodes are suspended together with the app. */
+  recordDelay(lateMs: number): void {
+    if (lateMs < SUSPENDED_MS || !this.#sampler.hasProcesses) return;
+    if (!this.last.members.some(isAlive)) return;
+    const text = `the computer slept or was suspended for ${Math.round(lateMs / 1_000)} s`;
+    this.log.add({ node: null, kind: 'suspended', text, detail: { forMs: lateMs } });
+  }
+
   /** Returns null while the read probe fails, because the leader that members still report may be gone. */
   leaderOf(members: readonly MemberFacts[]): Leadership | null {
     if (this.#sampler.isServed() === false) return null;

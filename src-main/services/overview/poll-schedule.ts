@@ -22,6 +22,7 @@ export interface ScheduleOptions {
   sampler: MemberSampler;
   state: ClusterState;
   clock: Clock;
+  wallClockMs: () => number;
   /** Returns null if there are no followers, which stops the polling. */
   interest: () => Interest | null;
   /** Called for each response and each tick, because the passing of time alone can change the overview. */
@@ -76,7 +77,14 @@ export class PollSchedule {
 
   #schedule(): void {
     this.stop();
-    this.#cancelTick = this.#options.clock.setTimer(this.#intervalMs(), () => this.#tick());
+    const { clock, wallClockMs, state } = this.#options;
+    const intervalMs = this.#intervalMs();
+    // The monotonic clock may stand still while the computer sleeps.
+    const dueAtMs = wallClockMs() + intervalMs;
+    this.#cancelTick = clock.setTimer(intervalMs, () => {
+      state.recordDelay(wallClockMs() - dueAtMs);
+      this.#tick();
+    });
   }
 
   #intervalMs(): number {

@@ -20,6 +20,7 @@ const FROM_SUPERVISOR: Record<SupervisorErrorCode, ContractErrorCode> = {
   ClusterRunning: 'FailedPrecondition',
   NodeNotFound: 'NotFound',
   NodeNotRunning: 'FailedPrecondition',
+  NodeStateUnknown: 'FailedPrecondition',
   DataDirForeign: 'DataDir',
   DataDirUnwritable: 'DataDir',
   DataDirInUse: 'DataDir',

@@ -15,6 +15,7 @@ const STATE_LABELS = {
   paused: 'statePaused',
   stopping: 'stateStopping',
   crashed: 'stateCrashed',
+  unknown: 'stateUnknownProcess',
 } as const;
 
 const REACH_LABELS = {

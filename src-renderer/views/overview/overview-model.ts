@@ -93,6 +93,8 @@ export function eventText(event: ClusterEvent, w: OverviewLookup, language: Lang
       return w('evPaused');
     case 'resumed':
       return w('evResumed');
+    case 'suspended':
+      return w('evSuspended', { for: formatGap(Number(detail.forMs ?? 0), language) });
     case 'crashed':
       return w('evCrashed', { exit: localize(text('exit')) });
     case 'restarting':

@@ -35,6 +35,7 @@ const MARKER = 'raftdeck-node.json';
 const TOLERATED = new Set([
   'stderr.log',
   'node.pid',
+  'control',
   'logs',
   'member',
   RESTORED_MEMBER,

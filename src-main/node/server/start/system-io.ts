@@ -1,6 +1,6 @@
 import { createReadStream, statfsSync } from 'node:fs';
 import type { Clock } from '../../../base/clock.ts';
-import { followLeasePause } from '../../../base/lease-pause.ts';
+import { followLeasePause, type LastPausedMs, NEVER_PAUSED } from '../../../base/lease-pause.ts';
 import { seededRandom } from '../../../base/prng.ts';
 import type { NodeConfig } from '../../config.ts';
 import type { NodeDisk, NodeIo, NodeNetwork } from '../../io.ts';
@@ -30,7 +30,9 @@ export function systemIo(
   counters: NodeCounters = new NodeCounters(),
   tls?: SecurePeers,
   { noSync = false, leasePauseFile }: Partial<NodeConfig> = {},
+  lastResumedMs: LastPausedMs = NEVER_PAUSED,
 ): NodeIo {
+  const lastPausedMs = followLeasePause(leasePauseFile, clock);
   const { stateCommit, peers: traffic } = counters;
   const onFlush = (ms: number) => stateCommit.observe(ms);
   const network: NodeNetwork = {
@@ -43,7 +45,7 @@ export function systemIo(
     startMs: Date.now(),
     unixMs: Date.now,
     schedule: setImmediate,
-    lastPausedMs: followLeasePause(leasePauseFile, clock),
+    lastPausedMs: () => Math.max(lastPausedMs(), lastResumedMs()),
     disk: {
       ...systemDisk,
       files: noSync ? unsyncedFiles(systemFiles) : systemFiles,

@@ -190,7 +190,7 @@ export class Stage {
       this.#killed.add(node);
       await supervisor?.killNode(node);
     } else if (kind === 'start') await this.#start(node);
-    else if (kind === 'pause') supervisor?.pauseNode(node);
+    else if (kind === 'pause') await supervisor?.pauseNode(node);
     else supervisor?.resumeNode(node);
   }
 

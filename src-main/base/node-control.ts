@@ -1,0 +1,43 @@
+/**
+ * The protocol by which an owner controls a node process without signals, which Windows lacks. A supervised node serves
+ * it on a private socket that outlives the app. A temporary node serves it, and more calls, over its IPC channel.
+ */
+import { join } from 'node:path';
+
+export const CONTROL_FLAG = '--experimental-control-dir';
+
+export interface ControlCalls {
+  /** Returns the node's pid. */
+  identify(): number;
+  /** Starts a graceful shutdown, in which a leader hands over its role. */
+  shutDown(): void;
+  /** Responds, and then does nothing at all for as long as the file exists. */
+  pause(file: string): void;
+}
+
+export interface ControlRequest<Calls = ControlCalls> {
+  id: number;
+  name: keyof Calls;
+  args: unknown[];
+}
+
+export interface ControlResponse {
+  id: number;
+  result?: unknown;
+  error?: string;
+}
+
+/**
+ * Where a supervised node listens. A connection carries one request, as a line of JSON with this token added, and its
+ * response.
+ */
+export interface ControlAddress {
+  /** A Unix socket, or a named pipe on Windows. */
+  path: string;
+  token: string;
+}
+
+/** Returns the files in a node's control folder. The node locks that folder for as long as its process exists. */
+export function controlFiles(dir: string): { address: string; pause: string } {
+  return { address: join(dir, 'address.json'), pause: join(dir, 'paused') };
+}

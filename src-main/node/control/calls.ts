@@ -1,0 +1,49 @@
+/** Serves the calls of base/node-control.ts, on any channel. */
+import { existsSync } from 'node:fs';
+import { errorMessage } from '../../base/errors.ts';
+import type { ControlCalls, ControlRequest, ControlResponse } from '../../base/node-control.ts';
+
+const PAUSE_POLL_MS = 20;
+
+export type Handlers<Calls> = {
+  [Name in keyof Calls]: Calls[Name] extends (...args: infer Args) => infer Result
+    ? (...args: Args) => Result | Promise<Result>
+    : never;
+};
+
+export const CONTROL_HANDLERS: Handlers<ControlCalls> = {
+  identify: () => process.pid,
+  shutDown: () => {
+    // A node that is still starting has no listener, and may exit at any point.
+    if (!process.emit('SIGTERM', 'SIGTERM')) process.kill(process.pid, 'SIGTERM');
+  },
+  // `respond` begins the pause once the response is sent.
+  pause: () => {},
+};
+
+export interface Channel {
+  send(response: ControlResponse, onSent: () => void): void;
+  /** A pause ends when this returns false. */
+  hasOwner(): boolean;
+}
+
+export async function respond<Calls extends ControlCalls>(
+  handlers: Handlers<Calls>,
+  { id, name, args }: ControlRequest<Calls>,
+  channel: Channel,
+): Promise<void> {
+  const response: ControlResponse = { id };
+  try {
+    response.result = await (handlers[name] as (...args: unknown[]) => unknown)(...args);
+  } catch (error) {
+    response.error = errorMessage(error);
+  }
+  channel.send(response, () => {
+    if (name === 'pause') blockWhile(() => existsSync(String(args[0])) && channel.hasOwner());
+  });
+}
+
+function blockWhile(isPaused: () => boolean): void {
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  while (isPaused()) Atomics.wait(never, 0, 0, PAUSE_POLL_MS);
+}

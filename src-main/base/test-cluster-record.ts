@@ -15,6 +15,7 @@ export interface TestClusterRecord {
   /** The owner. Its start time, where the system has one, distinguishes it from a later process with the same pid. */
   pid: number;
   startTicks?: string | undefined;
+  pidNamespace?: string | undefined;
   cwd: string;
   endpoints: string[];
   /** Absent without TLS. `ca` is absent if the user provided the server's certificate. */

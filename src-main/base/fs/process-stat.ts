@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { systemErrorCode } from '../errors.ts';
 
 export interface ProcessStat {
@@ -39,6 +39,15 @@ export function processStat(pid: number): ProcessStat | undefined {
       group: Number(fields[2]),
       isForeground: fields[2] === fields[5],
     };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Identifies the container in which pids are valid. Returns undefined on systems without /proc. */
+export function pidNamespace(): string | undefined {
+  try {
+    return readlinkSync('/proc/self/ns/pid');
   } catch {
     return undefined;
   }

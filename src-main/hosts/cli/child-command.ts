@@ -76,8 +76,9 @@ function exitOf(child: ChildProcess, command: string, output: Output): Promise<E
   return new Promise((resolve) => {
     child.once('exit', (code, signal) => resolve(signal ?? code ?? 0));
     child.on('error', (error) => {
-      if (child.pid !== undefined) return;
       const isMissing = systemErrorCode(error) === 'ENOENT';
+      // On Windows, cmd.exe has a pid before it finds the command missing, and cross-spawn then emits no exit.
+      if (child.pid !== undefined && !isMissing) return;
       const cause = isMissing ? 'command not found' : (systemErrorCode(error) ?? error.message);
       const hint = isMissing
         ? "check its name and PATH; for pipes, variables or several commands, use: -- sh -c '…'"

@@ -1,7 +1,7 @@
 /** Makes a temporary cluster appear in the app. */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { processStat } from '../../base/fs/process-stat.ts';
+import { pidNamespace, processStat } from '../../base/fs/process-stat.ts';
 import { RECORD_FILE, type TestClusterRecord } from '../../base/test-cluster-record.ts';
 import { defaultDataDir } from '../../supervisor/default-data-dir.ts';
 import type { Cluster } from './api.d.ts';
@@ -14,6 +14,7 @@ export function announce(cluster: Cluster, folder: string, dataDir: string | und
       dataDir: resolve(dataDir ?? defaultDataDir()),
       pid: process.pid,
       startTicks: processStat(process.pid)?.startTicks,
+      pidNamespace: pidNamespace(),
       cwd: process.cwd(),
       endpoints: cluster.endpoints,
       tls: cluster.certificates,

@@ -1,4 +1,5 @@
 /** A cluster that exists for as long as the process that started it. */
+
 import { randomUUID } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,6 +24,7 @@ import { NodeProcess } from './node-process.ts';
 import { checkOptions, clientPorts, type Warn, warnOfUnknown } from './options.ts';
 import { Recovery } from './recovery.ts';
 import type { Seed } from './seed.ts';
+import { sweepAbandoned } from './sweep.ts';
 import { variablesOf } from './variables.ts';
 
 /** Loaded on first use, because the codecs would slow down every start. */
@@ -108,7 +110,7 @@ export class TemporaryCluster implements Api.Cluster {
   async #start(): Promise<void> {
     const options = this.#options;
     const { folder } = this.#owner;
-    await Promise.all(this.#nodes.map((node) => node.takePorts()));
+    await Promise.all([sweepAbandoned(tmpdir()), ...this.#nodes.map((node) => node.takePorts())]);
     if (options.tls) {
       const tls = await (await import('./tls.ts')).prepareTls(this.id, folder, this.#userFlags);
       this.#tlsFlags = tls.flags;

@@ -19,6 +19,8 @@ import { Baseline } from './baseline.ts';
 import { recordRequests } from './request-file.ts';
 import { RunningNode } from './running-node.ts';
 
+const CLOSE_WITHIN_MS = 2_500;
+
 type RunNode = (flags: string[], onServing: (node: NodeServer) => void) => Promise<number>;
 
 /** Resolves with the node's exit code. */
@@ -34,7 +36,11 @@ export function runTemporary(folder: string, runNode: RunNode): Promise<number> 
     if (typeof guarded === 'string') startedWith(guarded, ownerGroup).forEach(killTree);
     cleanUpSync(folder);
   });
-  process.once('disconnect', () => process.exit(0));
+  process.once('disconnect', () => {
+    if (process.platform !== 'win32' || !process.emit('SIGTERM', 'SIGTERM')) process.exit(0);
+    // Windows cannot delete the files until the shutdown has closed them.
+    setTimeout(() => process.exit(0), CLOSE_WITHIN_MS);
+  });
   // Created here and not by the owner, so that the folder never exists without a process that would delete it.
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -1,0 +1,28 @@
+/** Deletes the folders of test clusters whose nodes could not, because they were killed together with their owner. */
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { cleanUp } from '../../base/fs/clean-up.ts';
+import { isAlive, pidNamespace } from '../../base/fs/process-stat.ts';
+import {
+  RECORD_FILE,
+  TEST_FOLDER_PREFIX,
+  type TestClusterRecord,
+} from '../../base/test-cluster-record.ts';
+
+export async function sweepAbandoned(parent: string): Promise<void> {
+  for (const name of await readdir(parent).catch(() => [])) {
+    const folder = join(parent, name);
+    if (name.startsWith(TEST_FOLDER_PREFIX) && (await isAbandoned(folder))) await cleanUp(folder);
+  }
+}
+
+async function isAbandoned(folder: string): Promise<boolean> {
+  try {
+    const record: TestClusterRecord = JSON.parse(await readFile(join(folder, RECORD_FILE), 'utf8'));
+    // Containers can share the temporary folder, and do not see each other's processes.
+    return record.pidNamespace === pidNamespace() && record.pid > 0 && !isAlive(record.pid);
+  } catch {
+    // The cluster is still starting, or belongs to another user.
+    return false;
+  }
+}

@@ -1,5 +1,6 @@
 <script lang="ts">
-import { SHELL_NAMES, SHELLS, type ShellText } from '../lib/code/command.ts';
+import { SHELLS } from '../../src-main/contract/shell/command.ts';
+import { SHELL_NAMES, type ShellText } from '../lib/code/command.ts';
 import { useApp, useT } from '../lib/context.ts';
 import Icon from './Icon.svelte';
 import Menu, { type MenuItem } from './Menu.svelte';

@@ -23,7 +23,7 @@ test(
       await page.getByTestId('backup-folder').fill(join(dir, 'my backups'));
       const line = await page.getByTestId('backup-schedule').locator('code').innerText();
       // cron provides almost no environment.
-      execFileSync('/bin/sh', ['-c', line.replace('0 3 * * * ', '')], { env: {} });
+      execFileSync('/bin/sh', ['-c', line.replace('0 * * * * ', '')], { env: {} });
       await expect(state).toContainText('The last good backup is');
       await page.getByTestId('backup-now').scrollIntoViewIfNeeded();
       await screenshots(page, 'backups');

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { none } from '../fields.ts';
+import { SHELLS, type Shell } from '../shell/command.ts';
 
 /** All settings. Omitted ones keep their value. */
 export const settingsInput = z
@@ -15,7 +16,7 @@ export const settingsInput = z
     closeToTray: z.boolean(),
     notifyTrouble: z.boolean(),
     confirmStop: z.boolean(),
-    shell: z.enum(['system', 'bash', 'zsh', 'powershell', 'cmd']),
+    shell: z.enum(['system', ...SHELLS]),
     tellNewVersion: z.boolean(),
     firstSteps: z.boolean(),
     singleKeys: z.boolean(),
@@ -113,7 +114,7 @@ export interface Settings {
   /** Ask for confirmation before stopping a cluster. */
   confirmStop: boolean;
   /** The shell syntax of displayed and copied commands. system: the usual shell of the operating system. */
-  shell: 'system' | 'bash' | 'zsh' | 'powershell' | 'cmd';
+  shell: 'system' | Shell;
   /** Check for a newer version at startup. */
   tellNewVersion: boolean;
   /** Show the getting-started tips until the user dismisses them. */

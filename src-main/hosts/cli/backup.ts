@@ -10,6 +10,7 @@ import { prune } from '../../services/backups/prune.ts';
 import { compareSnapshots } from '../../services/snapshots/check.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
 import { downloadBackup, type NewBackup } from './backup-download.ts';
+import { recentBackup, reportNotDue } from './backup-due.ts';
 import { overviewOf } from './cluster-state.ts';
 import { shellQuote } from './environment.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
@@ -20,6 +21,8 @@ export interface BackupFlags extends ClusterFlags {
   /** An absolute path. */
   to: string;
   keep?: number;
+  /** In hours. */
+  every?: number;
   /** In seconds. */
   timeout: number;
   acceptNewHistory?: true;
@@ -33,6 +36,8 @@ interface Result extends NewBackup {
 }
 
 export async function runBackup(flags: BackupFlags, output: Output): Promise<number> {
+  const recent = flags.every === undefined ? undefined : await recentBackup(flags, flags.every);
+  if (recent !== undefined) return reportNotDue(recent, flags, output);
   const startedMs = Date.now();
   let savedId: string | undefined;
   const onSaved = ({ id }: { id: string }): void => {

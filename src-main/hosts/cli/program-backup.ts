@@ -24,6 +24,11 @@ export function addBackup(program: Command, output: Output, report: (code: numbe
     .description('save a verified snapshot to a folder, and delete old backups')
     .requiredOption('--to <dir>', 'the folder for backups; created if necessary', folder)
     .option('--keep <n>', 'number of backups to keep (default: all)', integer(1, 1_000_000))
+    .option(
+      '--every <hours>',
+      "do nothing until the saved cluster's last backup is this old",
+      integer(1, 8_760),
+    )
     .option('--accept-new-history', 'after a deliberate restore or wipe, let older backups expire');
   addSelection(command)
     .option(

@@ -5,6 +5,7 @@ import { outlivesApp } from '../../supervisor/node-runtime.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { checkSnapshotFile } from '../snapshots/check.ts';
 import { backupRecordFile, readBackupRecord } from './backup-record.ts';
+import { stableNodePath } from './stable-node-path.ts';
 
 /** `root` is the folder of package.json. */
 export function backupHandlers(
@@ -38,7 +39,7 @@ export function backupHandlers(
 /** Falls back to the plain name where no path is stable: in an AppImage, and in Electron run from a checkout. */
 function commandLineProgram(root: string): string[] {
   if (process.versions.electron === undefined) {
-    return [process.execPath, join(root, 'bin', 'raftdeck')];
+    return [stableNodePath(), join(root, 'bin', 'raftdeck')];
   }
   if (!root.endsWith('.asar') || !outlivesApp()) return ['raftdeck'];
   return [join(dirname(root), 'bin', process.platform === 'win32' ? 'raftdeck.cmd' : 'raftdeck')];

@@ -1,5 +1,6 @@
 <script lang="ts">
 import type { Settings } from '../../../src-main/contract/app/app.ts';
+import { SHELLS } from '../../../src-main/contract/shell/command.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
@@ -7,7 +8,7 @@ import CopyButton from '../../components/CopyButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
-import { SHELL_NAMES, SHELLS } from '../../lib/code/command.ts';
+import { SHELL_NAMES } from '../../lib/code/command.ts';
 import { useMessages, useT } from '../../lib/context.ts';
 import { notificationPermission, requestNotifications } from '../../lib/notifications.ts';
 import type { AppState } from '../app-state.svelte.ts';

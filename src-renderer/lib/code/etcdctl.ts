@@ -1,6 +1,7 @@
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import { type Command, commandFor } from '../../../src-main/contract/shell/command.ts';
 import type { Comparison, KeyAction, Transaction } from './actions.ts';
-import { type Command, commandFor, inShell, type ShellText } from './command.ts';
+import { inShell, type ShellText } from './command.ts';
 import { pemFiles } from './pem-files.ts';
 
 /** A subcommand with its flags, and its arguments. */

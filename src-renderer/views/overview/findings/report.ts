@@ -8,9 +8,9 @@ import type {
   ClusterEvent,
   ClusterOverview,
 } from '../../../../src-main/contract/overview/overview.ts';
+import { commandFor } from '../../../../src-main/contract/shell/command.ts';
 import { TEMPLATES } from '../../../../src-main/messages/index.ts';
 import { clusterLabel } from '../../../lib/cluster-label.ts';
-import { commandFor } from '../../../lib/code/command.ts';
 import { formatBytes, joinSentences } from '../../../lib/format.ts';
 import type { I18n } from '../../../lib/i18n/i18n.svelte.ts';
 import { membersMessages } from '../members/messages.ts';

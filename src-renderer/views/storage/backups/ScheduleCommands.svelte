@@ -2,6 +2,7 @@
 import { untrack } from 'svelte';
 import type { BackupStatus } from '../../../../src-main/contract/backups/backups.ts';
 import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
+import { isWindowsShell } from '../../../../src-main/contract/shell/command.ts';
 import CommandLine from '../../../components/CommandLine.svelte';
 import TextField from '../../../components/TextField.svelte';
 import { inShell } from '../../../lib/code/command.ts';
@@ -47,7 +48,7 @@ const plan = $derived({
   />
 </div>
 {#if isFolderValid && isKeepValid}
-  <p class="sm dim">{w(app.shell === 'bash' || app.shell === 'zsh' ? 'cron' : 'task')}</p>
+  <p class="sm dim">{w(isWindowsShell(app.shell) ? 'task' : 'cron')}</p>
   <CommandLine command={scheduleCommand(plan)} testid="backup-schedule" />
   {#if cluster.user !== undefined}<p class="sm dim">{w('secrets')}</p>{/if}
   <p class="sm dim">{w('now')}</p>

@@ -8,9 +8,9 @@ it("passes an awkward folder through cron's escapes and sh unchanged", () => {
   const awkward = { ...plan, program: ['printf', '%s|'], folder: "/100% o'clock/$HOME/备份" };
   const line = scheduleCommand(awkward)('bash') as string;
   expect(line).not.toMatch(/(?<!\\)%/);
-  const command = line.replace('0 3 * * * ', '').replaceAll('\\%', '%');
+  const command = line.replace('0 * * * * ', '').replaceAll('\\%', '%');
   const words = execFileSync('sh', ['-c', command], { encoding: 'utf8' }).split('|');
-  expect(words.slice(0, -1)).toEqual(backupWords(awkward).slice(2));
+  expect(words.slice(0, -1)).toEqual([...backupWords(awkward).slice(2), '--every', '24']);
 });
 
 it('offers no line that the scheduler would misread', () => {
@@ -21,7 +21,7 @@ it('offers no line that the scheduler would misread', () => {
 
 it('quotes a Windows path with spaces inside the task', () => {
   expect(scheduleCommand({ ...plan, folder: 'C:\\My Backups' })('cmd')).toBe(
-    `schtasks /Create /SC DAILY /ST 03:00 /TN "Raftdeck backup prod" /TR "raftdeck backup --cluster prod --to 'C:\\My Backups' --keep 7 --data-dir /data"`,
+    `schtasks /Create /SC HOURLY /TN "Raftdeck backup prod" /TR "raftdeck backup --cluster prod --to 'C:\\My Backups' --keep 7 --data-dir /data --every 24"`,
   );
 });
 

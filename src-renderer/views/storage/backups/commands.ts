@@ -1,5 +1,6 @@
 import type { BackupContents } from '../../../../src-main/contract/backups/backups.ts';
-import { commandFor, inShell, type ShellText } from '../../../lib/code/command.ts';
+import { commandFor, isWindowsShell } from '../../../../src-main/contract/shell/command.ts';
+import { inShell, type ShellText } from '../../../lib/code/command.ts';
 
 /** The limit of schtasks for the command of a task. */
 const MAX_TASK_CHARS = 261;
@@ -20,15 +21,18 @@ export function backupWords({ program, clusterId, dataDir, folder, keep }: Backu
   return [...program, 'backup', ...target, '--data-dir', dataDir];
 }
 
-/** Returns a crontab line for bash and zsh, and a Task Scheduler command for the Windows shells. Both run at 03:00. */
+/**
+ * Returns a crontab line, or a Task Scheduler command for the Windows shells. Both check every hour whether the daily
+ * backup is due, because neither repeats a run that it missed while the computer slept.
+ */
 export function scheduleCommand(plan: BackupPlan): ShellText {
-  const words = backupWords(plan);
+  const words = [...backupWords(plan), '--every', '24'];
   return (shell) => {
-    if (shell === 'bash' || shell === 'zsh') return cronLine(words);
+    if (!isWindowsShell(shell)) return cronLine(words);
     // schtasks turns single quotes into double quotes, and has no escape for either.
     const task = words.map((word) => (/^[\w:\\./-]+$/.test(word) ? word : `'${word}'`)).join(' ');
     if (words.some((word) => /['"%]|\\$/.test(word)) || task.length > MAX_TASK_CHARS) return null;
-    const when = ['/SC', 'DAILY', '/ST', '03:00', '/TN', `Raftdeck backup ${plan.clusterId}`];
+    const when = ['/SC', 'HOURLY', '/TN', `Raftdeck backup ${plan.clusterId}`];
     return commandFor(shell, { words: ['schtasks', '/Create', ...when, '/TR', task] });
   };
 }
@@ -39,7 +43,7 @@ function cronLine(words: readonly string[]): string | null {
     !commandFor('bash', { words: [word] })?.startsWith("$'") && !word.includes('\\%');
   const line = commandFor('bash', { words });
   if (line === null || !words.every(isPortable)) return null;
-  return `0 3 * * * ${line.replaceAll('%', '\\%')}`;
+  return `0 * * * * ${line.replaceAll('%', '\\%')}`;
 }
 
 type Source = Pick<BackupContents, 'members' | 'etcdVersion' | 'hasChecksum'>;

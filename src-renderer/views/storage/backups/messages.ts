@@ -15,8 +15,8 @@ const en = {
   folderProblem: 'Enter an absolute path.',
   keepProblem: 'Enter 1 or more.',
   now: 'Back up now:',
-  cron: 'To back up every day at 03:00, add this line with crontab -e:',
-  task: 'To back up every day at 03:00, create a scheduled task:',
+  cron: 'To back up once a day, also after the computer slept, add this line with crontab -e:',
+  task: 'To back up once a day, also after the computer slept, create a scheduled task:',
   secrets:
     'While the app is closed, the job needs ETCDCTL_PASSWORD or RAFTDECK_PASSPHRASE_FILE in its environment.',
   restoreLocal: 'Restore the backup as a new local cluster:',
@@ -53,8 +53,8 @@ const zh: Translation<typeof en> = {
   folderProblem: '请输入绝对路径。',
   keepProblem: '请输入不小于 1 的整数。',
   now: '立即备份：',
-  cron: '要在每天 03:00 备份，请用 crontab -e 添加此行：',
-  task: '要在每天 03:00 备份，请创建计划任务：',
+  cron: '要每天备份一次（休眠后会补做），请用 crontab -e 添加此行：',
+  task: '要每天备份一次（休眠后会补做），请创建计划任务：',
   secrets: '应用关闭时，定时任务需要环境变量 ETCDCTL_PASSWORD 或 RAFTDECK_PASSPHRASE_FILE。',
   restoreLocal: '将备份恢复为新的本地集群：',
   restoreSteps:

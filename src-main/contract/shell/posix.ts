@@ -1,5 +1,5 @@
 /** Quotes commands for bash and zsh. */
-import { hasHidden, utf8Decode, utf8Encode } from '../bytes.ts';
+import { hasHidden, utf8Decode, utf8Encode } from '../escapes.ts';
 import type { Command, Word } from './command-types.ts';
 
 /** Linux's limit for one argument: MAX_ARG_STRLEN (32 pages), less the terminating zero byte. */
@@ -8,20 +8,25 @@ const MAX_WORD_BYTES = 131_071;
 const MAX_BYTES = 900_000;
 
 export function toPosix({ words, env = {}, input, readsOn, needs }: Command): string | null {
-  const lengths = [...words, ...Object.values(env)].map(argumentBytes);
-  if (lengths.some((length) => length === null || length > MAX_WORD_BYTES)) return null;
-  if (lengths.reduce<number>((sum, length) => sum + (length ?? 0), 0) > MAX_BYTES) return null;
-  const variables = Object.entries(env).map(([name, value]) => `${name}=${quote(value)}`);
+  if (!fitsArguments([...words, ...Object.values(env)])) return null;
+  const variables = Object.entries(env).map(([name, value]) => `${name}=${posixWord(value)}`);
   if (needs !== undefined) variables.push(`${needs}="\${${needs}:?set it first}"`);
-  const command = [...variables, ...words.map(quote)].join(' ');
+  const command = [...variables, ...words.map(posixWord)].join(' ');
   // A here-document is unsafe, because an interactive shell expands `!…` in it.
   if (input === undefined) return command;
-  const lines = `printf '%s\\n' ${input.map(quote).join(' ')}`;
+  const lines = `printf '%s\\n' ${input.map(posixWord).join(' ')}`;
   return `${readsOn ? `{ ${lines}; cat; }` : lines} | ${command}`;
 }
 
 export function posixSetting(name: string, value: string): string | null {
-  return value.includes('\0') ? null : `export ${name}=${quote(value)}`;
+  return value.includes('\0') ? null : `export ${name}=${posixWord(value)}`;
+}
+
+/** Returns whether a program on Linux or macOS can receive these arguments and variables. */
+export function fitsArguments(words: readonly Word[]): boolean {
+  const lengths = words.map(argumentBytes);
+  if (lengths.some((length) => length === null || length > MAX_WORD_BYTES)) return false;
+  return lengths.reduce<number>((sum, length) => sum + (length ?? 0), 0) <= MAX_BYTES;
 }
 
 /** Returns the argument's length, or null if it contains a zero byte, which no argument can. */
@@ -34,7 +39,7 @@ function argumentBytes(word: Word): number | null {
  * Quotes an argument, using $'…' for invalid UTF-8 and invisible characters. A leading `=` is quoted because zsh
  * expands it.
  */
-function quote(arg: string | Uint8Array): string {
+export function posixWord(arg: string | Uint8Array): string {
   const text = typeof arg === 'string' ? arg : utf8Decode(arg);
   if (text === null) return ansiQuote(arg as Uint8Array);
   if (/^(?!=)[A-Za-z0-9_/.:=,@%+-]+$/.test(text)) return text;

@@ -3,7 +3,7 @@
  * it does, unless `Legacy` is set, which older versions ignore. Where that matters, the command sets `Legacy` and
  * escapes the quotes itself, which works in every version.
  */
-import { hasHidden, utf8Decode } from '../bytes.ts';
+import { hasHidden, utf8Decode } from '../escapes.ts';
 import type { Command, Word } from './command-types.ts';
 
 const LEGACY = "$PSNativeCommandArgumentPassing = 'Legacy'";
@@ -41,6 +41,12 @@ export function toPowershell({ words, env = {}, input, readsOn, needs }: Command
 
 export function powershellSetting(name: string, value: string): string | null {
   return isText(value) && value !== '' ? `$env:${name} = ${literal(value)}` : null;
+}
+
+/** Returns null for an argument that needs different quotes in different versions. */
+export function powershellWord(text: string): string | null {
+  if (!isText(text) || isMangled(text)) return null;
+  return PLAIN.test(text) ? text : literal(text);
 }
 
 function textOf(word: Word): string | null {

@@ -81,6 +81,9 @@ mac:
   extraResources: *command
   category: public.app-category.developer-tools
   target: [dmg, zip]
+  # Without this, macOS 15 and later block the local network and show no prompt.
+  extendInfo:
+    NSLocalNetworkUsageDescription: Raftdeck connects to the etcd clusters that you add.
 
 win:
   icon: resources/icons/icon.png

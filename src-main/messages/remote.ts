@@ -175,6 +175,10 @@ export const remoteMessage = defineMessages('remote', {
     zh: '请确认该端点使用的是 http:// 还是 https://。',
   },
   unreachable: { en: 'cannot reach {endpoint}: {details}', zh: '无法访问 {endpoint}：{details}' },
+  unreachableOnMacHint: {
+    en: 'Check the network, and that Raftdeck or your terminal is allowed in System Settings › Privacy & Security › Local Network.',
+    zh: '请检查网络，并确认已在“系统设置 › 隐私与安全性 › 本地网络”中允许 Raftdeck 或终端。',
+  },
   unreachableHint: {
     en: 'Check the network between this machine and the endpoint.',
     zh: '请检查本机与该端点之间的网络。',

@@ -284,7 +284,7 @@ const RULES: readonly Rule[] = [
     elsewhere: true,
     message: ({ endpoint }, details) =>
       remoteMessage('unreachable', { endpoint, details: lastError(details) }),
-    hint: remoteMessage('unreachableHint'),
+    hint: remoteMessage(process.platform === 'darwin' ? 'unreachableOnMacHint' : 'unreachableHint'),
   },
   {
     status: GrpcStatus.UNAVAILABLE,

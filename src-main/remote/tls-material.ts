@@ -2,9 +2,9 @@
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { homedir } from 'node:os';
 import type { SecureContext } from 'node:tls';
 import { errorMessage } from '../base/errors.ts';
+import { expandHome } from '../base/fs/home.ts';
 import type { Message, Text } from '../base/message.ts';
 import { remoteMessage } from '../messages/remote.ts';
 import { RemoteError } from './errors.ts';
@@ -89,11 +89,6 @@ export function tlsStamp({ ca, cert, key }: TlsSettings): string {
       return source?.kind === 'file' ? stamp(source.path) : '';
     })
     .join();
-}
-
-/** Expands a leading `~`, because no shell has seen a path that was typed or pasted into the app. */
-export function expandHome(path: string): string {
-  return path.replace(/^~(?=[/\\])/, () => homedir());
 }
 
 function stamp(path: string): string {

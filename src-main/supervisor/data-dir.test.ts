@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { chmod, mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { machineId } from '../base/fs/file-lock.ts';
 import { defaultDataDir, prepareDataDir } from './data-dir.ts';
 import { InstanceLock, lockFile } from './instance-lock.ts';
 import { processInfo } from './process-info.ts';
@@ -34,6 +35,13 @@ describe('data folder', () => {
     expect(error).toMatchObject({ code: 'DataDirForeign' });
     expect(String(error)).toContain(dir);
     expect(await readdir(dir)).toEqual(['thesis.txt']);
+  });
+
+  it('is accepted if it holds only what a file manager wrote', async () => {
+    const dir = await tempDir();
+    await writeFile(join(dir, '.DS_Store'), '');
+    await prepareDataDir(dir, 'app');
+    expect(await readdir(dir)).toContain('raftdeck.json');
   });
 
   it('is refused when it is of the other kind', async () => {
@@ -108,6 +116,14 @@ describe('instance lock', () => {
       await held[0]?.release();
     }
     expect(await locksIn(dir)).toEqual(['supervisor.lock.14']);
+  });
+
+  it.runIf(machineId())('is taken over after a crash if the computer was renamed', async () => {
+    const dir = await tempDir();
+    const holder = { pid: 4_194_305, startTime: 'x', host: 'old-name', machine: machineId() };
+    await writeFile(lockFile(dir, 4), JSON.stringify(holder));
+    await (await InstanceLock.acquire(dir)).release();
+    expect(await readdir(dir)).toEqual(['supervisor.lock.5']);
   });
 
   it('stays with a process of another host, and says whose it is and what to do', async () => {

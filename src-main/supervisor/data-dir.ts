@@ -7,6 +7,7 @@ import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
+import { SYSTEM_FILES } from '../base/fs/system-files.ts';
 import type { Text } from '../base/message.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
@@ -39,7 +40,7 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
     await checkWritable(dir);
     return;
   }
-  if (names.length > 0) {
+  if (names.some((name) => !SYSTEM_FILES.includes(name))) {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
       supervisorMessage('notDataDir', { dir, marker: MARKER_FILE }),

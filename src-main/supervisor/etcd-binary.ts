@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { access, constants } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import { expandHome } from '../base/fs/home.ts';
 import type { Text } from '../base/message.ts';
 import type { EtcdBinary } from '../contract/clusters/local.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
@@ -28,7 +29,8 @@ export async function findEtcd(env: NodeJS.ProcessEnv = process.env): Promise<st
 }
 
 /** Runs a binary to read its version. Throws EngineUnusable. */
-export async function inspectEtcd(path: string): Promise<EtcdBinary> {
+export async function inspectEtcd(given: string): Promise<EtcdBinary> {
+  const path = expandHome(given);
   if (!isAbsolute(path)) throw unusable(supervisorMessage('notAbsolute', { path }));
   const output = await run(path);
   const version = /^etcd Version: (\d+)\.(\d+)\.(\S+)/m.exec(output);

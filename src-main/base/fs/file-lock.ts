@@ -3,6 +3,7 @@
  * it appears atomically. Nodes (LOCK) and supervisors (supervisor.lock.N) name and release their locks differently.
  * Released versions use both schemes, so neither may change.
  */
+
 import { execFileSync } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import {
@@ -13,7 +14,6 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
-  readlinkSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -21,6 +21,7 @@ import {
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { systemErrorCode } from '../errors.ts';
+import { pidNamespace } from './process-stat.ts';
 
 /** Without hard links (FAT) a lock is a folder with this file in it, because a rename never replaces a non-empty folder. */
 const FILE_IN_FOLDER = 'holder';
@@ -171,11 +172,11 @@ export function isGuardHeld(file: string): boolean | null {
 }
 
 /** Containers can share a machine ID without sharing their pids, so the pid namespace is part of the result. */
-function machineId(): string | undefined {
+export function machineId(): string | undefined {
   try {
     const id = readFileSync('/etc/machine-id', 'latin1').trim();
     // The ID itself is confidential.
-    const hash = createHash('sha256').update(`raftdeck ${id} ${readlinkSync('/proc/self/ns/pid')}`);
+    const hash = createHash('sha256').update(`raftdeck ${id} ${pidNamespace()}`);
     return id === '' ? undefined : hash.digest('hex').slice(0, 32);
   } catch {
     return undefined;

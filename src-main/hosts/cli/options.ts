@@ -1,6 +1,8 @@
 /** Flags and value parsers that several commands share. */
+
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { expandHome } from '../../base/fs/home.ts';
 import { readAddress } from '../../contract/clusters/address.ts';
 
 export const DATA_DIR_HELP =
@@ -17,7 +19,7 @@ export function nonEmpty(value: string): string {
 }
 
 export function folder(value: string): string {
-  return resolve(nonEmpty(value));
+  return resolve(expandHome(nonEmpty(value)));
 }
 
 /** Adds etcdctl's flags for the user and for TLS. */

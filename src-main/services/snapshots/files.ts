@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { isAbsolute } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
+import { expandHome } from '../../base/fs/home.ts';
 import { temporaryFolder } from '../../base/fs/temporary-file.ts';
 import type { Text } from '../../base/message.ts';
 import type { FileFormat } from '../../contract/snapshots/formats.ts';
@@ -30,7 +31,8 @@ const UNPACK_COMMANDS: Record<Exclude<ForeignFormat, 'sqlite' | 'wal'>, string> 
 };
 
 /** Opens a regular file for reading. Throws NotFound, InvalidArgument. */
-export async function openFile(path: string): Promise<FileHandle> {
+export async function openFile(given: string): Promise<FileHandle> {
+  const path = expandHome(given);
   if (!isAbsolute(path)) throw failure('InvalidArgument', clustersMessage('notAbsolute', { path }));
   // Without O_NONBLOCK, opening a named pipe would wait for a writer.
   const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0)).catch((error) => {

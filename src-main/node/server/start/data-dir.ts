@@ -11,6 +11,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CodedError } from '../../../base/errors.ts';
 import { cleanUp } from '../../../base/fs/clean-up.ts';
+import { SYSTEM_FILES } from '../../../base/fs/system-files.ts';
 import { RESTORED_MEMBER, restoredCluster } from '../../config/etcd-folder.ts';
 import { type WalFiles, writeAll } from '../../wal/files.ts';
 
@@ -44,8 +45,7 @@ const TOLERATED = new Set([
   MARKER,
   // Left by an interrupted first start or written by a concurrent one. The lock detects the latter.
   `${MARKER}.tmp`,
-  'lost+found',
-  '.DS_Store',
+  ...SYSTEM_FILES,
 ]);
 
 /**

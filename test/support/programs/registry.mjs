@@ -129,7 +129,7 @@ export const PROGRAMS = {
     debian: 'postgres',
     conda: ['postgresql', 'postgresql'],
   },
-  fish: { conda: ['fish', 'fish'], isFullOnly: true },
+  fish: { conda: ['fish', 'fish'] },
   powershell: { file: 'pwsh', conda: ['powershell', 'powershell'] },
   prlimit: {},
   ps: {},

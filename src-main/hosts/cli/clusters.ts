@@ -1,6 +1,8 @@
 /** Implements `raftdeck clusters` and `raftdeck nodes`, which manage local clusters. */
+
 import { resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
+import { expandHome } from '../../base/fs/home.ts';
 import type { CallInput } from '../../contract/calls.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
@@ -244,7 +246,7 @@ export async function saveSnapshot(
   options: SnapshotOptions,
   output: Output,
 ): Promise<number> {
-  const path = resolve(file);
+  const path = resolve(expandHome(file));
   const { node } = options;
   const { withCluster } = await import('./keys/cluster.ts');
   const flags = { ...options, cluster: wanted, isLocalOnly: true };

@@ -1,6 +1,8 @@
 /** Implements `raftdeck open FILE`. */
+
 import { resolve } from 'node:path';
 import { sleep, systemClock } from '../../base/clock.ts';
+import { expandHome } from '../../base/fs/home.ts';
 import { openFile } from '../../services/snapshots/files.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
 import { openAppWindow } from '../browser/app-window.ts';
@@ -20,7 +22,7 @@ export async function openSnapshot(
 ): Promise<number> {
   const dataDir = options.dataDir ?? defaultDataDir();
   // A mistyped name must not start the app.
-  await (await openFile(resolve(file))).close();
+  await (await openFile(resolve(expandHome(file)))).close();
   if (await showInApp(file, options, dataDir, output)) {
     const address = await runningAddress(dataDir);
     if (address !== null) output.out(`Raftdeck is at ${address.url}\n`);

@@ -1,6 +1,8 @@
 /** Defines the subcommands and flags of `raftdeck clusters` and `raftdeck nodes`. */
+
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
+import { expandHome } from '../../base/fs/home.ts';
 import { DEFAULT_NODES } from '../../supervisor/limits.ts';
 import type {
   CommonOptions,
@@ -150,7 +152,7 @@ function addMakers(clusters: Command, output: Output, report: Report): void {
     .argument('<name>', 'name of the new cluster')
     .addOption(entryOption())
     .action(async (file: string, name: string, options: CreateOptions) => {
-      const restoreFrom = resolve(file);
+      const restoreFrom = resolve(expandHome(file));
       report(await (await load()).createCluster(name, { ...options, restoreFrom }, output));
     });
   addCredentials(common(clusters.command('snapshot')))

@@ -4,6 +4,8 @@ import { Writable } from 'node:stream';
 import type { Output } from './output.ts';
 
 export function canPrompt(): boolean {
+  // On Windows, Electron is a GUI program, which receives no input from the console.
+  if (process.platform === 'win32' && process.versions.electron !== undefined) return false;
   return process.stdin.isTTY === true && process.stderr.isTTY === true;
 }
 

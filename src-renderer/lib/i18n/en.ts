@@ -254,6 +254,7 @@ export const en = {
   'palette.at.diff': 'recent changes, diff of clusters, prefixes, revisions or snapshots',
   'palette.at.kubernetes': 'k8s kinds, namespaces, recover as manifests',
   'palette.at.watch': 'live events',
+  'palette.at.clients': 'connected applications, watchers, record requests',
   'palette.at.leases': 'locks, elections, grant, revoke, keep alive',
   'palette.at.storage': 'compact, defragment, backup, snapshot, restore, quota',
   'palette.at.raft': 'elections, fault lab, scenarios',

@@ -236,6 +236,7 @@ export const zh: Translation<typeof en> = {
   'palette.at.diff': '最近的变更；集群、前缀、修订版本或快照之间的差异',
   'palette.at.kubernetes': 'k8s 类型、命名空间、导出清单以恢复',
   'palette.at.watch': '实时事件',
+  'palette.at.clients': '已连接的应用、监听方、记录请求',
   'palette.at.leases': '锁、选举、新建、续约、撤销租约',
   'palette.at.storage': '压缩、碎片整理、备份、快照、恢复、配额',
   'palette.at.raft': '选举、故障实验室、场景',

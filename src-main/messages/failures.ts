@@ -115,7 +115,10 @@ export const failuresMessage = defineMessages('failures', {
     en: 'the port is too high for {nodes} nodes',
     zh: '端口号过大，无法容纳 {nodes} 个节点',
   },
-  portInUse: { en: 'port {port} of 127.0.0.1 is in use', zh: '127.0.0.1 的端口 {port} 已被占用' },
+  portInUse: {
+    en: 'another program is using port {port} of 127.0.0.1',
+    zh: '其他程序正在使用 127.0.0.1 的端口 {port}',
+  },
   portUnusable: { en: 'cannot listen on port {port}: {cause}', zh: '无法监听端口 {port}：{cause}' },
   portHint: {
     en: 'Stop the program that uses the port, or choose another port.',

@@ -133,6 +133,12 @@ export class ClusterSupervisor {
     return names.map(([name]) => name);
   }
 
+  /** Lists the running nodes that were started without a flag, as by an earlier release. */
+  runningWithout(flag: string): string[] {
+    const names = [...this.#members].filter(([, { node }]) => node.isRunningWithout(flag));
+    return names.map(([name]) => name);
+  }
+
   /** The setting applies to processes that are started later. */
   setAutoCompaction(autoCompaction: ClusterDefinition['autoCompaction']): Promise<void> {
     return this.#write({ ...this.#definition, autoCompaction });

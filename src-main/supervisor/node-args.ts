@@ -1,7 +1,10 @@
+import { leasePauseFile } from '../base/lease-pause.ts';
 import { CONTROL_FLAG } from '../base/node-control.ts';
 import { certificateFiles } from './certificates.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';
+
+export const LEASE_PAUSE_FLAG = '--experimental-lease-pause-file';
 
 /** Returns a node's flags. The bundled node and an etcd binary accept the same basic flags. */
 export function nodeArgs(
@@ -15,6 +18,9 @@ export function nodeArgs(
     ['--advertise-client-urls', clientUrl(node)],
   ];
   if (cluster.engine.kind !== 'database') args.push(...memberArgs(cluster, node, paths));
+  if (cluster.engine.kind !== 'binary') {
+    args.push([LEASE_PAUSE_FLAG, leasePauseFile(paths.clusterDir)]);
+  }
   if (cluster.engine.kind !== 'binary') args.push([CONTROL_FLAG, paths.controlDir]);
   if (cluster.autoCompaction !== null) {
     args.push(

@@ -141,6 +141,10 @@ export class NodeSupervisor {
     return this.#child !== null && storageFlagsIn(this.#command) !== wanted;
   }
 
+  isRunningWithout(flag: string): boolean {
+    return this.#child !== null && !this.#command.includes(flag);
+  }
+
   /** Finds a process that an earlier supervisor left running, and applies the policy to it. */
   recover(policy: OrphanPolicy): Promise<void> {
     return this.#commands.take(async () => {

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import ExactText from '../components/ExactText.svelte';
 import Icon from '../components/Icon.svelte';
 import Menu from '../components/Menu.svelte';
@@ -11,6 +12,7 @@ import CurrentUser from './CurrentUser.svelte';
 import ClusterBadges from './clusters/ClusterBadges.svelte';
 import { titleMenu } from './clusters/cluster-menu.ts';
 import FaultsIndicator from './FaultsIndicator.svelte';
+import LeaseExpirySwitch from './LeaseExpirySwitch.svelte';
 
 const { app, onjump }: { app: AppState; onjump: () => void } = $props();
 const t = useT();
@@ -62,7 +64,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
         <span class="mark" style:background="var(--mark-{cluster.color})"></span>
       {/if}
       <b class="strong ell"><ExactText shown={displayText(cluster.name)} /></b>
-      <span class="kind">{kind}</span>
+      <span class="kind" title={cluster.test && t('cluster.testOwner', { pid: String(cluster.test.pid), cwd: cluster.test.cwd })}>{kind}</span>
       <Icon name="down" size={14} />
     </button>
     <Menu
@@ -84,6 +86,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
   </button>
   {#if cluster !== null}
   <div class="end">
+    {#if !isStale && can(cluster, 'leasePause')}<LeaseExpirySwitch {app} {cluster} />{/if}
     <CurrentUser {app} {cluster} />
     <div
       class={['right', tone]}

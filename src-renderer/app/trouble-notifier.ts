@@ -19,6 +19,8 @@ export function troubleIn(
     // A problem that existed at startup is visible in the UI and needs no notification.
     const last = known.get(cluster.id);
     if (last === undefined) return [];
+    // Tests break their clusters on purpose.
+    if (cluster.kind === 'test') return [];
     const found: Trouble[] = [];
     if (isStuck(cluster) && !isStuck(last)) {
       found.push({ kind: 'quorum', cluster, node: '' });

@@ -137,5 +137,6 @@ it('only the selected leases expire', async () => {
 it('a failure that would affect nobody, or is misspelled, is an error', async () => {
   await expect(cluster.fail('lease-expires')).rejects.toThrow('no matching lease');
   await expect(cluster.fail('lease-expires', { lease: '0' })).rejects.toThrow('not a lease ID');
+  await expect(cluster.fail('lost-response', { prefix: 1 as never })).rejects.toThrow('a string');
   await expect(cluster.fail('leader-die' as never)).rejects.toThrow('use one of leader-dies');
 });

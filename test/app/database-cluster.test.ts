@@ -3,6 +3,7 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { sleep, systemClock } from '../../src-main/base/clock.ts';
 import { silentLogger } from '../../src-main/base/logger.ts';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
 import { type App, createApp } from '../../src-main/services/app/app.ts';
@@ -10,6 +11,7 @@ import { bytes, TestClient, text } from '../../src-main/services/testing/client.
 import { builtNodes } from '../support/built-nodes.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '../support/postgres.ts';
+import { post } from './gateway-calls.ts';
 import { requireBuild } from './raftdeck.ts';
 
 requireBuild();
@@ -61,6 +63,18 @@ async function written(): Promise<string> {
 }
 
 describe.skipIf(!hasPostgres)('a cluster on a database', () => {
+  it('keeps a lease while expiry is paused', inFull, async () => {
+    const { id: clusterId, endpoints } = await create(postgres.guardedDatabase(PASSWORD));
+    const node = { endpoint: endpoints[0] as string };
+    const left = async () => (await post(node, 'lease/timetolive', { ID: 7 })).TTL;
+    await client.call('clusters.pauseLeaseExpiry', { clusterId, isPaused: true });
+    await post(node, 'lease/grant', { ID: 7, TTL: 1 });
+    await sleep(3_500, systemClock);
+    expect(await left()).not.toBe('-1');
+    await client.call('clusters.pauseLeaseExpiry', { clusterId, isPaused: false });
+    await expect.poll(left).toBe('-1');
+  });
+
   it('serves what is there, and keeps its password to itself', async () => {
     const url = postgres.guardedDatabase(PASSWORD);
     const { id, engine, databaseUrl } = await create(url, 3);

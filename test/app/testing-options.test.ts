@@ -28,7 +28,7 @@ function clientOf({ endpoints }: Cluster, ca: Buffer, own?: Buffer): Etcd3 {
 it('uses the chosen port and variables, and rejects a port that is in use', async () => {
   const [server] = (await holdPorts([0])) as [Server];
   const { port } = server.address() as AddressInfo;
-  await expect(startCluster({ port })).rejects.toThrow(`port ${port} of 127.0.0.1 is in use`);
+  await expect(startCluster({ port })).rejects.toThrow(`is using port ${port} `);
   server.close();
   const cluster = await started({ port, variables: ['URL', 'AT={host}/{port}', 'FIXED=3'] });
   const URL = `http://127.0.0.1:${port}`;
@@ -85,7 +85,7 @@ it.each([
   await expect(startCluster(options as ClusterOptions)).rejects.toThrow(text);
 });
 
-it('disconnects a silent client as the keepalive flags say', inFull, async () => {
+it('disconnects a silent client after the keepalive interval and timeout', inFull, async () => {
   const flags = ['--grpc-keepalive-interval=1s', '--grpc-keepalive-timeout=100ms'];
   const { port } = new URL((await started({ flags })).endpoints[0] as string);
   const socket = connect(Number(port), '127.0.0.1').resume();

@@ -109,7 +109,7 @@ it('reset names the port that another program has taken from a dead node', async
   await expect.poll(() => node.pid).toBeUndefined();
   const { port } = new URL(node.endpoint);
   const [server] = await holdPorts([Number(port)]);
-  await expect(cluster.reset()).rejects.toThrow(`port ${port} of 127.0.0.1 is in use`);
+  await expect(cluster.reset()).rejects.toThrow(`is using port ${port} `);
   server?.close();
   await cluster.reset();
   await expectHealthy(cluster, 1);

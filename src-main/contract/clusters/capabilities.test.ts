@@ -16,11 +16,14 @@ const ETCD_API = [
 ];
 
 test.each<[ConnectionType, Capability[]]>([
-  [{ kind: 'local', engine: 'bundled' }, ['processes', 'members', 'raft', 'faults']],
+  [
+    { kind: 'local', engine: 'bundled' },
+    ['processes', 'members', 'raft', 'faults', 'leasePause', 'clients'],
+  ],
   [{ kind: 'local', engine: 'binary' }, ['processes', 'members', 'raft']],
-  [{ kind: 'local', engine: 'database' }, ['processes', 'database']],
+  [{ kind: 'local', engine: 'database' }, ['processes', 'database', 'leasePause', 'clients']],
   [{ kind: 'remote', engine: null }, ['members', 'raft']],
-  [{ kind: 'remote', engine: null, store: 'database' }, ['database']],
+  [{ kind: 'remote', engine: null, store: 'database' }, ['database', 'clients']],
 ])('%o has the etcd API and %o', (connection, extra) => {
   expect(new Set(capabilitiesOf(connection))).toEqual(new Set([...ETCD_API, ...extra]));
   expect(can(connection, 'raft')).toBe(extra.includes('raft'));

@@ -30,6 +30,8 @@ export type Capability =
   | 'processes'
   /** The nodes run Raftdeck's own Raft, which can be inspected and given injected faults. */
   | 'faults'
+  /** The nodes are Raftdeck's own and run on this machine, so that lease expiry can be paused. */
+  | 'leasePause'
   /** The nodes are known to be Raftdeck's, which report their clients and record requests. */
   | 'clients'
   /** The keys include the objects of a Kubernetes API server. */
@@ -46,6 +48,7 @@ export interface ConnectionType {
   kubernetes?: ClusterTraits['kubernetes'];
   product?: ClusterTraits['product'];
   server?: ClusterTraits['server'];
+  hasOwnNodes?: ClusterTraits['hasOwnNodes'];
 }
 
 const ETCD_API: readonly Capability[] = [
@@ -79,6 +82,7 @@ export function capabilitiesOf({
   store,
   product,
   server,
+  hasOwnNodes,
 }: ConnectionType): readonly Capability[] {
   if (product !== undefined) return ['live'];
   if (kind === 'snapshot') return SNAPSHOT;
@@ -88,7 +92,9 @@ export function capabilitiesOf({
   if (engine === 'database' || store === 'database') capabilities.push('database');
   else capabilities.push('members', 'raft');
   if (engine === 'bundled') capabilities.push('faults');
-  if (engine === 'bundled' || capabilities.includes('database')) capabilities.push('clients');
+  if (engine === 'bundled' || engine === 'database') capabilities.push('leasePause');
+  if (engine === 'bundled' || hasOwnNodes || capabilities.includes('database'))
+    capabilities.push('clients');
   return capabilities;
 }
 

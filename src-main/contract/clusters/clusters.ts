@@ -26,6 +26,13 @@ export const CLUSTER_CALLS = {
     effect: 'app',
     needs: 'live',
   },
+  /** While expiry is paused, no lease runs out. When it resumes, every lease has its full TTL. */
+  'clusters.pauseLeaseExpiry': {
+    input: inCluster({ isPaused: z.boolean() }),
+    output: gives<ClusterSummary>(),
+    effect: 'write',
+    needs: 'leasePause',
+  },
   /** Requires the cluster's name as confirmation for every destructive call, including `clusters.unguard`. */
   'clusters.guard': {
     input: inCluster({}),

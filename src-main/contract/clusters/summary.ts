@@ -6,7 +6,8 @@ import type { ClusterColor } from './colors.ts';
 import type { SecretFile } from './secret-file.ts';
 import type { StoreProduct } from './store-address.ts';
 
-export type ClusterKind = 'local' | 'remote' | 'snapshot';
+/** A `test` cluster runs on this machine, but belongs to `raftdeck run` or `raftdeck/testing`. */
+export type ClusterKind = 'local' | 'remote' | 'snapshot' | 'test';
 
 export type ClusterHealth =
   | 'healthy'
@@ -79,12 +80,18 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   wrongCluster?: ContractError | undefined;
   /** Set once the objects of a Kubernetes API server have been found. */
   kubernetes?: KubernetesStore | undefined;
+  /** Set while no lease expires by its TTL; only for clusters with the capability `leasePause`. */
+  isLeaseExpiryPaused?: true | undefined;
+  /** The process that owns the cluster, and its working folder; test clusters only. */
+  test?: { pid: number; cwd: string } | undefined;
   /** Opened snapshots only. */
   snapshot?: SnapshotInfo | undefined;
   /** Set if the connection leads to ZooKeeper or Consul instead of etcd. */
   product?: StoreProduct | undefined;
   /** Set once the server has been identified as kine, which serves part of etcd's API from a SQL database. */
   server?: 'kine' | undefined;
+  /** Set once the members of a remote cluster have been identified as Raftdeck's nodes. */
+  hasOwnNodes?: true | undefined;
   /** Set if reads of ZooKeeper or Consul had to leave out keys. */
   unreadable?: UnreadableKeys | undefined;
 }

@@ -16,13 +16,6 @@ export function takesPrefix(failure: string): boolean {
   return failure === 'lost-response' || failure === 'lease-expires';
 }
 
-/** Returns the names of the options that apply to a failure. */
-export function optionsOfFailure(failure: string): string[] {
-  if (failure === 'watch-compacted') return ['meanwhile'];
-  if (failure === 'lease-expires') return ['prefix', 'lease'];
-  return takesPrefix(failure) ? ['prefix'] : [];
-}
-
 export interface FailureResult {
   /** The leader when the failure was triggered. */
   leader: string;

@@ -25,7 +25,7 @@ export async function findLocal(client: ContractClient, wanted: string): Promise
 /** Throws Unsupported for a remote cluster. */
 export function requireLocal(found: ClusterSummary): ClusterSummary {
   if (can(found, 'processes')) return found;
-  const message = `${found.name} is a remote cluster${tlsNote(found)}`;
+  const message = `${found.name} is a ${found.kind} cluster${tlsNote(found)}`;
   // Behind a tunnel or a proxy, the same addresses lead to a different server from this machine.
   const direct = `, or etcdctl --endpoints ${found.endpoints.join(',')}`;
   const command = `raftdeck keys list --cluster ${found.id}${found.via === undefined ? direct : ''}`;
@@ -174,7 +174,8 @@ export function listJson(overviews: readonly ClusterOverview[]) {
   return overviews.map(({ cluster, leader }) => {
     const { id, name, health, nodeCount, upCount, endpoints, readOnly } = cluster;
     const { kind, via = null, skipsTlsVerification } = cluster;
-    const connection = { kind, via, skipsTlsVerification };
+    const { test, isLeaseExpiryPaused } = cluster;
+    const connection = { kind, via, skipsTlsVerification, test, isLeaseExpiryPaused };
     return { id, name, health, leader, nodeCount, upCount, endpoints, readOnly, ...connection };
   });
 }
@@ -184,7 +185,7 @@ export function listTable(overviews: readonly ClusterOverview[]): string {
     ['CLUSTER', 'HEALTH', 'NODES', 'LEADER', 'CLIENTS'],
     ...overviews.map(({ cluster, leader }) => [
       title(cluster),
-      healthText(cluster),
+      healthText(cluster) + pauseNote(cluster),
       upText(cluster),
       leader ?? '-',
       cluster.endpoints.join(',') + (cluster.via ? ` via ${cluster.via}` : '') + tlsNote(cluster),
@@ -228,7 +229,7 @@ export function statusTable(overview: ClusterOverview, again: string): string {
   ]);
   const checks = overview.diagnosis.checks.length === 0 ? '' : `; ${checksText(overview)}`;
   return [
-    `${title(cluster)}${tlsNote(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}${checks}\n\n`,
+    `${title(cluster)}${tlsNote(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}${pauseNote(cluster)}${checks}\n\n`,
     table([['NODE', 'ROLE', 'PROCESS', 'PID', 'CLIENTS', ''], ...rows], '  '),
     findingsText(overview, again),
     cluster.upCount === 0 || !can(cluster, 'processes') ? '' : `\n${environment.join('\n')}\n`,
@@ -248,6 +249,10 @@ function healthText({ health, isLeaderUnknown }: ClusterSummary): string {
 function upText({ upCount, nodeCount, unseenCount }: ClusterSummary, what = ''): string {
   const some = `${upCount} of ${nodeCount} ${what}`;
   return unseenCount === 0 ? `${some}up` : `${some}seen`;
+}
+
+function pauseNote({ isLeaseExpiryPaused }: ClusterSummary): string {
+  return isLeaseExpiryPaused ? ', lease expiry paused' : '';
 }
 
 function tlsNote({ skipsTlsVerification }: ClusterSummary): string {

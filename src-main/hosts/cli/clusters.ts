@@ -36,7 +36,7 @@ export interface ListOptions extends CommonOptions {
 export async function listClusters(options: ListOptions, output: Output): Promise<number> {
   const overviews = await withDataFolder(options, async (client) => {
     const clusters = await client.call('clusters.list', {});
-    const shown = clusters.filter(({ kind }) => options.all || kind === 'local');
+    const shown = clusters.filter(({ kind }) => options.all || kind !== 'remote');
     return Promise.all(shown.map((cluster) => examined(client, cluster)));
   });
   if (options.json) output.out(jsonLine(listJson(overviews)));
@@ -102,6 +102,25 @@ export async function showStatus(
   await withCluster(flags, output, async ({ client, clusterId, again }) =>
     printStatus(await statusOf(client, clusterId), options, output, again),
   );
+  return EXIT_OK;
+}
+
+export async function pauseLeases(
+  cluster: string,
+  isPaused: boolean,
+  options: CommonOptions,
+  output: Output,
+): Promise<number> {
+  const { id } = await withDataFolder(options, async (client) => {
+    const { id: clusterId } = findCluster(await client.call('clusters.list', {}), cluster);
+    return client.call('clusters.pauseLeaseExpiry', { clusterId, isPaused });
+  });
+  const text = isPaused
+    ? `Paused lease expiry in ${id}. To resume it, run: raftdeck clusters resume-leases ${id}
+`
+    : `Resumed lease expiry in ${id}
+`;
+  output.out(options.json ? jsonLine({ id, isLeaseExpiryPaused: isPaused }) : text);
   return EXIT_OK;
 }
 

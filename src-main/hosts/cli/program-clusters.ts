@@ -74,7 +74,7 @@ export function addClusters(
     .addHelpText('after', CLUSTERS_HELP);
   const load = () => import('./clusters.ts');
   common(clusters.command('list', { isDefault: listsByDefault }))
-    .description('list the local clusters (default)')
+    .description('list the local clusters and running test clusters (default)')
     .option('--all', 'also list saved remote connections')
     .action(async (options: ListOptions) => {
       report(await (await load()).listClusters(options, output));
@@ -117,6 +117,23 @@ export function addClusters(
     });
   addMakers(clusters, output, report);
   addSecurity(clusters, output, report);
+  addLeasePause(clusters, output, report);
+}
+
+function addLeasePause(clusters: Command, output: Output, report: Report): void {
+  const verbs = {
+    'pause-leases': 'let no lease expire, for debugging with breakpoints',
+    'resume-leases': 'let leases expire again, each after its full TTL',
+  };
+  for (const [verb, description] of Object.entries(verbs)) {
+    common(clusters.command(verb))
+      .description(description)
+      .argument('<cluster>', CLUSTER_HELP)
+      .action(async (cluster: string, options: CommonOptions) => {
+        const { pauseLeases } = await import('./clusters.ts');
+        report(await pauseLeases(cluster, verb === 'pause-leases', options, output));
+      });
+  }
 }
 
 /** Adds the commands that enable and disable TLS and authentication on an existing cluster. */

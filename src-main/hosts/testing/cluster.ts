@@ -11,7 +11,6 @@ import { newLossLease } from '../../base/loss-lease.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { Guarded } from '../../base/temporary-node.ts';
 import { TEST_FOLDER_PREFIX } from '../../base/test-cluster-record.ts';
-import { optionsOfFailure } from '../../contract/raft/failures.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import type { FailureTarget } from '../../services/raft/failures.ts';
 import { announce } from './announce.ts';
@@ -21,7 +20,7 @@ import { NodeFlags } from './flags.ts';
 import { Losses } from './losses.ts';
 import { holdPorts, type NodeOwner, TemporaryNode } from './node.ts';
 import { NodeProcess } from './node-process.ts';
-import { checkOptions, clientPorts, type Warn, warnOfUnknown } from './options.ts';
+import { checkFailureOptions, checkOptions, clientPorts, type Warn } from './options.ts';
 import { Recovery } from './recovery.ts';
 import type { Seed } from './seed.ts';
 import { sweepAbandoned } from './sweep.ts';
@@ -159,10 +158,12 @@ export class TemporaryCluster implements Api.Cluster {
   async fail(failure: Api.Failure, given?: Api.FailureOptions): Promise<Api.FailureResult> {
     const { triggerFailure } = await failures();
     const options = given ?? {};
-    warnOfUnknown(options, optionsOfFailure(failure), this.#warn);
+    checkFailureOptions(failure, options, this.#warn);
     const lease = newLossLease();
     const happened =
-      failure === 'lost-response' ? this.#losses.add(lease, options.prefix ?? '') : async () => {};
+      failure === 'lost-response'
+        ? this.#losses.add(lease, Buffer.from(options.prefix ?? ''))
+        : async () => {};
     try {
       const result = await this.#withTarget((target) =>
         triggerFailure(target, failure, options, lease),
@@ -259,7 +260,7 @@ export class TemporaryCluster implements Api.Cluster {
     const running = () => this.#nodes.filter(({ state }) => state === 'running');
     const target: FailureTarget = {
       clock: ownerClock,
-      timeoutMs: this.#options.timeoutMs,
+      timeoutMs: this.#owner.timeoutMs,
       quorum: Math.floor(this.#nodes.length / 2) + 1,
       running: () => running().map(({ name }) => name),
       step: (name, request) => this.#named(name).process.call('step', request),

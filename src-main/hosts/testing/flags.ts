@@ -17,7 +17,7 @@ const CLIENT_TLS =
 const PEER_TLS = /^peer-(.*-file|client-cert-auth|cert-allowed-.*|auto-tls)$/;
 /** Every node would get the same address. */
 const PER_NODE = /^(advertise-client|listen-client-http|listen-metrics)-urls$/;
-/** The flags that take no value, among those that this file looks at. */
+/** The flags that take no value, among those that this file checks. */
 const SWITCHES = /(auto-tls|client-cert-auth|force-new-cluster|fault-lab|^help|^h|^version)$/;
 
 /** The user's flags. The node parses them completely; this class finds those that concern the cluster. */

@@ -22,9 +22,10 @@ export class Losses {
   }
 
   /** Returns the `happened` function of the failure. */
-  add(lease: bigint, prefix: string): (options?: WaitOptions) => Promise<void> {
+  add(lease: bigint, bytes: Buffer): (options?: WaitOptions) => Promise<void> {
+    const prefix = bytes.toString();
     const outcome = new Promise<boolean>((settle) => {
-      this.#pending.set(lease, { lease, prefix: Buffer.from(prefix), settle });
+      this.#pending.set(lease, { lease, prefix: bytes, settle });
     });
     return async ({ timeoutMs = HAPPENS_WITHIN_MS } = {}) => {
       if (!(Number.isFinite(timeoutMs) && timeoutMs >= 0)) {

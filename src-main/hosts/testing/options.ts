@@ -1,8 +1,9 @@
 /** Checks the options of a temporary cluster. JavaScript callers have no compiler that would. */
 import { CodedError } from '../../base/errors.ts';
+import { FAILURES, takesPrefix } from '../../contract/raft/failures.ts';
 import { failuresMessage } from '../../messages/failures.ts';
 import { MAX_NODES } from '../../supervisor/limits.ts';
-import type { ClusterOptions } from './api.d.ts';
+import type { ClusterOptions, Failure, FailureOptions } from './api.d.ts';
 
 export type Warn = (message: string) => void;
 
@@ -49,7 +50,19 @@ export function checkOptions(options: ClusterOptions, warn: Warn): void {
   }
 }
 
-export function warnOfUnknown(options: object, known: readonly string[], warn: Warn): void {
+/** An unknown failure is left to `triggerFailure`. */
+export function checkFailureOptions(failure: Failure, options: FailureOptions, warn: Warn): void {
+  if (typeof options !== 'object') throw invalidOption('options', 'needsObject');
+  const { prefix = '' } = options;
+  if (!isText(prefix) && !ArrayBuffer.isView(prefix)) throw invalidOption('prefix', 'needsText');
+  if (!FAILURES.includes(failure)) return;
+  const known = takesPrefix(failure) ? ['prefix'] : [];
+  if (failure === 'lease-expires') known.push('lease');
+  if (failure === 'watch-compacted') known.push('meanwhile');
+  warnOfUnknown(options, known, warn);
+}
+
+function warnOfUnknown(options: object, known: readonly string[], warn: Warn): void {
   for (const [name, value] of Object.entries(options)) {
     if (known.includes(name) || value === undefined) continue;
     const names = known.join(', ');

@@ -18,7 +18,6 @@ const OF_MEMBERS = [
   ...['data-dir', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster'],
   ...['initial-cluster-state', 'quota-backend-bytes', 'experimental-fault-lab', 'enable-v2'],
   ...['experimental-initial-corrupt-check', 'experimental-corrupt-check-time', 'force-new-cluster'],
-  'experimental-lease-pause-file',
 ];
 
 /**

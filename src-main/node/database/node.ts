@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import type { Clock } from '../../base/clock.ts';
+import { followLeasePause } from '../../base/lease-pause.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Member, ResponseHeader } from '../../proto/etcd/rpc.ts';
 import type { Principal } from '../../proto/raftdeck/internal.ts';
@@ -201,6 +202,7 @@ export class DatabaseNode implements ServedNode {
       ...shared,
       upkeep,
       nodeId: id,
+      lastPausedMs: followLeasePause(config.leasePauseFile, clock),
       refresh: () => this.#reader.head(),
       revoke: async (lease) => {
         const request = { $case: 'leaseRevoke', value: { ID: lease.id } } as const;

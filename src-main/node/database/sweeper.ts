@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { LastPausedMs } from '../../base/lease-pause.ts';
 import { isNodeError } from '../errors.ts';
 import type { ExpiredLease } from '../lease/types.ts';
 import { idOf, numberOf } from './columns.ts';
@@ -20,6 +21,7 @@ export interface SweeperDeps {
   outage: Outage;
   upkeep: Upkeep;
   nodeId: bigint;
+  lastPausedMs: LastPausedMs;
   /** Refreshes the head, users and roles. */
   refresh(): Promise<unknown>;
   revoke(lease: ExpiredLease): Promise<unknown>;
@@ -58,16 +60,18 @@ export class Sweeper {
   }
 
   async #sweep(): Promise<void> {
-    const { connections, nodeId, upkeep, tracker } = this.#deps;
+    const { connections, nodeId, upkeep, tracker, clock, lastPausedMs } = this.#deps;
     await this.#deps.refresh();
     await upkeep.requireAvailable?.();
+    // A pause restarts every TTL as an outage does, until a sweep has seen its end.
+    const isPaused = lastPausedMs() > clock.nowMs() - 2 * SWEEP_MS;
     const [claim] = await connections.run({
       name: 'sweep',
       text:
         'UPDATE sweep SET node = $1, at = now(), ' +
-        `since = CASE WHEN at < now() - ${OUTAGE} THEN now() ELSE since END ` +
+        `since = CASE WHEN $2::int8 = 1 OR at < now() - ${OUTAGE} THEN now() ELSE since END ` +
         "WHERE one = 1 AND at < now() - interval '400 milliseconds' RETURNING cleaned",
-      values: [BigInt.asIntN(64, nodeId)],
+      values: [BigInt.asIntN(64, nodeId), BigInt(isPaused)],
     });
     if (claim === undefined) return;
     await upkeep.tidy();

@@ -75,7 +75,7 @@ export class ClusterLogins {
   async disableAuth(id: string): Promise<void> {
     const { etcd, kind } = this.#get(id);
     await disableAccess(etcd);
-    if (kind === 'local') await this.forget(id);
+    if (kind !== 'remote') await this.forget(id);
   }
 
   /** Drops the saved login. A local cluster with TLS then identifies the app as root by its certificate. */
@@ -114,7 +114,7 @@ export class ClusterLogins {
   /** Reconnects the cluster with its currently saved credentials. */
   reconnect(id: string): void {
     const cluster = this.#get(id);
-    const isLocal = cluster.kind === 'local';
+    const isLocal = cluster.folder !== null;
     cluster.replaceCredentials(
       isLocal ? this.#profiles.localSettings(id) : this.#profiles.settings(id),
     );

@@ -19,6 +19,7 @@ import { isSecure } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { clientUrl } from '../../supervisor/layout.ts';
 import { ClientInspector } from '../clients/inspector.ts';
+import { OwnNodes } from '../clients/own-nodes.ts';
 import { DatabaseInspector } from '../database/database.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { PageEnds } from '../keys/page-ends.ts';
@@ -49,12 +50,20 @@ interface SavedId {
   onChange: (clusterId: bigint, previous: bigint | undefined) => void;
 }
 
-/** One local or remote cluster or opened snapshot, with its connection and the services that work on it. */
+/** The folder of a test cluster, and the TLS settings that it has provided. */
+interface TestPlace {
+  folder: string;
+  settings: AccessSettings;
+}
+
+/** One local, remote or test cluster or opened snapshot, with its connection and the services that work on it. */
 export class Cluster implements Disposable {
   readonly id: string;
   readonly kind: ClusterKind;
   /** Local clusters only. */
   readonly supervisor: ClusterSupervisor | null;
+  /** The folder that the nodes share; local and test clusters only. */
+  readonly folder: string | null;
   readonly etcd: EtcdConnection;
   readonly monitor: ClusterMonitor;
   readonly leases: LeaseInspector;
@@ -69,8 +78,10 @@ export class Cluster implements Disposable {
   readonly values: ValueDecoder;
   readonly pageEnds = new PageEnds();
   readonly kubernetes: StoreFinder;
+  readonly #ownNodes: OwnNodes | undefined;
   readonly #traits: () => ClusterTraits;
   readonly #access: Access;
+  readonly #test: TestPlace | undefined;
   readonly #identity: ClusterIdentity;
   /** The endpoints that the user entered. Those of a remote cluster can be edited. */
   #endpoints: string[];
@@ -85,17 +96,20 @@ export class Cluster implements Disposable {
       supervisor: ClusterSupervisor | null;
       access: Access;
       saved?: SavedId;
+      test?: TestPlace;
     },
     operationsDir: string,
     times: Times,
   ) {
-    const { id, traits, endpoints, supervisor, access, saved } = identity;
+    const { id, traits, endpoints, supervisor, access, saved, test } = identity;
     this.id = id;
     this.times = times;
     // `operationsDir` is two levels below the data folder.
     this.values = new ValueDecoder(schemaFile(join(operationsDir, '..', '..'), id));
     const isSnapshot = traits().snapshot !== undefined;
-    this.kind = supervisor !== null ? 'local' : isSnapshot ? 'snapshot' : 'remote';
+    this.kind = supervisor !== null ? 'local' : test ? 'test' : isSnapshot ? 'snapshot' : 'remote';
+    this.folder = supervisor?.clusterDir ?? test?.folder ?? null;
+    this.#test = test;
     this.supervisor = supervisor;
     this.#access = this.#disposables.add(access);
     this.#endpoints = endpoints;
@@ -156,6 +170,9 @@ export class Cluster implements Disposable {
     this.clients = this.#disposables.add(
       new ClientInspector({ etcd: this.etcd, monitor, isLocal: supervisor !== null, ...times }),
     );
+    if (this.kind === 'remote' && !times.isOnDemand) {
+      this.#ownNodes = this.#disposables.add(new OwnNodes(this.etcd, monitor));
+    }
     this.database = this.#disposables.add(new DatabaseInspector({ monitor, access, ...times }));
     this.members = this.#disposables.add(
       new MemberAdmin({ etcd: this.etcd, monitor, supervisor, clock: times.clock }),
@@ -188,9 +205,9 @@ export class Cluster implements Disposable {
     return new Cluster(identity, operationsDir, times);
   }
 
-  /** Also creates the entry of a snapshot, whose traits describe the file. */
+  /** Also creates the entry of a test cluster, and that of a snapshot, whose traits describe the file. */
   static remote(
-    profile: { id: string; endpoints: string[]; access: Access; saved?: SavedId },
+    profile: { id: string; endpoints: string[]; access: Access; saved?: SavedId; test?: TestPlace },
     traits: () => ClusterTraits,
     operationsDir: string,
     times: Times,
@@ -267,9 +284,9 @@ export class Cluster implements Disposable {
     return found.includes(true);
   }
 
-  /** Replaces the credentials and reconnects. A local cluster keeps its own certificates. */
+  /** Replaces the credentials and reconnects. A local or test cluster keeps its own certificates. */
   replaceCredentials(settings: AccessSettings): void {
-    const own = this.supervisor === null ? {} : localAccess(this.supervisor);
+    const own = this.supervisor === null ? this.#test?.settings : localAccess(this.supervisor);
     this.#access.replace({ ...own, ...settings });
     this.#reconnect();
   }
@@ -309,7 +326,8 @@ export class Cluster implements Disposable {
     return kubernetes === undefined ? {} : { kubernetes };
   }
 
-  #server(): Pick<ClusterTraits, 'server'> {
+  #server(): Pick<ClusterTraits, 'server' | 'hasOwnNodes'> {
+    if (this.#ownNodes?.isDetected) return { hasOwnNodes: true };
     return this.#identity.clusterId === KINE_CLUSTER_ID ? { server: 'kine' } : {};
   }
 

@@ -3,8 +3,10 @@ import { Sequencer } from '../../base/sequencer.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import type { Removal } from '../../contract/clusters/clusters.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import { failuresMessage } from '../../messages/failures.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
 import { unsupported } from '../session/protection.ts';
+import { failure } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterAppearances } from './cluster-appearances.ts';
 import type { ClusterContext, ClusterEnvironment } from './cluster-context.ts';
@@ -13,6 +15,7 @@ import { ClusterLogins } from './cluster-logins.ts';
 import { ClusterPreferences, type Marks } from './cluster-preferences.ts';
 import { ClusterSet, type Connection } from './cluster-set.ts';
 import { ClusterStartup } from './cluster-startup.ts';
+import { pauseLeaseExpiry } from './lease-expiry.ts';
 import { type ExtraSettings, LocalClusters } from './local-clusters.ts';
 import { OpenedSnapshots } from './opened-snapshots.ts';
 import { RemoteProfiles } from './profiles.ts';
@@ -20,6 +23,7 @@ import { RemoteClusters } from './remote-clusters.ts';
 import { RunState } from './run-state.ts';
 import type { ProfileSecrets, SecretsOptions } from './secrets/profile-secrets.ts';
 import { StoreConnection } from './store-connection.ts';
+import { TestClusters } from './test-clusters.ts';
 
 export interface ClustersOptions extends ClusterEnvironment, SecretsOptions {
   marks: Marks;
@@ -31,6 +35,7 @@ export class ClustersService {
   readonly local: LocalClusters;
   readonly remote: RemoteClusters;
   readonly snapshots: OpenedSnapshots;
+  readonly tests: TestClusters;
   readonly startup: ClusterStartup;
   readonly preferences: ClusterPreferences;
   readonly logins: ClusterLogins;
@@ -53,6 +58,7 @@ export class ClustersService {
     this.local = new LocalClusters(context, runState);
     this.remote = new RemoteClusters(context, clusterIds);
     this.snapshots = new OpenedSnapshots(context);
+    this.tests = new TestClusters(context);
     this.startup = new ClusterStartup(context, this.local, runState);
     this.preferences = preferences;
     this.logins = logins;
@@ -111,7 +117,18 @@ export class ClustersService {
   }
 
   follow(listener: (list: ClusterSummary[]) => void): Disposable {
-    return this.#clusters.follow(listener);
+    const subscriptions = [this.#clusters.follow(listener), this.tests.poll()];
+    return {
+      dispose: () => {
+        for (const subscription of subscriptions) subscription.dispose();
+      },
+    };
+  }
+
+  pauseLeaseExpiry(id: string, isPaused: boolean): ClusterSummary {
+    const cluster = this.get(id);
+    pauseLeaseExpiry(cluster, isPaused);
+    return this.#clusters.changed(cluster);
   }
 
   createLocal(
@@ -133,6 +150,7 @@ export class ClustersService {
     const cluster = this.connection(id);
     if (cluster instanceof StoreConnection) return this.remote.rename(cluster, name);
     if (cluster.kind === 'snapshot') throw unsupported(cluster.name, 'live');
+    if (cluster.kind === 'test') throw ownedByTest(cluster);
     return this[cluster.kind].rename(cluster, name);
   }
 
@@ -140,6 +158,7 @@ export class ClustersService {
     const cluster = this.connection(id);
     if (cluster instanceof StoreConnection) await this.remote.remove(cluster);
     else if (cluster.kind === 'snapshot') await this.snapshots.close(id);
+    else if (cluster.kind === 'test') throw ownedByTest(cluster);
     else if (cluster.kind === 'local') return this.local.remove(cluster, deleteData);
     else await this.remote.remove(cluster);
     return {};
@@ -151,17 +170,22 @@ export class ClustersService {
    */
   async close(nodes: 'stop' | 'leave' = 'stop'): Promise<void> {
     const aborted = this.local.abortTasks();
+    const closed = this.tests.close();
     for (const one of this.#clusters.connections()) {
       if (one instanceof StoreConnection) one.dispose();
       else one.disconnect();
     }
     this.ssh.dispose();
     await this.snapshots.closeAll();
-    await Promise.allSettled([aborted, ...this.all().map(({ members }) => members.idle)]);
+    await Promise.allSettled([aborted, closed, ...this.all().map(({ members }) => members.idle)]);
     try {
       await this.local.close(nodes);
     } finally {
       await this.remote.flush();
     }
   }
+}
+
+function ownedByTest({ name }: Cluster): Error {
+  return failure('Unsupported', failuresMessage('ownedByTest', { name }));
 }

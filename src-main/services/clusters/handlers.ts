@@ -28,8 +28,12 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
   const { local, remote, preferences, startup } = clusters;
   return {
     calls: {
-      'clusters.list': ({ snapshots }) =>
-        clusters.list().filter((cluster) => snapshots || !can(cluster, 'snapshot')),
+      'clusters.list': async ({ snapshots }) => {
+        await clusters.tests.refresh();
+        return clusters.list().filter((cluster) => snapshots || !can(cluster, 'snapshot'));
+      },
+      'clusters.pauseLeaseExpiry': (input) =>
+        clusters.pauseLeaseExpiry(input.clusterId, input.isPaused),
       'clusters.createLocal': (input) => clusters.createLocal(input),
       'clusters.clone': (input) => local.clone(input),
       'engines.look': (input) => inspectEngine(input.path),

@@ -1,4 +1,5 @@
 import { errorMessage } from '../../base/errors.ts';
+import { isLeaseExpiryPaused, leasePauseFile } from '../../base/lease-pause.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
 import type { Removal } from '../../contract/clusters/clusters.ts';
@@ -84,6 +85,8 @@ export class LocalClusters {
         ...{ name, engine: engine.kind, databaseUrl, throwAway, certificates, securing },
         ...reachAs(certificates, profiles.localSettings(id).user?.name),
         ...preferences.of(id),
+        isLeaseExpiryPaused:
+          isLeaseExpiryPaused(leasePauseFile(supervisor.clusterDir)) || undefined,
         startFailure: this.#runState.failures.get(id),
       };
     };

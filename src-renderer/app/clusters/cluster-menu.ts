@@ -44,6 +44,14 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
   const dialog = (name: OpenDialog) => () => {
     app.dialog = name;
   };
+  const remove: MenuItem = {
+    id: 'remove',
+    label: i18n.t('cluster.remove'),
+    icon: 'trash',
+    danger: true,
+    separated: true,
+    run: dialog('remove'),
+  };
   return [
     ...(hasProcesses ? [powerItem(app, cluster)] : []),
     {
@@ -56,6 +64,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       ? [{ id: 'connect', label: w('connect'), icon: 'terminal' as const, run: dialog('connect') }]
       : []),
     ...(can(cluster, 'write') ? protectionItems(app, cluster) : []),
+    ...(can(cluster, 'leasePause') && !cluster.readOnly ? [leaseExpiryItem(app, cluster)] : []),
     ...(hasProcesses && !cluster.readOnly
       ? [
           {
@@ -91,15 +100,20 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     ...(hasProcesses && can(cluster, 'raft')
       ? [{ id: 'clone', label: w('clone'), icon: 'plus' as const, run: dialog('clone') }]
       : []),
-    {
-      id: 'remove',
-      label: i18n.t('cluster.remove'),
-      icon: 'trash',
-      danger: true,
-      separated: true,
-      run: dialog('remove'),
-    },
+    ...(cluster.kind === 'test' ? [] : [remove]),
   ];
+}
+
+export function toggleLeaseExpiry(app: AppState, cluster: ClusterSummary): void {
+  const input = { clusterId: cluster.id, isPaused: !cluster.isLeaseExpiryPaused };
+  void change(app, 'clusters.pauseLeaseExpiry', input, null);
+}
+
+function leaseExpiryItem(app: AppState, cluster: ClusterSummary): MenuItem {
+  const isPaused = cluster.isLeaseExpiryPaused;
+  const label = app.i18n.t(isPaused ? 'leaseExpiry.resume' : 'leaseExpiry.pause');
+  const run = () => toggleLeaseExpiry(app, cluster);
+  return { id: 'lease-expiry', label, icon: isPaused ? 'play' : 'pause', run };
 }
 
 function besideItems(app: AppState, cluster: ClusterSummary): MenuItem[] {

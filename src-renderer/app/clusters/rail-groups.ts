@@ -1,7 +1,7 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 
 export interface RailGroup {
-  /** Null for the sections of ungrouped clusters: local, remote and snapshots. */
+  /** Null for the sections of ungrouped clusters: local, remote, snapshots and test clusters. */
   name: string | null;
   clusters: readonly ClusterSummary[];
 }
@@ -16,6 +16,7 @@ export function railGroups(list: readonly ClusterSummary[]): RailGroup[] {
     { name: null, clusters: free.filter((cluster) => cluster.kind === 'remote') },
     ...names.map((name) => ({ name, clusters: list.filter((one) => one.group === name) })),
     { name: null, clusters: free.filter((cluster) => cluster.kind === 'snapshot') },
+    { name: null, clusters: free.filter((cluster) => cluster.kind === 'test') },
   ].filter(({ clusters }) => clusters.length > 0);
 }
 

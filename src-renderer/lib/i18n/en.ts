@@ -103,6 +103,8 @@ export const en = {
   'cluster.kindTest': { one: 'test, {n} node', other: 'test, {n} nodes' },
   'cluster.testOwner': 'Started by process {pid} in {cwd}',
   'leaseExpiry.pause': 'Pause lease expiry',
+  'leaseExpiry.pauseShort': 'Pause leases',
+  'leaseExpiry.pausedShort': 'Leases paused',
   'leaseExpiry.resume': 'Resume lease expiry',
   'leaseExpiry.paused': 'Lease expiry paused',
   'leaseExpiry.pauseWhat':

@@ -101,6 +101,8 @@ export const zh: Translation<typeof en> = {
   'cluster.kindTest': '测试，{n} 个节点',
   'cluster.testOwner': '由进程 {pid} 在 {cwd} 中启动',
   'leaseExpiry.pause': '暂停租约过期',
+  'leaseExpiry.pauseShort': '暂停租约',
+  'leaseExpiry.pausedShort': '租约已暂停',
   'leaseExpiry.resume': '恢复租约过期',
   'leaseExpiry.paused': '租约过期已暂停',
   'leaseExpiry.pauseWhat': '暂停租约过期，让停在断点的程序保留其租约和锁',

@@ -25,9 +25,13 @@ export interface Saved {
 export async function findSaved(client: ContractClient, wanted: string): Promise<Saved> {
   const cluster = findCluster(await client.call('clusters.list', {}), wanted);
   if (cluster.kind === 'remote') return withProfile(client, cluster);
-  throw new CodedError<ContractErrorCode>('Unsupported', `${cluster.name} is a local cluster`, {
-    hint: 'manage it with raftdeck clusters',
-  });
+  throw new CodedError<ContractErrorCode>(
+    'Unsupported',
+    `${cluster.name} is a ${cluster.kind} cluster`,
+    {
+      hint: 'manage it with raftdeck clusters',
+    },
+  );
 }
 
 export async function withProfile(client: ContractClient, cluster: ClusterSummary): Promise<Saved> {

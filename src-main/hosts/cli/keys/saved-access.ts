@@ -125,7 +125,7 @@ async function canShareLogin(
 }
 
 async function lacksPassword(client: ContractClient, cluster: ClusterSummary): Promise<boolean> {
-  if (cluster.kind === 'local' || cluster.user === undefined) return false;
+  if (cluster.kind !== 'remote' || cluster.user === undefined) return false;
   return !(await client.call('profiles.get', { clusterId: cluster.id })).hasPassword;
 }
 

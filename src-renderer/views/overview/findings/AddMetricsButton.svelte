@@ -1,5 +1,4 @@
 <script lang="ts">
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
 import Button from '../../../components/Button.svelte';
 import { useApp, useMessages } from '../../../lib/context.ts';
@@ -10,8 +9,8 @@ const app = useApp();
 const w = useMessages(findingsMessages);
 </script>
 
-<!-- A local cluster has no connection settings. -->
-{#if !can(cluster, 'processes')}
+<!-- Only a remote cluster has connection settings. -->
+{#if cluster.kind === 'remote'}
   <Button size="sm" testid="add-metrics" onclick={() => app.editConnection(cluster.id, 'metrics')}>
     {w('addMetrics')}
   </Button>

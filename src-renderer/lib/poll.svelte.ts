@@ -1,5 +1,7 @@
+import { whenVisible } from './visibility.ts';
+
 /**
- * The latest result of a call that is repeated while its component exists. It starts again, without a value, when the
+ * The latest result of a call that is repeated while its component exists and the window is visible. It starts again, without a value, when the
  * state that `input` reads changes. A failed call clears the value, so that nothing stale is shown.
  */
 export class Polled<Input, Value> {
@@ -13,6 +15,8 @@ export class Polled<Input, Value> {
       let timer: ReturnType<typeof setTimeout> | undefined;
       let isActive = true;
       const poll = async () => {
+        await whenVisible();
+        if (!isActive) return;
         const [value, error] = await read(of).then(
           (result) => [result, null] as const,
           (failure: unknown) => [null, failure] as const,

@@ -12,6 +12,8 @@ export interface BenchArguments {
   ways: boolean;
   network: boolean;
   serverCost: boolean;
+  /** Compares the node with one that records its requests, instead of with etcd. */
+  recording: boolean;
   scale: Scale;
   growthScale: GrowthScale;
   abuseScale: AbuseScale;
@@ -55,6 +57,7 @@ export const HELP = `npm run bench -- [options]
   --network         measure three members with round trips of 2 and 20 ms, a first list, and private memory
   --ways            measure the time from adding a cluster to listing its first keys, per connection method
   --server-cost     measure the CPU time and memory that each scan and each open view costs etcd
+  --recording       compare the node with one that records its requests, instead of with etcd
   --before FILE     compare with another build of the node, given its main.js
   --database [URL]  compare the node on PostgreSQL with kine and with a node on its own storage; creates its own
                     databases, and starts a server if URL is omitted. With --keys N, compares N keys with 10,000
@@ -114,6 +117,7 @@ export function parseArguments(args: string[]): BenchArguments {
       network: { type: 'boolean', default: false },
       ways: { type: 'boolean', default: false },
       'server-cost': { type: 'boolean', default: false },
+      recording: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       rounds: { type: 'string' },
       seconds: { type: 'string' },
@@ -145,6 +149,7 @@ export function parseArguments(args: string[]): BenchArguments {
     ways: values.ways,
     network: values.network,
     serverCost: values['server-cost'],
+    recording: values.recording,
     scale: {
       ...base,
       rounds: rounds ?? base.rounds,
@@ -176,7 +181,7 @@ export function parseArguments(args: string[]): BenchArguments {
     database: values.database,
     etcd: values.etcd,
     node: positive('node', values.node) ?? APP_NODE,
-    noEtcd: values['no-etcd'],
+    noEtcd: values['no-etcd'] || values.recording,
     tls: values.tls,
     users: values.users,
   };

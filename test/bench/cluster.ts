@@ -30,6 +30,8 @@ export interface Engine {
   dropsPuts?: boolean;
   /** Whether client and peer connections use TLS. */
   secure?: boolean;
+  /** Whether the nodes record their requests during each workload. */
+  isRecording?: boolean;
 }
 
 const OURS = resolve(import.meta.dirname, '../main/node/main.js');

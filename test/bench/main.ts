@@ -44,6 +44,7 @@ async function main(args: string[]): Promise<void> {
   if (etcd === undefined && !noEtcd) console.warn('etcd is not on PATH: figures without a ratio');
   const engines = [
     ourEngine(),
+    ...(wanted.recording ? [{ ...ourEngine('recording'), isRecording: true }] : []),
     ...(before === undefined ? [] : [ourEngine('before', before)]),
     ...(etcd === undefined ? [] : [etcd]),
   ].map((engine) => ({ ...engine, secure: tls }));
@@ -52,6 +53,7 @@ async function main(args: string[]): Promise<void> {
   const wants = (id: string) => only.length === 0 || only.some((part) => id.includes(part));
   const say = (line: string) => console.log(line);
   const names = engines.map(({ name }) => name);
+  if (wanted.recording && users) throw new Error('--recording cannot be combined with --users');
   if (wanted.serverCost) {
     if (etcd === undefined) throw new Error('--server-cost needs etcd');
     const { runServerCost } = await import('./server-cost/run.ts');
@@ -125,7 +127,7 @@ async function main(args: string[]): Promise<void> {
       const results = new Results();
       const plan = { ...shared, users, scale, results };
       if (go.client === undefined) console.warn('Go is not on PATH: skipping the Go client');
-      else if (!tls && !users) await runDevelopment(plan, go.client);
+      else if (!tls && !users && !wanted.recording) await runDevelopment(plan, go.client);
       await runPlan(plan);
       console.log(`\n${markdownTable(results, names)}\n\n${developmentTable(results)}`);
       figures = { machine, scale, ceilings, samples: results.toJson() };

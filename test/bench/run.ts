@@ -1,5 +1,6 @@
 import { Cluster, type Engine } from './cluster.ts';
 import type { LoadGenerator } from './load-generator.ts';
+import { whileRecording } from './recording.ts';
 import type { Results } from './report/table.ts';
 import { BESIDE_LOGINS, logIn } from './users.ts';
 import {
@@ -77,7 +78,10 @@ async function runRound(
   round: number,
 ): Promise<void> {
   for (const cluster of inTurn(clusters, round)) {
-    const sample = await workload.run(cluster, plan.generator, plan.scale, round);
+    const run = () => workload.run(cluster, plan.generator, plan.scale, round);
+    const sample = await (cluster.engine.isRecording
+      ? whileRecording(cluster.addresses, run)
+      : run());
     record(plan, workload, cluster.engine, round, sample);
     await new Promise((resolve) => setTimeout(resolve, REST_MS));
   }

@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 import { inFull } from '../support/full.ts';
-import { expectAccessible } from './a11y.ts';
+import { stumbles } from './a11y.ts';
 import { Examples } from './examples.ts';
 import { expect, goTo, putMany, runCode, screenshots, test } from './fixtures.ts';
 
@@ -32,7 +32,7 @@ test('explains a stale compare-and-swap', async ({ page, target }) => {
   await expect(page.getByTestId('request-fields')).toContainText('request_put');
   await expect(page.getByTestId('requests-held')).toBeVisible();
   await screenshots(page, 'clients-comparison');
-  await expectAccessible(page, 'clients-view');
+  expect(await stumbles(page)).toEqual([]);
   expect(await runCode(page, 'request-command', 'etcdctl')).toContain('FAILURE');
 });
 
@@ -57,6 +57,7 @@ test('explains a watch on the wrong prefix', async ({ page, target }) => {
   );
   await expect(rowsOf(page, '')).toHaveText([/Watch\s+shop\/settings/, /Put\s+\/shop\/settings/]);
   await screenshots(page, 'clients-watch');
+  expect(await stumbles(page)).toEqual([]);
 
   // The key confirms it, and the recording continues in other views.
   await rowsOf(page, '[data-method=Put]').click();
@@ -67,6 +68,7 @@ test('explains a watch on the wrong prefix', async ({ page, target }) => {
   const watch = target.client.watch({ key: '/shop/settings/currency' }, () => {});
   await expect(page.getByTestId('key-watchers').getByRole('button')).toHaveCount(1);
   await screenshots(page, 'clients-key');
+  expect(await stumbles(page)).toEqual([]);
   watch.cancel();
 });
 

@@ -4,7 +4,16 @@ import { inFull } from '../support/full.ts';
 import { cutOff, expectAccessible, outOfReach, stumbles, tabWalk } from './a11y.ts';
 import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
 
-const VIEWS = ['overview', 'keys', 'watch', 'leases', 'storage', 'logs', 'notes'] as const;
+const VIEWS = [
+  'overview',
+  'keys',
+  'watch',
+  'clients',
+  'leases',
+  'storage',
+  'logs',
+  'notes',
+] as const;
 
 const focused = (page: Page) =>
   page.evaluate(() => {

@@ -61,7 +61,8 @@ async function follow(
     previous = batch;
     return batch.rows.length > 0 && !(await output.write(batch.rows.map(format).join('')));
   });
-  if (!isStopped) throw new CodedError('Unavailable', 'the recording was closed');
+  if (!isStopped)
+    throw new CodedError('Unavailable', 'the cluster was removed or the app has exited');
 }
 
 /** Throws if no node records and waiting cannot help, because silence would look like an idle cluster. */

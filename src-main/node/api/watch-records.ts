@@ -25,7 +25,8 @@ export class WatchRecords {
 
   constructor(recorder: RequestRecorder, context: CallContext, watches: WatchSource['watches']) {
     this.#recorder = recorder;
-    this.#source = { caller: () => recorder.callerOf(context), watches };
+    // The caller is identified once, because every use of a token extends its life.
+    this.#source = { caller: recorder.callerOf(context), watches };
     recorder.clients.watchStreams.add(this.#source);
   }
 
@@ -43,7 +44,7 @@ export class WatchRecords {
     const missing =
       status === RpcStatus.PERMISSION_DENIED ? { type: 'read', key, rangeEnd } : undefined;
     const plain = response && { ...response, watchId: Number(response.watchId), events: [] };
-    this.#recorder.exchanged(WatchService.watch.path, this.#source.caller(), {
+    this.#recorder.exchanged(WatchService.watch.path, this.#source.caller, {
       request: request && WatchRequest.encode({ requestUnion: request }).finish(),
       response: plain && WatchResponse.encode(plain).finish(),
       status,

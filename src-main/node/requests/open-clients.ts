@@ -17,7 +17,7 @@ const MAX_LISTED = { connections: 2_000, watches: 2_000, leases: 200 };
 const ONE_KEY: Buffer = Buffer.alloc(0);
 
 export interface WatchSource {
-  caller(): Caller;
+  readonly caller: Caller;
   watches(): Iterable<{ readonly spec: WatchSpec; readonly events: number }>;
 }
 
@@ -32,7 +32,7 @@ interface Holder {
 
 /**
  * Knows which connection has which watches and leases. It is kept up to date without a recording, because clients
- * create both long before somebody looks.
+ * create both long before a user opens the list.
  */
 export class OpenClients {
   readonly watchStreams = new Set<WatchSource>();
@@ -91,10 +91,9 @@ export class OpenClients {
   #watches(key: Buffer): OpenWatch[] {
     const found: OpenWatch[] = [];
     for (const stream of this.watchStreams) {
-      let caller: Caller | undefined;
+      const { caller } = stream;
       for (const { spec, events } of stream.watches()) {
         if (key.length > 0 && !rangeContains(spec, key)) continue;
-        caller ??= stream.caller();
         found.push({
           caller,
           key: keptKey(spec.key),

@@ -10,6 +10,7 @@ import { until } from '../../base/testing/wait.ts';
 import type { RequestFilter } from '../../contract/clients/clients.ts';
 import type { ClientList, RequestRow } from '../../contract/clients/rows.ts';
 import { reasonText, resultText, spanText } from '../../contract/clients/wording.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import { Compare_CompareTarget as Target } from '../../proto/etcd/rpc.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
@@ -111,6 +112,10 @@ describe.each([
       clusterId = (await client.call('clusters.addRemote', profile)).id;
     });
     afterAll(() => cluster?.dispose());
+
+    it('are offered for a remote cluster of these nodes', async () => {
+      await client.overviewWhere(clusterId, (now) => can(now.cluster, 'clients'), 'the capability');
+    });
 
     it("come from all nodes over gRPC and HTTP, without Raftdeck's own", async () => {
       await cluster.at(0).client.put('/a/before', '1');
@@ -364,7 +369,7 @@ describe.skipIf(!has('etcdctl'))('with authentication', () => {
   });
 });
 
-it.runIf(hasEtcd)('says that etcd cannot record', async () => {
+it.runIf(hasEtcd)('reports that etcd cannot record', async () => {
   const etcd = await startMember('etcd');
   try {
     const { id } = await client.call('clusters.addRemote', {

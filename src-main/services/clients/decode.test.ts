@@ -36,6 +36,11 @@ it('decodes IDs as hex, enums by name, packed fields and negative numbers', () =
   });
 });
 
+it('omits the zero values that a client sent explicitly', () => {
+  const put = Uint8Array.of(0x0a, 1, 0x6b, 0x12, 0, 0x18, 0, 0x20, 0);
+  expect(decodeMessage(KVService.put.path, 'request', put)).toEqual({ key: plain('k') });
+});
+
 it('decodes the start of a message, and never returns part of a value', () => {
   const cut = RESPONSE.subarray(0, Buffer.from(RESPONSE).lastIndexOf('value') + 2);
   expect(decodeMessage(KVService.range.path, 'response', cut)).toEqual({

@@ -49,10 +49,13 @@ class Decoder {
     while (this.#at < end) {
       const tag = Number(this.#varint(end) ?? 0);
       if (tag < 8) break;
-      const [, name, fieldType = '', isRepeated] =
+      const [, name, fieldType = '', isRepeated, oneof] =
         HTTP_MESSAGES[type]?.find(([number]) => number === tag >>> 3) ?? [];
+      // Some clients send the zero values and empty strings that other encoders omit.
+      const isZero =
+        this.#bytes[this.#at] === 0 && !isRepeated && !oneof && !HTTP_MESSAGES[fieldType];
       const value = this.#value(tag & 7, name ?? '', fieldType, end, depth);
-      if (name === undefined || value === undefined) continue;
+      if (name === undefined || value === undefined || isZero) continue;
       if (isRepeated) {
         fields[name] ??= [];
         (fields[name] as FieldValue[]).push(...(Array.isArray(value) ? value : [value]));

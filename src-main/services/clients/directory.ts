@@ -16,7 +16,7 @@ import type { RecordedRequest } from './recorded-request.ts';
 const FORGET_CONNECTION_MS = 10_000;
 const MAX_DISCONNECTED = 50;
 const MAX_LEASE_HOLDERS = 50_000;
-const RATE_WINDOW_MS = 5_000;
+const RATE_WINDOW_SECONDS = 5;
 const OWN: ClientRef = { id: 'own', name: 'Raftdeck', pid: null, isOwn: true };
 
 /** A caller as one node sees it. */
@@ -94,7 +94,11 @@ export class ClientDirectory {
     // A login itself is anonymous.
     if (caller.user !== '' || client.caller.user === '') client.caller = caller;
     const second = Math.floor(this.#nowMs() / 1_000);
-    client.counts.set(second, (client.counts.get(second) ?? 0) + 1);
+    const { counts } = client;
+    if (!counts.has(second)) {
+      for (const old of counts.keys()) if (old < second - RATE_WINDOW_SECONDS) counts.delete(old);
+    }
+    counts.set(second, (counts.get(second) ?? 0) + 1);
     if (method === 'LeaseGrant' || method === 'LeaseKeepAlive') {
       const { lease, isFailure } = request.summary;
       if (lease !== null && !isFailure) this.#leaseHolders.set(lease, client.ref);
@@ -144,7 +148,8 @@ export class ClientDirectory {
       ? OWN
       : {
           id: process === undefined ? `c${++this.#lastId}` : `p${process.pid}`,
-          name: process?.name || caller.address,
+          name:
+            process?.name || (/:[1-9]\d*$/.test(caller.address) ? caller.address : 'unix socket'),
           pid: process?.pid ?? null,
           isOwn: false,
         };
@@ -196,10 +201,9 @@ export class ClientDirectory {
     const now = Math.floor(this.#nowMs() / 1_000);
     let sum = 0;
     for (const [second, count] of counts) {
-      if (second < now - RATE_WINDOW_MS / 1_000) counts.delete(second);
-      else if (second < now) sum += count;
+      if (second >= now - RATE_WINDOW_SECONDS && second < now) sum += count;
     }
-    return sum / (RATE_WINDOW_MS / 1_000);
+    return sum / RATE_WINDOW_SECONDS;
   }
 
   #forgetOld(): void {

@@ -50,6 +50,7 @@ export class ClientInspector implements Disposable {
   readonly #clientPoller: Poller;
   readonly #requestPoller: Poller;
   readonly #onRequests = new Signal<void>();
+  readonly #onDispose = new Signal<void>();
   /** Keeps the last requests of a recording in order with those of a round that is still running. */
   readonly #appends = new Sequencer();
   #recording: Recording | null = null;
@@ -98,6 +99,7 @@ export class ClientInspector implements Disposable {
       if (!input.record || this.#recording?.state()) stream.send(this.#state);
     };
     const subscription = this.#onRequests.on(send);
+    const removal = this.#onDispose.on(() => sink.end());
     if (!input.record) send();
     return {
       pause: () => {
@@ -109,6 +111,7 @@ export class ClientInspector implements Disposable {
       },
       dispose: () => {
         subscription.dispose();
+        removal.dispose();
         recording?.dispose();
       },
     };
@@ -140,6 +143,7 @@ export class ClientInspector implements Disposable {
   dispose(): void {
     this.#clientPoller.dispose();
     this.#requestPoller.dispose();
+    this.#onDispose.emit();
   }
 
   /** Records until the result is disposed, and for as long as another caller does. */

@@ -137,6 +137,9 @@ const facts = $derived([
     display: flex;
     align-items: start;
     gap: var(--s-2);
+    margin: calc(-1 * var(--s-3)) calc(-1 * var(--gutter)) 0;
+    padding: var(--s-3) var(--gutter) 0;
+    border-top: 1px solid var(--line-1);
   }
   .code {
     flex: 1;

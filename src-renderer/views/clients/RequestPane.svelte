@@ -78,7 +78,7 @@ function resume(): void {
 }
 </script>
 
-<section class="pane">
+<section class="pane" class:single={only !== undefined}>
   <div class="bar">
     <div class="prefix">
       <TextField
@@ -115,12 +115,6 @@ function resume(): void {
     />
     <Checkbox bind:checked={onlyFailures} testid="requests-errors">{w('onlyFailures')}</Checkbox>
   </div>
-  {#if heldCount > 0}
-    <Notice isSpoken={false} testid="requests-held">
-      {w(heldCount < MAX_ROWS ? 'held' : 'heldMany', { n: heldCount })}
-      {#snippet action()}<Button size="sm" onclick={resume}>{w('resume')}</Button>{/snippet}
-    </Notice>
-  {/if}
   <StreamList
     bind:this={rows}
     {count}
@@ -169,6 +163,13 @@ function resume(): void {
       {/if}
     {/snippet}
   </StreamList>
+  <!-- Below the list, so that its rows do not move while they are read. -->
+  {#if heldCount > 0}
+    <Notice isSpoken={false} testid="requests-held">
+      {w(heldCount < MAX_ROWS ? 'held' : 'heldMany', { n: heldCount })}
+      {#snippet action()}<Button size="sm" onclick={resume}>{w('resume')}</Button>{/snippet}
+    </Notice>
+  {/if}
   <StreamFoot>
     <span data-testid="requests-count">{w(count < MAX_ROWS ? 'shown' : 'newestOnly', { n: count })}</span>
     {#if list?.dropped}<span class="t-warn" data-testid="requests-dropped">{w('dropped', { n: list.dropped })}</span>{/if}
@@ -225,6 +226,18 @@ function resume(): void {
       grid-template-columns: minmax(0, 1fr) 100px minmax(0, 1.4fr) 112px;
     }
     .pane :global(.request-columns :is(.time, .took)) {
+      display: none;
+    }
+  }
+  /* With one client selected, the time is more useful than its name. */
+  @container stream-list (480px < width <= 680px) {
+    .single :global(.request-columns) {
+      grid-template-columns: 84px 100px minmax(0, 1fr) 112px;
+    }
+    .single :global(.request-columns .time) {
+      display: grid;
+    }
+    .single :global(.request-columns .who) {
       display: none;
     }
   }

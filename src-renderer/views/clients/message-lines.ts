@@ -12,15 +12,15 @@ export interface MessageLine {
   stored?: { key: Uint8Array; value: Uint8Array };
 }
 
-/** Omits the response headers, whose revision the request's facts show. */
+/** A response header is reduced to its revision. */
 export function messageLines(fields: Fields, depth = 0): MessageLine[] {
   const linesOf = (name: string, value: FieldValue | undefined): MessageLine[] => {
-    if (name === 'header') return [];
+    if (name === 'header' && isFields(value)) return linesOf('revision', value.revision ?? 0);
     if (Array.isArray(value)) return value.flatMap((one, i) => linesOf(`${name} ${i + 1}`, one));
     if (isFields(value)) return [{ depth, name }, ...messageLines(value, depth + 1)];
     if (!(value instanceof Uint8Array)) return [{ depth, name, text: displayText(String(value)) }];
     if (name === 'value') return [{ depth, name, stored: { key: bytesIn(fields, 'key'), value } }];
-    return value.length === 0 ? [] : [{ depth, name, text: displayBytes(value) }];
+    return [{ depth, name, text: displayBytes(value) }];
   };
   return Object.entries(fields).flatMap(([name, value]) => linesOf(name, value));
 }

@@ -120,7 +120,7 @@ function onRange(
   if (rangeEnd.length === 0) return { words, args: [key] };
   if (!equalBytes(rangeEnd, zero)) {
     if (isPrefix({ key, rangeEnd })) return { words: [...words, '--prefix'], args: [key] };
-    return { words: subcommand === 'del' ? [...words, '--range'] : words, args: [key, rangeEnd] };
+    return { words, args: [key, rangeEnd] };
   }
   if (equalBytes(key, zero)) return { words: [...words, '--prefix'], args: [new Uint8Array()] };
   return subcommand === 'watch'
@@ -135,8 +135,7 @@ function flagsOf(
 ): string[] | null {
   const flags: string[] = [];
   for (const [name, value] of Object.entries(request)) {
-    // Some clients send zero values, which other encoders omit.
-    if (ignored.includes(name) || [false, 0, '0', 'NONE', 'KEY'].includes(value as never)) continue;
+    if (ignored.includes(name)) continue;
     const flag = known[name];
     if (flag === undefined) return null;
     flags.push(value === true ? flag : `${flag}=${value === 'MOD' ? 'MODIFY' : value}`);

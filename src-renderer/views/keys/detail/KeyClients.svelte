@@ -21,7 +21,7 @@ const app = useApp();
 const w = useMessages(keyClientMessages);
 
 const POLL_MS = 1_500;
-const MAX_NAMED = 4;
+const MAX_NAMED = 2;
 
 const about = new Polled(
   POLL_MS,
@@ -38,7 +38,7 @@ const cause = $derived(problem ? ContractCallError.from(problem) : about.error);
 </script>
 
 {#snippet link(label: string, params: Record<string, string>)}
-  <button type="button" class="link" onclick={() => app.navigate('clients', params)}>{label}</button>
+  <button type="button" class="link ell" title={label} onclick={() => app.navigate('clients', params)}>{label}</button>
 {/snippet}
 
 <dl data-testid="key-clients">
@@ -48,7 +48,7 @@ const cause = $derived(problem ? ContractCallError.from(problem) : about.error);
       {#each watchers.slice(0, MAX_NAMED) as one (one.id)}
         {@render link(clientText(one), { client: one.id })}
       {/each}
-      {#if watchers.length > MAX_NAMED}<span>{w('more', { n: watchers.length - MAX_NAMED })}</span>{/if}
+      {#if watchers.length > MAX_NAMED}<span title={watchers.map(clientText).join('\n')}>{w('more', { n: watchers.length - MAX_NAMED })}</span>{/if}
       {#if isUnknown}
         <span title={cause ? errorText(cause) : undefined}>{w(watchers.length > 0 ? 'maybeMore' : 'unknown')}</span>
       {:else if about.value !== null && watchers.length === 0}
@@ -70,10 +70,12 @@ const cause = $derived(problem ? ContractCallError.from(problem) : about.error);
 </dl>
 
 <style>
+  /* The height does not depend on the content, so that the value does not move when the clients arrive. */
   dl {
-    display: flex;
+    display: grid;
     flex: none;
-    flex-wrap: wrap;
+    grid-template-columns: repeat(auto-fit, minmax(min(320px, 100%), 1fr));
+    grid-auto-rows: 18px;
     gap: 0 var(--s-6);
     padding: 0 var(--gutter) var(--s-2);
     font-size: var(--text-sm);
@@ -82,9 +84,10 @@ const cause = $derived(problem ? ContractCallError.from(problem) : about.error);
   div,
   dd {
     display: flex;
-    flex-wrap: wrap;
     align-items: baseline;
     gap: 0 var(--s-2);
+    min-width: 0;
+    white-space: nowrap;
   }
   dt {
     font-size: var(--text-xs);

@@ -1,0 +1,85 @@
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { removeDir, startMember, type TestMember, tempDir } from '../../../test/support/cluster.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { run } from './main.ts';
+
+describe('raftdeck requests', () => {
+  const dir = tempDir();
+  let member: TestMember;
+  beforeAll(async () => {
+    member = await startMember('raftdeck');
+  });
+  afterAll(async () => {
+    await member.dispose();
+    removeDir(dir);
+  });
+
+  /** Runs until the output contains `last`, and then closes the pipe. */
+  function requests(url: string, line: string, last: string) {
+    const seen = { stdout: '', stderr: '' };
+    const args = [
+      'requests',
+      ...line.split(' '),
+      '--endpoints',
+      url,
+      '--data-dir',
+      join(dir, 'data'),
+    ];
+    const exit = run(args, {
+      out() {},
+      err(text) {
+        seen.stderr += text;
+      },
+      async write(data) {
+        seen.stdout += Buffer.from(data).toString();
+        return !seen.stdout.includes(last);
+      },
+    });
+    const isRecording = () =>
+      expect.poll(() => seen.stderr).toBe('Recording requests on 1 node.\n');
+    return { isRecording, ended: exit.then((code) => ({ code, ...seen })) };
+  }
+
+  it('prints one line of JSON for each request below a prefix', async () => {
+    const { isRecording, ended } = requests(member.clientUrl, '--prefix /app/ --json', 'Range');
+    await isRecording();
+    await member.client.put('/other', '1');
+    await member.client.put('/app/a', '1');
+    await member.client.get('/app/a');
+    const { code, stdout } = await ended;
+    expect(code).toBe(0);
+    expect(
+      stdout
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line)),
+    ).toMatchObject([
+      { method: 'Put', key: '/app/a', result: 'OK', failed: false, protocol: 'grpc' },
+      { method: 'Range', key: '/app/a', result: '1 key' },
+    ]);
+  });
+
+  it('prints a failure with its reason on one line, whatever the key holds', async () => {
+    const { isRecording, ended } = requests(member.clientUrl, '--errors', 'Txn');
+    await isRecording();
+    await member.client.put('/fine', '1');
+    const compare = {
+      key: Buffer.from('/a\nb'),
+      targetUnion: { $case: 'version' as const, value: 2n },
+    };
+    await member.client.txn({ compare: [compare] });
+    expect((await ended).stdout).toMatch(
+      /^[\d:.]{12} {2}m0 .* Txn {2}\/a\\nb {2}Comparison false .* version = 2 for \/a\\nb, but no such key existed\.\n$/,
+    );
+  });
+
+  it.runIf(hasEtcd)('fails for etcd, instead of printing nothing', async () => {
+    const etcd = await startMember('etcd');
+    const result = await requests(etcd.clientUrl, '--own', '').ended.finally(() => etcd.dispose());
+    expect(result).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('not a Raftdeck node'),
+    });
+  });
+});

@@ -1,6 +1,8 @@
 /** Runs a reading command on a snapshot file, in a private app that leaves nothing behind. */
+
 import { resolve } from 'node:path';
 import { CodedError } from '../../../base/errors.ts';
+import { expandHome } from '../../../base/fs/home.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { shownName } from '../../../contract/escapes.ts';
@@ -61,7 +63,7 @@ export async function openSnapshotFile(
   { file, entry, show = false, isJsonLines = false }: OpenRequest,
   output: Output,
 ): Promise<ClusterSummary> {
-  const input = { path: resolve(file), verify: true, show, ...(entry && { entry }) };
+  const input = { path: resolve(expandHome(file)), verify: true, show, ...(entry && { entry }) };
   const opened = await client.call('snapshots.open', input);
   const { snapshot } = opened;
   if (entry === undefined && snapshot?.otherEntries?.length) {

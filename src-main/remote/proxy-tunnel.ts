@@ -4,7 +4,6 @@ import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { unescape as percentDecode } from 'node:querystring';
 import type { Duplex } from 'node:stream';
-import { SocksClient, SocksClientError } from 'socks';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import type { Text } from '../base/message.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
@@ -79,6 +78,8 @@ export class ProxyTunnel implements Tunnel {
 
   async #socks(host: string, port: number): Promise<Duplex> {
     const { hostname, port: typed, protocol, username, password } = this.#url;
+    // Imported lazily, because it delays the start of every command.
+    const { SocksClient, SocksClientError } = await import('socks');
     try {
       const { socket } = await SocksClient.createConnection({
         command: 'connect',

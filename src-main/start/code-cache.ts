@@ -21,16 +21,15 @@ const unsaved: (() => void)[] = [];
  * is writable only by users who could also modify the program. If it cannot be written, every start compiles the code.
  */
 export function loadCached(file: string): unknown {
-  const require = createRequire(file);
   // The desktop app's files are in a signed archive.
-  if (process.versions.electron !== undefined) return require(file);
+  if (process.versions.electron !== undefined) return createRequire(file)(file);
   let module = modules.get(file);
   if (module === undefined) {
     module = { exports: {} };
     modules.set(file, module);
     const folder = dirname(file);
     const requireCached = (name: string): unknown =>
-      name.startsWith('.') ? loadCached(join(folder, name)) : require(name);
+      name.startsWith('.') ? loadCached(join(folder, name)) : createRequire(file)(name);
     compile(file).runInThisContext()(module.exports, requireCached, module, file, folder);
   }
   return module.exports;

@@ -2,7 +2,7 @@
 import { startsWith } from '../../base/bytes.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { Lock, LockList } from '../../contract/leases/locks.ts';
-import { asText } from '../../services/keys/files/entry.ts';
+import { asText } from '../../services/keys/files/as-text.ts';
 import { inParallel } from '../../services/shared/parallel.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
 import { jsonLine } from './keys/read.ts';

@@ -13,15 +13,9 @@ import { withDataFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import type { Output } from '../output.ts';
 import { type Addresses, type AddressFlags, addressOf } from './address.ts';
-import {
-  type Credentials,
-  credentialArguments,
-  credentialsOf,
-  requireTls,
-  tlsOf,
-} from './credentials.ts';
+import { credentialArguments, tlsOf } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';
-import { applicableEnv } from './inherited.ts';
+import { etcdCredentials } from './inherited.ts';
 import { warnBeforeWrites } from './kubernetes-warning.ts';
 import {
   addressFolder,
@@ -32,7 +26,8 @@ import {
 } from './own-connection.ts';
 import { withReadableKeys } from './readable-keys.ts';
 import { detachedAccess, separateAccess } from './saved-access.ts';
-import { clusterAt, isAnySaved, onlyCluster } from './saved-clusters.ts';
+import { isAnySaved } from './saved-addresses.ts';
+import { clusterAt, onlyCluster } from './saved-clusters.ts';
 import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
 import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
 import { prepareStore } from './store-reads.ts';
@@ -221,15 +216,6 @@ async function withinCommandTimeout<T>(
   const hint =
     'raise --command-timeout; a write may have been applied, so check before you repeat it';
   throw new CodedError<ContractErrorCode>('Timeout', message, { hint });
-}
-
-function etcdCredentials(
-  flags: ClusterFlags,
-  endpoints: readonly string[],
-  saved?: ClusterSummary,
-): Credentials {
-  requireTls(flags, endpoints);
-  return credentialsOf(flags, applicableEnv(flags.env ?? process.env, flags, endpoints, saved));
 }
 
 function dataDirArgument({ dataDir }: ClusterFlags): string {

@@ -10,7 +10,7 @@ import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '../../../contra
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '../../../contract/keys/transfer.ts';
 import { namedKeys } from '../../../services/keys/bulk/bulk-plan.ts';
 import { type CopyRules, destinationOf } from '../../../services/keys/bulk/copy-plan.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import { nameOf } from '../../../services/keys/key-lookup.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import type { Target } from './cluster.ts';

@@ -5,7 +5,7 @@ import { CodedError } from '../../../base/errors.ts';
 import type { DiffRows, SideName } from '../../../contract/diff/diff.ts';
 import type { DiffKind } from '../../../contract/diff/kinds.ts';
 import { type Difference, kindOf, locateSides, mergeScans } from '../../../services/diff/merge.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import { EXIT_OK, type Output, printError, UsageError } from '../output.ts';
 import type { Target } from './cluster.ts';
 import { countKeys, StatusLine } from './operation.ts';

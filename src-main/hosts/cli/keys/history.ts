@@ -5,14 +5,15 @@ import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { MAX_HISTORY_PAGE } from '../../../contract/keys/keys.ts';
 import type { KeyDetail } from '../../../contract/keys/rows.ts';
 import { wholeCharacters } from '../../../contract/values/preview.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import { decodedEntry } from '../../../services/keys/files/write-decoded.ts';
 import { showValue } from '../escaped-output.ts';
 import { EXIT_OK, type Output } from '../output.ts';
 import { table } from '../table.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
-import { jsonLine, noSuchKey, OLDER_MISSING } from './read.ts';
+import { OLDER_MISSING } from './list.ts';
+import { jsonLine, noSuchKey } from './read.ts';
 import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
 
 const DEFAULT_VERSIONS = 20;

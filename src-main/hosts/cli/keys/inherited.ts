@@ -1,11 +1,26 @@
 /** Selects the ETCDCTL_ variables that apply to a cluster. A shell often has some that are meant for another one. */
 import { hasTlsScheme } from '../../../contract/clusters/address.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
-import type { CredentialFlags } from './credentials.ts';
+import {
+  type CredentialFlags,
+  type Credentials,
+  credentialsOf,
+  requireTls,
+} from './credentials.ts';
 
 const TLS_VARIABLES = ['CACERT', 'CERT', 'KEY', 'INSECURE_SKIP_TLS_VERIFY'];
 
 type SavedIdentity = Pick<ClusterSummary, 'user' | 'tls' | 'certificates'>;
+
+/** Returns the credentials of a command for these etcd endpoints. Throws UsageError. */
+export function etcdCredentials(
+  flags: CredentialFlags & { env?: NodeJS.ProcessEnv },
+  endpoints: readonly string[],
+  saved?: SavedIdentity,
+): Credentials {
+  requireTls(flags, endpoints);
+  return credentialsOf(flags, applicableEnv(flags.env ?? process.env, flags, endpoints, saved));
+}
 
 /**
  * Returns the environment without the variables that cannot apply. A user or token that cannot log in is kept, and

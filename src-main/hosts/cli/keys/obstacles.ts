@@ -6,7 +6,7 @@ import {
   type Obstacles,
 } from '../../../contract/diff/obstacles.ts';
 import type { BulkScope } from '../../../contract/keys/bulk.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import type { Output } from '../output.ts';
 import type { Target } from './cluster.ts';
 import { StatusLine } from './operation.ts';

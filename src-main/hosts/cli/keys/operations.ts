@@ -2,7 +2,7 @@
 import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../output.ts';
 import { table } from '../table.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';

@@ -1,6 +1,6 @@
 /** Prints the plan of a bulk operation, in the same form wherever its keys come from. */
 import type { BulkAction, BulkCheck, BulkScope } from '../../../contract/keys/bulk.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import { type Output, UsageError } from '../output.ts';
 import { countKeys, type OperationPlan } from './operation.ts';
 import { jsonLine, noSuchKey } from './read.ts';

@@ -13,13 +13,14 @@ import { decoding } from './decode-options.ts';
 import type { ExportFlags } from './export.ts';
 import type { ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
+import type { ListFlags } from './list.ts';
 import type { ManyFlags, RenameFlags } from './many.ts';
 import type { OperationFlags } from './operations.ts';
 import { defineDiff, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
 import { addWatch } from './program-watch.ts';
 import type { PutFlags } from './put.ts';
-import type { GetFlags, ListFlags } from './read.ts';
+import type { GetFlags } from './read.ts';
 import type { Piece } from './scope.ts';
 import type { SearchFlags } from './search.ts';
 import type { UsageFlags } from './usage.ts';
@@ -73,7 +74,6 @@ export function addKeys(program: Command, output: Output, report: Report): void 
 }
 
 function addReaders(keys: Command, output: Output, report: Report): void {
-  const load = () => import('./read.ts');
   ranged(prefixed(common(keys.command('list'))))
     .description('list keys in sorted order')
     .argument('[prefix]', PREFIX_HELP)
@@ -91,8 +91,9 @@ function addReaders(keys: Command, output: Output, report: Report): void {
         .argParser(nonEmpty)
         .implies({ oneLevel: true }),
     )
+    .option('--no-counts', 'with --one-level --json, do not read each folder to count its keys')
     .action(async (prefix: string | undefined, flags: ListFlags) => {
-      report(await (await load()).listKeys(prefix, flags, output));
+      report(await (await import('./list.ts')).listKeys(prefix, flags, output));
     });
   decoding(common(keys.command('get')))
     .description('print the value of a key')
@@ -109,7 +110,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
       }
       if (key === '')
         throw new UsageError('the key must not be empty', 'check for an unset variable');
-      report(await (await load()).getKey(key, flags, output));
+      report(await (await import('./read.ts')).getKey(key, flags, output));
     });
   decoding(ranged(prefixed(common(keys.command('search')))))
     .description('find keys that contain a text')

@@ -3,20 +3,20 @@
 import { can } from '../../../contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import { hostAndPort, parseEndpoint } from '../../../remote/endpoint.ts';
-import { readProfiles } from '../../../services/clusters/profiles.ts';
-import { clientUrl } from '../../../supervisor/layout.ts';
 import { probePort } from '../../../supervisor/ports.ts';
-import { readClusters } from '../../../supervisor/registry.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { currentOverview, runningEndpoints, title } from '../cluster-state.ts';
 import { UsageError } from '../output.ts';
 import type { Addresses } from './address.ts';
+import { isSameSocket } from './saved-addresses.ts';
 
 /** Throws UsageError unless exactly one cluster is saved. */
 export function onlyCluster(
-  clusters: readonly ClusterSummary[],
+  listed: readonly ClusterSummary[],
   env: NodeJS.ProcessEnv,
 ): ClusterSummary {
+  // A test that happens to be running must not change which cluster a command refers to.
+  const clusters = listed.filter(({ kind }) => kind !== 'test');
   const [first, second] = clusters;
   if (first === undefined) {
     const hint = 'pass --endpoints, or create a cluster: raftdeck clusters create dev';
@@ -34,17 +34,6 @@ export function onlyCluster(
   return first;
 }
 
-/** Checks the files of the data folder only, so that commands on other clusters do not have to lock it. */
-export async function isAnySaved({ endpoints }: Addresses, dataDir: string): Promise<boolean> {
-  const { clusters } = await readClusters(dataDir);
-  const profiles = (await readProfiles(dataDir)) ?? [];
-  const saved = [
-    ...clusters.flatMap(({ nodes }) => nodes.map(clientUrl)),
-    ...profiles.flatMap((profile) => (profile.via === undefined ? profile.endpoints : [])),
-  ];
-  return saved.some((url) => endpoints.some((given) => isSameSocket(url, given)));
-}
-
 export interface AddressMatch {
   cluster: ClusterSummary;
   /** False if the cluster has only some of the addresses, or has them with another scheme. */
@@ -59,6 +48,7 @@ export async function clusterAt(
   const isGiven = (url: string) => endpoints.some((given) => isSameSocket(url, given));
   const matches: AddressMatch[] = [];
   for (const cluster of await client.call('clusters.list', {})) {
+    if (cluster.kind === 'test') continue;
     if (!can(cluster, 'etcd') || !cluster.endpoints.some(isGiven)) continue;
     const own = await directEndpoints(cluster, client);
     if (!own.some(isGiven)) continue;
@@ -89,11 +79,4 @@ async function directEndpoints(cluster: ClusterSummary, client: ContractClient):
     if (running.includes(url) || (await probePort(port)) === null) own.push(url);
   }
   return own;
-}
-
-/** `localhost` matches both loopback addresses, but those can belong to two different servers. */
-function isSameSocket(one: string, other: string): boolean {
-  const socketOf = (url: string, loopback: string) =>
-    parseEndpoint(url).address.replace(/^localhost:/, `${loopback}:`);
-  return ['127.0.0.1', '[::1]'].some((ip) => socketOf(one, ip) === socketOf(other, ip));
 }

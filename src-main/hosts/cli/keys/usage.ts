@@ -13,7 +13,7 @@ import {
   type UsageTotals,
   writesPerMinute,
 } from '../../../contract/storage/usage.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import { currentOverview } from '../cluster-state.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import { table } from '../table.ts';

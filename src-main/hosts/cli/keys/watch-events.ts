@@ -3,7 +3,7 @@ import { structuredPatch } from 'diff';
 import { utf8Decode } from '../../../contract/escapes.ts';
 import type { DecodedValue } from '../../../contract/values/decoded.ts';
 import type { WatchEventView } from '../../../contract/watch/watch.ts';
-import { asText } from '../../../services/keys/files/entry.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
 import type { Output } from '../output.ts';
 import type { Target } from './cluster.ts';
 import { decodedJson, decoderFor, notesOf } from './decode.ts';

@@ -2,7 +2,8 @@ import { hash } from 'node:crypto';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { type ImportFault, MAX_IMPORT_SAMPLE } from '../../../contract/keys/transfer.ts';
 import { keysMessage } from '../../../messages/keys.ts';
-import { asText, type ParsedEntry } from './entry.ts';
+import { asText } from './as-text.ts';
+import type { ParsedEntry } from './entry.ts';
 
 const PIECE_BYTES = 256 * 1024;
 /** The amount of text that is sorted in memory at a time. */

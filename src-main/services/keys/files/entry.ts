@@ -1,5 +1,4 @@
 /** Builds and validates one entry of an imported file from its fields. */
-import { isUtf8 } from 'node:buffer';
 import { MAX_KEY_BYTES } from '../../../contract/fields.ts';
 import type { ImportFault } from '../../../contract/keys/transfer.ts';
 import { importsMessage } from '../../../messages/imports.ts';
@@ -156,10 +155,4 @@ export function base64Bytes(text: unknown, name: string): Buffer | string {
   const bytes = Buffer.from(wanted, 'base64');
   const isWhole = bytes.toString('base64').replace(/=+$/, '') === wanted.replace(/=+$/, '');
   return isWhole ? bytes : keysMessage('fieldNotBase64', { name }).text;
-}
-
-/** Returns the field for an export: `name` for UTF-8 text, otherwise `name` + "Base64". */
-export function asText(name: string, bytes: Uint8Array): Record<string, string> {
-  const encoding = isUtf8(bytes) ? 'utf8' : 'base64';
-  return { [encoding === 'utf8' ? name : `${name}Base64`]: Buffer.from(bytes).toString(encoding) };
 }

@@ -3,7 +3,7 @@
  * that neither an import nor kubectl accepts masked or partly decoded text.
  */
 import type { DecodedValue, StoredValue } from '../../../contract/values/decoded.ts';
-import { asText } from './entry.ts';
+import { asText } from './as-text.ts';
 import { toYaml } from './key-yaml.ts';
 
 const TITLE = '# Raftdeck decoded export';

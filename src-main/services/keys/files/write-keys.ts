@@ -8,7 +8,7 @@ import { keysMessage } from '../../../messages/keys.ts';
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
 import { leaseToHex } from '../../shared/ids.ts';
-import { asText } from './entry.ts';
+import { asText } from './as-text.ts';
 import { toYaml } from './key-yaml.ts';
 import { isFormula } from './read-table.ts';
 

@@ -1,0 +1,116 @@
+/** Implements `raftdeck keys list`. */
+import { MAX_PAGE_ROWS } from '../../../contract/keys/keys.ts';
+import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '../../../contract/keys/level.ts';
+import type { KeyRow } from '../../../contract/keys/rows.ts';
+import { asText } from '../../../services/keys/files/as-text.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from '../output.ts';
+import { type Target, withCluster } from './cluster.ts';
+import { jsonLine, type ReadFlags, rowJson } from './read.ts';
+import { oneRange, type RangeFlags } from './scope.ts';
+import { formatBytes, parseArgument } from './spelling.ts';
+
+export interface ListFlags extends ReadFlags, RangeFlags {
+  limit?: number;
+  deleted?: true;
+  oneLevel?: true;
+  separator?: string;
+  /** False leaves out the number of keys in a folder, for which all of them must be read. */
+  counts: boolean;
+}
+
+/** Prints keys page by page, and stops if the reader closes the pipe. */
+export function listKeys(
+  prefix: string | undefined,
+  flags: ListFlags,
+  output: Output,
+): Promise<number> {
+  const range = oneRange(prefix, flags);
+  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
+    if (flags.deleted === true) return listDeleted(target, range.prefix, flags, output);
+    if (flags.oneLevel === true) return listLevel(target, range.prefix, flags, output);
+    let left = flags.limit ?? Number.POSITIVE_INFINITY;
+    let revision = flags.rev ?? 0;
+    let code = EXIT_OK;
+    let after: Uint8Array | null | undefined;
+    while (after !== null && left > 0) {
+      const page = await target.client.call('keys.list', {
+        ...{ clusterId: target.clusterId, ...range, revision },
+        limit: Math.min(left, MAX_PAGE_ROWS),
+        mayCountLater: true,
+        mayOmitLeases: flags.json !== true,
+        ...(after === undefined ? {} : { after }),
+      });
+      if (!(await output.write(page.rows.map((row) => rowLine(row, flags)).join('')))) break;
+      left -= page.rows.length;
+      revision = page.revision;
+      after = page.next;
+      if (page.isPartial) code = EXIT_FAILURE;
+    }
+    return endListing(code, flags, output);
+  });
+}
+
+/** Prints the keys and folders directly below a prefix. Only JSON includes the number of keys in a folder. */
+async function listLevel(
+  { client, clusterId }: Target,
+  prefix: Uint8Array,
+  flags: ListFlags,
+  output: Output,
+): Promise<number> {
+  const separator = parseArgument(flags.separator ?? '/', flags);
+  const isCounted = flags.json === true && flags.counts;
+  const pageSize = isCounted ? MAX_COUNTED_FOLDERS : MAX_LEVEL_ENTRIES;
+  let left = flags.limit ?? Number.POSITIVE_INFINITY;
+  let revision = flags.rev ?? 0;
+  let code = EXIT_OK;
+  let from: Uint8Array | null | undefined;
+  while (from !== null && left > 0) {
+    const page = await client.call('keys.level', {
+      ...{ clusterId, prefix, separator, revision, limit: Math.min(left, pageSize) },
+      ...(from === undefined ? {} : { from }),
+    });
+    ({ revision, next: from } = page);
+    if (page.isPartial) code = EXIT_FAILURE;
+    left -= page.entries.length;
+    const prefixes = page.entries.flatMap((entry) => (entry.kind === 'key' ? [] : [entry.prefix]));
+    const { counts } =
+      isCounted && prefixes.length > 0
+        ? await client.call('keys.countFolders', { clusterId, prefixes, revision })
+        : { counts: [] };
+    const lines = page.entries.map((entry) => {
+      if (entry.kind === 'key') return rowLine(entry.row, flags);
+      if (flags.json !== true) return `${formatBytes(entry.prefix, flags)}\n`;
+      const { children } = entry;
+      return jsonLine({ ...asText('prefix', entry.prefix), keys: counts.shift(), children });
+    });
+    if (!(await output.write(lines.join('')))) break;
+  }
+  return endListing(code, flags, output);
+}
+
+async function endListing(code: number, { json }: ListFlags, output: Output): Promise<number> {
+  if (code !== EXIT_OK && json === true) await output.write(jsonLine({ isPartial: true }));
+  return code;
+}
+
+export const OLDER_MISSING = 'The search reached its limit, so older deletions may be missing.\n';
+
+async function listDeleted(
+  { client, clusterId }: Target,
+  prefix: Uint8Array,
+  flags: ListFlags,
+  output: Output,
+): Promise<number> {
+  const { keys, isComplete } = await client.call('keys.trash', { clusterId, prefix });
+  const lines = keys.slice(0, flags.limit).map(({ key, deletedRevision }) => {
+    if (flags.json === true) return jsonLine({ ...asText('key', key), deletedRevision });
+    return `${formatBytes(key, flags)}\n`;
+  });
+  await output.write(lines.join(''));
+  if (!isComplete) output.err(OLDER_MISSING);
+  return EXIT_OK;
+}
+
+function rowLine(row: KeyRow, flags: ReadFlags): string {
+  return flags.json === true ? jsonLine(rowJson(row)) : `${formatBytes(row.key, flags)}\n`;
+}

@@ -19,18 +19,19 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
       owner.create('/shop/secret', [new zk.ACL(zk.Permission.ALL, new zk.Id('auth', ''))], done),
     );
     await addRemote(page, server.url, 'legacy');
-    await expect(page.getByTestId('keys-say')).toHaveText('7 keys');
-    await expect(page.getByTestId('keys-unreadable')).toContainText('/shop/secret');
+    await page.getByTestId('folder-count').click();
+    await expect(page.getByTestId('keys-view')).toContainText('secret');
     await expect(page.locator('[data-testid^=nav-]')).toHaveCount(3);
     await screenshots(page, 'zookeeper-tree');
     await page.getByTestId('keys-search').fill('leader');
     await page.getByTestId('key-row').click();
+    await expect(page.getByTestId('keys-unreadable')).toContainText('/shop/secret');
     await expect(page.getByTestId('key-metadata')).toContainText(/Ephemeral owner\s*0x/);
     await expect(page.locator('body')).not.toContainText(/revision|lease|etcdctl|history/i);
     await screenshots(page, 'zookeeper-key');
 
     await page.getByTestId('keys-search').fill('/shop/');
-    await expect(page.getByTestId('keys-say')).toHaveText('6 keys');
+    await expect(page.getByTestId('keys-say')).toHaveText('Folders are read when you open them');
     await page.getByTestId('keys-copy-to').click();
     await expect(page.getByTestId('apply-run')).toHaveText('Copy 4 keys');
     await expect(page.getByText('Create 4 missing keys')).toBeVisible();
@@ -50,6 +51,35 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
     await page.getByRole('button', { name: /^Apply all/ }).click();
     await expect(page.getByTestId('obstacle-unreadable')).toContainText('1 unreadable subtree');
     await screenshots(page, 'zookeeper-apply');
+  } finally {
+    await server.dispose();
+  }
+});
+
+test('reads only the levels of ZooKeeper that are open', inFull, async ({ page }) => {
+  test.skip(!hasZooKeeper, 'ZooKeeper is not installed');
+  const server = await TestZooKeeper.start();
+  try {
+    const deep = Array.from({ length: 3_000 }, (_, i) => [`/wide/deep/${i}`, '']);
+    await server.put(Object.fromEntries([...deep, ['/other/wide/x', '']]));
+    const received = async () =>
+      Number(/Received: (\d+)/.exec((await server.servers[0]?.status()) ?? '')?.[1]);
+    const before = await received();
+    await addRemote(page, server.url, 'wide');
+    const counts = page.getByTestId('folder-count');
+    await expect(counts).toHaveText(['1', '1']);
+    await page.getByTestId('keys-search').pressSequentially('/wide/');
+    await expect(counts).toHaveText(['3,000']);
+    await screenshots(page, 'zookeeper-level');
+    expect((await received()) - before).toBeLessThan(1_000);
+
+    await page.getByTestId('find-run').click();
+    await expect(page.getByTestId('find-status')).toHaveText('1 other match');
+    await expect(page.getByTestId('keys-say')).toHaveText('3,001 keys');
+    await page.getByTestId('keys-search').fill('');
+    await expect(counts).toHaveText(['1', '1']);
+    await page.getByRole('radio', { name: 'List' }).click();
+    await expect(page.getByTestId('keys-say')).toHaveText('3,005 keys');
   } finally {
     await server.dispose();
   }

@@ -55,6 +55,8 @@ export interface ZooKeeperOptions {
   count?: number;
   /** Lines added to zoo.cfg. */
   settings?: readonly string[];
+  /** Makes the last server an observer. Returns the port through which it reaches a server's quorum port. */
+  observerRoute?: (port: number) => Promise<number>;
 }
 
 /** One server of an ensemble. It keeps its folder and ports across restarts. */
@@ -124,18 +126,26 @@ export class TestZooKeeper {
     this.servers = servers;
   }
 
-  static async start({ count = 1, settings = [] }: ZooKeeperOptions = {}): Promise<TestZooKeeper> {
+  static async start(options: ZooKeeperOptions = {}): Promise<TestZooKeeper> {
+    const { count = 1, settings = [], observerRoute } = options;
     const dir = tempDir();
     const ports = await freePorts(3 * count);
     const clientPorts = ports.slice(0, count);
-    const peers = clientPorts.map(
-      (_, i) => `server.${i + 1}=127.0.0.1:${ports[count + i]}:${ports[2 * count + i]}`,
+    const isObserver = (i: number) => observerRoute !== undefined && i === count - 1;
+    const quorumPorts = ports.slice(count, 2 * count);
+    const routed = await Promise.all(
+      quorumPorts.map((port, i) => (isObserver(i) ? port : (observerRoute?.(port) ?? port))),
     );
+    const peersOf = (self: number) =>
+      (isObserver(self) ? routed : quorumPorts).map((port, i) => {
+        const role = isObserver(i) ? ':observer' : '';
+        return `server.${i + 1}=127.0.0.1:${port}:${ports[2 * count + i]}${role}`;
+      });
     const servers = clientPorts.map((port, i) => {
       const data = join(dir, String(i + 1));
       mkdirSync(data);
       writeFileSync(join(data, 'myid'), String(i + 1));
-      const own = [`dataDir=${data}`, `clientPort=${port}`, ...(count > 1 ? peers : [])];
+      const own = [`dataDir=${data}`, `clientPort=${port}`, ...(count > 1 ? peersOf(i) : [])];
       writeFileSync(join(data, 'zoo.cfg'), [...SETTINGS, ...own, ...settings].join('\n'));
       return new ZooKeeperServer(port, join(data, 'zoo.cfg'));
     });

@@ -56,6 +56,7 @@ const listed = $derived.by(() => {
     return searchMessages(folder === '' ? 'status' : 'statusUnder', found);
   }
   if (!loaded) return pages.problem === null ? w('statusLoading') : '';
+  if (pages.isUnlisted && n > 0) return storeMessages('statusLevels');
   if (!model.hasRevisions) return pages.isCounting ? '' : storeMessages('statusCount', { n });
   if (pages.isCounting) return w('statusCounting', { revision });
   if (isEveryKey(pages.listed)) {

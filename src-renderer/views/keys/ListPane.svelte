@@ -165,7 +165,7 @@ const commands: RowCommands = {
 </script>
 
 {#snippet heads()}
-  <ListHeads {mode} {isTree} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
+  <ListHeads {mode} {isTree} countsChildren={model.readsLevels} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
 {/snippet}
 
 <div class="browser" hidden={model.place !== 'list'}>

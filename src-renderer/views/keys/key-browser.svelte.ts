@@ -22,6 +22,8 @@ interface BrowserHost {
   /** Returns the ranges that a restricted user can read, and nothing for other users. */
   readable?: () => readonly Listed[];
   separator?: () => string;
+  /** Returns whether the keys are shown as a tree whose levels the server can list separately. */
+  readsLevels?: () => boolean;
   /** Called for a key that the user chose, but not for one that the cursor only passed. */
   onchosen?: (key: Uint8Array) => void;
 }
@@ -63,7 +65,7 @@ export class KeyBrowser {
 
   constructor(client: ContractClient, clusterId: string, host: BrowserHost = {}) {
     this.#host = host;
-    this.results = new KeyResults(client, clusterId, host.readable ?? (() => []));
+    this.results = new KeyResults(client, clusterId, host.readable ?? (() => []), host.readsLevels);
     this.pages = this.results.pages;
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);

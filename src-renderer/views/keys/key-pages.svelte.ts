@@ -1,6 +1,6 @@
 import type { KeyPage, KeyRow } from '../../../src-main/contract/keys/rows.ts';
 import { asCallError, type ContractClient } from '../../api/client.ts';
-import { prefixRangeEnd } from '../../lib/bytes.ts';
+import { prefixRangeEnd, typedBytes } from '../../lib/bytes.ts';
 import { EVERY_KEY, type Listed } from './list/listed.ts';
 
 /**
@@ -36,6 +36,12 @@ export class KeyPages {
 
   /** The revision to list, or null for the latest. */
   pinned: number | null = null;
+
+  /**
+   * Finds out only whether the prefix has keys, so `count` is 0 or 1 and there are no rows. The tree needs no more, and
+   * ZooKeeper can list or count keys only by reading every node.
+   */
+  isUnlisted = $state(false);
 
   /** Resolves when `count` is the full total. */
   counted: Promise<void> = Promise.resolve();
@@ -136,7 +142,9 @@ export class KeyPages {
     this.loading = true;
     try {
       for (let page = this.#missing(); page !== null; page = this.#missing()) {
-        const loading = this.#load(page, abort.signal);
+        const loading = this.isUnlisted
+          ? this.#probe(abort.signal)
+          : this.#load(page, abort.signal);
         this.#reading = loading.catch(() => {});
         await loading;
         if (abort.signal.aborted) return;
@@ -165,6 +173,18 @@ export class KeyPages {
       if (!this.#pages.has(page)) return page;
     }
     return null;
+  }
+
+  async #probe(signal: AbortSignal): Promise<void> {
+    const { entries, revision } = await this.#client.call(
+      'keys.level',
+      { clusterId: this.#clusterId, prefix: this.prefix, separator: typedBytes('/'), limit: 1 },
+      { signal },
+    );
+    if (signal.aborted) return;
+    this.count = entries.length;
+    this.isCounting = false;
+    this.#showFirst([], revision);
   }
 
   async #load(page: number, signal: AbortSignal): Promise<void> {

@@ -90,6 +90,7 @@ export class KeysModel {
     this.browser = new KeyBrowser(client, id, {
       readable: () => this.#readableRanges(),
       separator: () => this.mode.separator,
+      readsLevels: () => this.readsLevels,
       onchosen: (key) => this.bookmarks.visit(key),
     });
     this.tree = new KeyTree(client, id);
@@ -142,10 +143,18 @@ export class KeysModel {
   /** Whether an etcd server serves the keys. False for a snapshot too. */
   readonly isLive: boolean = $derived.by(() => can(this.#cluster(), 'watch'));
 
+  /** Whether the tree shows ZooKeeper's own levels, each of which is read only when it is opened. */
+  readonly readsLevels: boolean = $derived.by(() => {
+    const { kind, separator } = this.mode;
+    return this.#cluster().product === 'zookeeper' && kind === 'tree' && separator === '/';
+  });
+
   /** Switches between the list and the tree, which is always in key order. */
   setKind(kind: ListKind): void {
     this.mode.setKind(kind);
-    if (kind === 'tree' && this.browser.results.order !== null) void this.browser.sort(null);
+    const { results } = this.browser;
+    if (kind === 'tree' && results.order !== null) void this.browser.sort(null);
+    else if (results.pages.isUnlisted) void results.show(results.query);
   }
 
   /** Returns whether a bulk action is offered, which it is unless it must fail. A copy only reads its scope. */

@@ -4,6 +4,7 @@ import type { Messages } from '../../lib/i18n/catalogue.ts';
 const en = {
   statusCount: { one: '1 key', other: '{n} keys' },
   statusMatches: { one: '1 match', other: '{n} matches' },
+  statusLevels: 'Folders are read when you open them',
   copyTo: 'Copy to…',
   gone: 'It was listed but no longer exists.',
   exportIntro:
@@ -35,6 +36,7 @@ export const keysStoreMessages: Messages<typeof en> = {
   zh: {
     statusCount: '{n} 个键',
     statusMatches: '{n} 个匹配项',
+    statusLevels: '文件夹在展开时才读取',
     copyTo: '复制到…',
     gone: '该键曾被列出，但现已不存在。',
     exportIntro: '键是逐个读取的，导出期间的更改可能被遗漏。元数据不会导出。',

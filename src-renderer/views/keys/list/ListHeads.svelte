@@ -3,21 +3,25 @@ import type { KeyOrder } from '../../../../src-main/contract/keys/search.ts';
 import ColumnHead from '../../../components/ColumnHead.svelte';
 import { useMessages } from '../../../lib/context.ts';
 import { keysMessages } from '../messages.ts';
+import { keysStoreMessages } from '../store-messages.ts';
 import type { Columns, ListMode } from './list-mode.svelte.ts';
 import { keysListMessages } from './messages.ts';
 
 interface Props {
   mode: ListMode;
   isTree: boolean;
+  /** The number next to a folder counts only the level below it. */
+  countsChildren: boolean;
   columns: Columns;
   order: KeyOrder | null;
   onsort: (order: KeyOrder | null) => void;
 }
 
-const { mode, isTree, columns, order, onsort }: Props = $props();
+const { mode, isTree, countsChildren, columns, order, onsort }: Props = $props();
 const id = $props.id();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
+const storeMessages = useMessages(keysStoreMessages);
 
 /** The first click puts the newest or largest keys first, the second reverses that, and the third ends the sort. */
 function sortBy(by: KeyOrder['by']): void {
@@ -56,7 +60,7 @@ function sortBy(by: KeyOrder['by']): void {
       </span>
     {/if}
   </span>
-  {#if isTree}<ColumnHead label={w('colKeys')} numeric />{/if}
+  {#if isTree}<ColumnHead label={countsChildren ? storeMessages('children') : w('colKeys')} numeric />{/if}
   {#if columns.value}<ColumnHead label={viewMessages('valueLabel')} />{/if}
   {#if columns.size}{@render sortable('size', viewMessages('colSize'))}{/if}
   {#if columns.modRevision}{@render sortable('modRevision', viewMessages('colMod'))}{/if}

@@ -24,7 +24,7 @@ export interface Folder {
   problem: unknown;
   /** The folder's first key, if known. Reading starts there. */
   first: Uint8Array | undefined;
-  /** The number of keys in the folder and its subfolders, or null until they are counted. */
+  /** The number of keys in the folder and its subfolders, or null until they are counted. ZooKeeper gives its children. */
   count: number | null;
 }
 
@@ -322,7 +322,9 @@ function newFolder(prefix: Uint8Array, depth: number, first?: Uint8Array): Folde
 
 function toEntry(entry: KeyLevelEntry, depth: number): Entry {
   if (entry.kind === 'key') return entry;
-  return { kind: 'folder', folder: newFolder(entry.prefix, depth, entry.first) };
+  const folder = newFolder(entry.prefix, depth, entry.first);
+  folder.count = entry.children ?? null;
+  return { kind: 'folder', folder };
 }
 
 /** Returns an identifier for a row that is stable across refreshes. */

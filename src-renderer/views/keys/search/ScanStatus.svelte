@@ -33,9 +33,12 @@ const summary = $derived.by(() => {
   if (progress?.isCapped) return w(isSort ? 'cappedSort' : 'capped', { n, ...counts });
   return w(isSort ? 'sorted' : results.listedCount > 0 ? 'foundMore' : 'found', { n });
 });
-const startLabel = $derived(
-  Number.isNaN(plan.total) ? w('again') : w(isSort ? 'sortAll' : 'searchAll', { n: plan.total }),
-);
+const startLabel = $derived.by(() => {
+  if (results.pages.isUnlisted) return w('searchTree');
+  return Number.isNaN(plan.total)
+    ? w('again')
+    : w(isSort ? 'sortAll' : 'searchAll', { n: plan.total });
+});
 </script>
 
 {#if progress?.isMixed}<Notice tone="warn">{w('mixed')}</Notice>{/if}

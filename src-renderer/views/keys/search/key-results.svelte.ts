@@ -32,13 +32,20 @@ export class KeyResults {
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #readable: () => readonly Listed[];
+  readonly #readsLevels: () => boolean;
   /** Key counts by range, so that typing does not count a large cluster again and again. */
   readonly #counts = new Map<string, Promise<number>>();
   /** Identifies the current query. Steps of an earlier one stop when they see another. */
   #generation = 0;
 
-  /** `readable` returns the ranges that a restricted user can read, and nothing for other users. */
-  constructor(client: ContractClient, clusterId: string, readable: () => readonly Listed[]) {
+  /** `readable` and `readsLevels` are those of BrowserHost. */
+  constructor(
+    client: ContractClient,
+    clusterId: string,
+    readable: () => readonly Listed[],
+    readsLevels: () => boolean = () => false,
+  ) {
+    this.#readsLevels = readsLevels;
     this.#client = client;
     this.#clusterId = clusterId;
     this.#readable = readable;
@@ -122,6 +129,7 @@ export class KeyResults {
     this.query = query;
     this.folder = '';
     this.isPlanning = true;
+    pages.isUnlisted = this.#readsLevels() && isPath(query) && this.order === null && !isRequested;
     await pages.open(listed);
     const isPrefix = listed.prefix.length > 0 && listed.rangeEnd === undefined;
     if (generation === this.#generation && isDenied(pages.problem) && isPrefix) {
@@ -135,6 +143,7 @@ export class KeyResults {
   async sort(order: KeyOrder | null): Promise<void> {
     const { plan, state } = this.scan;
     this.order = order;
+    if (this.pages.isUnlisted) return this.show(this.query, true);
     if (this.isPlanning) return;
     const hasSearched = plan !== null && plan.terms.length > 0 && state !== 'waiting';
     this.abandon();
@@ -143,6 +152,7 @@ export class KeyResults {
 
   /** Starts a scan that is waiting, or repeats one. */
   runScan(): Promise<void> {
+    if (this.pages.isUnlisted) return this.show(this.query, true);
     return this.scan.run(this.pages.pinned);
   }
 
@@ -206,6 +216,14 @@ export class KeyResults {
     const isOneKey = prefixCount > 0 && pages.listed.rangeEnd !== undefined;
     if (query.terms.length === 0 || isOneKey) return sorted;
 
+    if (pages.isUnlisted && prefixCount > 0) {
+      // Counting would read the entire tree, so the search waits for the user.
+      const plan: ScanPlan = { ...ofListing, terms: query.terms, total: Number.NaN };
+      return { plan, folder: '' };
+    }
+    // The listing is complete if it is empty.
+    pages.isUnlisted = false;
+
     let folder = '';
     let { terms } = query;
     let [first = EVERY_KEY, ...others] = this.#readable();
@@ -245,6 +263,11 @@ export class KeyResults {
     }
     return count;
   }
+}
+
+/** Returns whether the text names a place in a tree, rather than a range or something to search for. */
+function isPath({ text, listed, isRegex, inValues }: Query): boolean {
+  return /^(\/\S*)?$/.test(text) && listed.rangeEnd === undefined && !isRegex && !inValues;
 }
 
 function isSmall({ total, inValues, order }: ScanPlan): boolean {

@@ -35,6 +35,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'the file has too many keys to check at once; split it',
     zh: '文件中的键太多，无法一次检查，请拆分文件',
   },
+  otherEncoding: {
+    en: 'The encoding is uncertain: "{word}" could also be {others}. If so, choose that encoding.',
+    zh: '编码不确定：“{word}”也可能是 {others}。如果是这样，请选择相应的编码。',
+  },
   otherReading: {
     en: 'The file also fits another format, which gives different keys or values: {others}.',
     zh: '该文件也符合另一种格式，按其读取会得到不同的键或值：{others}。',

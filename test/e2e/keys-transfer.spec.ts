@@ -174,6 +174,7 @@ test.describe('keys in files', () => {
     await expect(page.getByTestId('import-run')).toBeDisabled();
     await expect(page.getByTestId('import-reading-windows-1252')).toContainText('Wroc³aw');
     await expectAccessible(page, 'import-dialog');
+    await expect(page.getByRole('dialog')).not.toContainText('revision 0');
     await screenshots(page, 'import-encoding');
     const reading = page.getByTestId('import-choices').getByRole('listitem');
     await reading.filter({ hasText: 'Wrocław' }).getByRole('button').click();

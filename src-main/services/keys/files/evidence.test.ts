@@ -37,6 +37,11 @@ describe('formats', () => {
     ['/my key\ntwo words\n', { '/my key': 'two words' }],
     ['host,localhost\nport,80\nttl,5\n', { host: 'localhost', port: '80', ttl: '5' }],
     ['site_name,Shop\nport,80\nttl,5\n', { site_name: 'Shop', port: '80', ttl: '5' }],
+    ['env,default\n', { env: 'default' }],
+    ['Mode\nMy Shop\nUrl\neu\n', { Mode: 'My Shop', Url: 'eu' }],
+    ['mode,fast\nport,80\nretries,3\n', { mode: 'fast', port: '80', retries: '3' }],
+    ['color,en\nhost,30s\ntheme,5432\n', { color: 'en', host: '30s', theme: '5432' }],
+    ['theme\tdefault\nmax_conn\t5\n', { theme: 'default', max_conn: '5' }],
     ['a\tNote: x\nb\t1\n', { a: 'Note: x', b: '1' }],
     ['# only\n# comments\n', {}],
     ['color,blue\nsize,large\n', { color: 'blue', size: 'large' }],
@@ -72,6 +77,7 @@ describe('formats', () => {
     ['host:db1\n', 'pairs', 'host = db1'],
     ['host:db1\nport:5432\n', 'pairs', 'host = db1'],
     ['/app/host db1\n/app/port 5432\n', 'properties', '/app/host = db1'],
+    ['host\nname\nport\nuser\n', 'lines', 'host = name'],
     ['apple\nbanana\ncherry\ndate\n', 'lines', 'apple = banana'],
     ['app/host\napp/user\napp/name\napp/port\n', 'lines', 'app/host = app/user'],
     ['DB_HOST\nAPI_KEY\nLOG_DIR\nAPP_ENV\n', 'lines', 'DB_HOST = API_KEY'],
@@ -80,6 +86,8 @@ describe('formats', () => {
     ['flag,enabled\ndark_mode,true\n', 'csv', 'dark_mode = true'],
     ['service,replicas\nweb,3\ndb,1\n', 'csv', 'web = 3'],
     ['country,capital\nFrance,Paris\nPeru,Lima\n', 'csv', 'France = Paris'],
+    ['name,default\nport,80\nhost,db1\n', 'csv', 'port = 80'],
+    ['host,address\nweb1,a\ndb1,b\n', 'csv', 'web1 = a'],
     ['Column1,Column2\na,1\n', 'csv', 'a = 1'],
     ['配置名,配置值\nhost,db1\n', 'csv', 'host = db1'],
   ])('asks about %j, and previews it as %s', (content, format, entry) => {
@@ -143,6 +151,7 @@ describe('encodings', () => {
       'windows-1252',
       '¿Qué tal, señor? São Paulo, Ærø, Ångström, così, “naïve” 20 °C, 5 m², © Acme™',
     ],
+    ['windows-1252', 'að'],
     ['windows-1252', 'Größe äöü ÄÖÜ ß'],
     ['windows-1250', 'Wrocław, Łódź i Gdańsk'],
     ['windows-1250', 'Příliš žluťoučký kůň'],
@@ -178,6 +187,13 @@ describe('encodings', () => {
     });
     expect(previewsOf(content)[encoding]).toEqual([`/city = ${text}`]);
     expect(pairs(read(content, null, '', { encoding }))[1]).toEqual(['/city', text]);
+  });
+
+  it('names another encoding that fits a short Western reading as well', () => {
+    const { keys, warnings } = read(encoded('A=langelį\n', 'windows-1257'));
+    expect(keys).toMatchObject([{ value: 'langelá' }]);
+    expect(warnings).toEqual([expect.stringContaining('"langelį" (windows-1257)')]);
+    expect(read(encoded('A=Müller\n', 'windows-1252')).warnings).toEqual([]);
   });
 
   it('does not ask if only a comment depends on the encoding', () => {

@@ -1,5 +1,6 @@
 /** Any text can be cut into pairs of lines or cells. These checks find out whether the result resembles keys and values. */
 import type { Parsed } from './entry.ts';
+import { isSettingName } from './table-header.ts';
 import { ParseError } from './text.ts';
 
 export interface Pair {
@@ -68,7 +69,8 @@ export function isPathList(pairs: readonly Pair[]): boolean {
 /** Returns whether lines alternate between two kinds. In a list, or with one entry per line, they are all alike. */
 export function alternates(pairs: readonly Pair[]): boolean {
   // The order of keys proves nothing if the values continue it.
-  const isList = isSorted(pairs);
+  const hasSettings = pairs.every(({ key, value }) => isSettingName(key) && !isSettingName(value));
+  const isList = isSorted(pairs) && !hasSettings && !pairs.some(({ value }) => /[\s@]/.test(value));
   const families = new Set(pairs.map(({ key }) => familyOf(key)));
   const isRelated = ({ value }: Pair) => familyOf(value) !== null && families.has(familyOf(value));
   if (pairs.length > 1 && isMost(pairs, isRelated)) return false;

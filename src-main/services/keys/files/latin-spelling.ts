@@ -73,7 +73,7 @@ export const WESTERN: readonly Language[] = [
   language(
     'abd-pr-vxyáæðéíóöúýþ',
     ['(^|[^rgf])(?<!V)ð', 'þ(?!V|[jrv])', 'Væ|æV'],
-    /[áéíóú]|[rgæ]ð|ið$/im,
+    /[áéíóú]|[rgæ]ð|ið$|^að$/im,
   ),
   language('a-záéíóúýšžäô', [CARON], /[áéíóúšž]|cký|ový/i),
 ];

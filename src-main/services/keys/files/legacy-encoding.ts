@@ -6,6 +6,11 @@ import * as writing from './plausibility.ts';
 
 type LegacyEncoding = Exclude<ImportEncoding, 'utf-8'>;
 
+interface Decoding extends writing.Rating {
+  encoding: ImportEncoding;
+  text: string;
+}
+
 /** Of two encodings with the same rating, the earlier one is preferred. */
 const RATERS: Readonly<Record<LegacyEncoding, writing.Rater>> = {
   'windows-1252': writing.latin(WESTERN, 0),
@@ -43,11 +48,19 @@ const RARE_BYTE = 4;
 const WORD = /[0-9@-~]{0,24}[\x80-\xff][0-9@-~\x80-\xff]{0,200}/g;
 const TYPICAL_UTF8 = /[\xc2\xc3][\x80-\xbf]|\xe2[\x80-\x84][\x80-\xbf]/;
 
+/** A word as it was read, and as it is in the encodings that fit equally well. */
+export interface EncodingDoubt {
+  word: string;
+  others: string;
+}
+
 export interface EncodingCandidates {
   /** The likeliest first. Empty for binary data and for damaged UTF-8. */
   encodings: ImportEncoding[];
   /** Whether the evidence suffices to use the first one. */
   isClear: boolean;
+  /** Set if Windows-1252 is used only because it is the most common. */
+  doubt?: EncodingDoubt | undefined;
 }
 
 /** `decodes` returns whether the whole file is valid in an encoding. */
@@ -65,14 +78,27 @@ export function legacyEncodings(
   const others = ratings.slice(ratings.indexOf(best) + 1);
   const lead = (others[0]?.bits ?? Number.POSITIVE_INFINITY) - best.bits;
   // Western text needs no lead. Much of it is also a possible word elsewhere, but it is by far the most common.
-  const isClear =
-    best.encoding === 'windows-1252'
-      ? best.misfits <= size * MAX_WESTERN_MISFITS
-      : best.misfits <= size * MAX_MISFITS && lead >= CLEAR_LEAD_BITS;
+  const isWestern = best.encoding === 'windows-1252';
+  const isClear = isWestern
+    ? best.misfits <= size * MAX_WESTERN_MISFITS
+    : best.misfits <= size * MAX_MISFITS && lead >= CLEAR_LEAD_BITS;
   const isMixed = unicode.some((word) => isMixedIn(best.text, word));
-  if (isClear && !isMixed) return { encodings: [best.encoding], isClear: true };
+  if (isClear && !isMixed) {
+    const rivals = others.filter(({ bits, encoding }) => bits <= best.bits && decodes(encoding));
+    return { encodings: [best.encoding], isClear: true, doubt: doubtOf(best, rivals) };
+  }
   const likely = others.slice(0, MAX_CANDIDATES - 1).map(({ encoding }) => encoding);
   return { encodings: [best.encoding, ...likely.filter(decodes)], isClear: false };
+}
+
+function doubtOf(best: Decoding, rivals: readonly Decoding[]): EncodingDoubt | undefined {
+  const words = best.text.split('\n');
+  const texts = rivals.map(({ text }) => text.split('\n'));
+  const at = words.findIndex((word, i) => texts.some((other) => other[i] !== word));
+  const others = rivals.flatMap(({ encoding }, i) =>
+    texts[i]?.[at] === words[at] ? [] : `"${texts[i]?.[at]}" (${encoding})`,
+  );
+  return at === -1 ? undefined : { word: words[at] ?? '', others: others.join(', ') };
 }
 
 /** Returns whether a word in UTF-8 has become two or three Latin characters for each of its own. */
@@ -81,7 +107,7 @@ function isMixedIn(text: string, word: string): boolean {
 }
 
 /** Returns the different decodings of the sample, the likeliest first. */
-function rate(sample: Buffer): (writing.Rating & { encoding: ImportEncoding; text: string })[] {
+function rate(sample: Buffer): Decoding[] {
   const all = Object.entries(RATERS).map(([name, rater]) => {
     // Without `stream`, some versions of Node.js decode Windows-1252 as Latin-1.
     const text = new TextDecoder(name).decode(sample, { stream: true });

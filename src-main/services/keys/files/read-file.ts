@@ -60,6 +60,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     }
     found.question = encodingQuestion(files, job.format) ?? undefined;
     if (found.question !== undefined) throw unknownEncoding(file.invalidLine ?? 1);
+    if (file.doubt) notes.warnings.add(importsMessage('otherEncoding', { ...file.doubt }).text);
     const format = job.format ?? detect(file, found, notes);
     found.format = format;
     detector = new KeysOnlyDetector(format === 'lines');

@@ -14,12 +14,15 @@ const VALUE_WORD =
 /** Values that are words, and that nobody takes as the name of a column. */
 const COMMON_VALUE =
   /^(true|false|yes|no|on|off|null|none|auto|localhost|root|admin|dev|development|test|staging|prod|production|debug|info|warn|error)$/;
+/** Words in the names of settings. A column of such names has no header, or one that calls them settings. */
+const SETTING_WORD =
+  /^(address|author|cache|colou?r|conn|connections|count|currency|database|debug|dir|domain|email|enabled|encoding|endpoint|env|environment|font|format|height|host|hostname|interval|lang|language|level|limit|locale|log|max|min|mode|name|owner|password|path|port|protocol|region|replicas|retries|secret|size|ssl|theme|threads|timeout|timezone|title|tls|token|ttl|url|user|username|verbose|version|width|workers|zone)$/;
 const LABEL = /^#?\s*\p{L}[\p{L}\p{M} _()-]*$/u;
 const NOT_TITLE = /^\P{Lu}|[\d_.]/u;
 /** If all cells below a row have one of these traits and its own cell lacks it, the row stands out. */
 const KEY_TRAITS = [/\./, /\d/, /^\p{Lu}/u, /^\P{Ll}+$/u, /^[ -~]+$/];
 const VALUE_TRAITS = [
-  /^[-+]?\d/,
+  /^[-+]?\d[\d.,]*\s?[%\p{L}]{0,3}$/u,
   /^(true|false|yes|no|on|off|[tfyn01])$/i,
   /^\w+:\/\//,
   /@/,
@@ -85,10 +88,19 @@ function doubtAbout(row: Row, below: readonly Row[]): 'none' | 'slight' | 'stron
   if (isTitle !== /^\p{Lu}/u.test(value)) return 'none';
   const [keyWords, valueWords] = [wordsOf(key), wordsOf(value)];
   const sharesWord = keyWords.length > 1 && valueWords.length > 1 && keyWords[0] === valueWords[0];
-  if (sharesWord || VALUE_WORD.test(valueWords.at(-1) ?? '')) return 'strong';
+  const hasSettings =
+    below.filter(({ cells }) => isSettingName(cells[0] ?? '')).length * 2 >= below.length;
+  if (sharesWord || VALUE_WORD.test(valueWords.at(-1) ?? '')) {
+    const isOneOfThem = hasSettings && isSettingName(key) && !KEY_HEADS.includes(keyHead);
+    return isOneOfThem ? 'slight' : 'strong';
+  }
   if (isTitle && differs(0, NOT_TITLE)) return 'strong';
   if (!differs(0, ...KEY_TRAITS) && !differs(1, ...VALUE_TRAITS)) return 'none';
-  return below.length > 1 ? 'strong' : 'slight';
+  return below.length > 1 && !hasSettings ? 'strong' : 'slight';
+}
+
+export function isSettingName(name: string): boolean {
+  return wordsOf(name).some((word) => SETTING_WORD.test(word));
 }
 
 /** Tools name their columns 0 and 1, or Column1 and Column2. */

@@ -41,15 +41,20 @@ function ondrop(event: DragEvent): void {
   isOver = false;
   take(event.dataTransfer?.files);
 }
+
+const intro = $derived.by(() => {
+  if (phase !== 'checked' || check === null) return w('importIntro');
+  const { revision } = check;
+  // A file without usable keys is not compared with the cluster.
+  return revision === 0 ? run.fileName : w('checked', { file: run.fileName, revision });
+});
 </script>
 
 <ChangeDialog
   {run}
   name="import"
   title={w('importTitle')}
-  intro={phase === 'checked' && check !== null
-    ? w('checked', { file: run.fileName, revision: check.revision })
-    : w('importIntro')}
+  {intro}
   {progressText}
   checkFailed={(error) => w('unreadable', { error })}
   {place}

@@ -35,7 +35,8 @@ export interface WatchEventView {
 
 export type WatchItem =
   | { kind: 'opened'; revision: number; node: string }
-  | { kind: 'events'; events: WatchEventView[] }
+  /** With `isFragment`, the next item may have more events of the last revision. */
+  | { kind: 'events'; events: WatchEventView[]; isFragment?: true }
   /** Packed events (see batch.ts), if the watch was opened with `packed`. */
   | { kind: 'batch'; count: number; bytes: Uint8Array }
   /** The stream was interrupted and resumes at `nextRevision`. No events are lost unless `compacted` follows. */

@@ -66,7 +66,10 @@ function toItem(report: WatchReport, nodeName: (endpoint: string) => string): Wa
       return { kind: 'opened', revision: report.revision, node: nodeName(report.endpoint) };
     case 'events': {
       const now = Date.now();
-      return { kind: 'events', events: report.events.map((event) => toEventView(event, now)) };
+      const events = report.events.map((event) => toEventView(event, now));
+      return report.isFragment
+        ? { kind: 'events', events, isFragment: true }
+        : { kind: 'events', events };
     }
     case 'reconnecting':
       return {

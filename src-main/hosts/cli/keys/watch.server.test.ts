@@ -69,7 +69,7 @@ describe.skipIf(!hasEtcd)('raftdeck keys watch', () => {
     await member.kill();
     await member.start();
     const rev = put('/r/2', 'two');
-    await expect.poll(() => readFileSync(file, 'utf8')).toBe(`${rev + 1}\n`);
+    await expect.poll(() => readFileSync(file, 'utf8')).toMatch(`${rev + 1} `);
     put('/r/3', 'three');
     const values = (text: string) =>
       text
@@ -80,6 +80,16 @@ describe.skipIf(!hasEtcd)('raftdeck keys watch', () => {
     put('/r/4', 'four');
     // The reader had gone, so it may not have received the last change.
     expect(values((await watch(line, 'four').ended).stdout)).toEqual(['three', 'four']);
+  });
+
+  it('repeats a revision whose output was interrupted', async () => {
+    for (const key of ['/big/1', '/big/2', '/big/3']) {
+      await member.client.put(key, 'v'.repeat(600_000));
+    }
+    const { revision } = JSON.parse(ctl('del', '--prefix', '/big/', '-w', 'json')).header;
+    const file = join(dir, 'large');
+    await watch(`--prefix /big/ --prev-kv --rev ${revision} --resume ${file}`, '/big/3').ended;
+    expect(readFileSync(file, 'utf8')).toMatch(`${revision} `);
   });
 
   it('fails if changes were compacted, or if the position is ahead of the cluster', async () => {
@@ -94,6 +104,13 @@ describe.skipIf(!hasEtcd)('raftdeck keys watch', () => {
     const file = join(dir, 'ahead');
     writeFileSync(file, '9999\n');
     expect((await watch(`--all --resume ${file}`, 'PUT').ended).code).toBe(1);
+    writeFileSync(file, `${rev} abc123\n`);
+    expect(await watch(`--all --resume ${file}`, 'PUT').ended).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('belongs to the cluster ID abc123'),
+    });
+    expect((await watch('--all --rev 9999', 'PUT').ended).stderr).toContain('check --rev');
     writeFileSync(file, 'notes');
     expect((await watch(`--all --resume ${file}`, 'PUT').ended).code).toBe(2);
     expect(readFileSync(file, 'utf8')).toBe('notes');

@@ -11,6 +11,9 @@ import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
 import { type EventFlags, eventPrinter } from './watch-events.ts';
 
+const OTHER_CLUSTER_HINT =
+  'if the cluster was restored or is another one, delete the position file';
+
 export interface WatchFlags extends ClusterFlags, ScopeFlags, EventFlags {
   rev?: number;
   /** A file that holds the next revision to print. */
@@ -30,7 +33,7 @@ export async function watchKeys(
 ): Promise<number> {
   const range = rangeOf(args, flags);
   const saved = flags.resume === undefined ? undefined : await readPosition(flags.resume);
-  const position = new Position(saved ?? flags.rev ?? 0, flags.resume, saved !== undefined);
+  const position = new Position(saved ?? { next: flags.rev ?? 0 }, flags.resume);
   const connection = { ...flags, isLong: true, runsUntilStopped: true };
   await withCluster(connection, output, async (target) => {
     const shutdown = new Shutdown();
@@ -57,7 +60,8 @@ function rangeOf(args: readonly string[], flags: WatchFlags): KeyRange {
   }
   if (scope?.kind === 'keys' && scope.keys.length === 1)
     return { key: scope.keys[0] as Uint8Array };
-  const hint = 'give one key, --prefix PREFIX, --start KEY with --end KEY, or --all';
+  const hint =
+    'give one key, --prefix PREFIX, --start KEY with --end KEY, or --all; to run a program for each change, pipe --json to it';
   throw new UsageError('a watch needs exactly one key, prefix or range', hint);
 }
 
@@ -75,7 +79,8 @@ async function follow(
   let isInterrupted = false;
   const isStopped = await client.follow('watch.open', input, async (item) => {
     if (item.kind === 'opened') {
-      await position.open(item.revision);
+      const cluster = (await client.call('clusters.list', {})).find(({ id }) => id === clusterId);
+      await position.open(item.revision, cluster?.etcdClusterId);
       output.err(`Watching from revision ${position.next}.\n`);
       isInterrupted = false;
     } else if (item.kind === 'reconnecting') {
@@ -84,8 +89,9 @@ async function follow(
       isInterrupted = true;
     } else if (item.kind === 'events') {
       if (!(await print(item.events))) return true;
-      await position.advance((item.events.at(-1)?.modRevision ?? 0) + 1);
-    } else if (item.kind !== 'batch') throw errorOf(item, flags);
+      await position.advance((item.events.at(-1)?.modRevision ?? 0) + (item.isFragment ? 0 : 1));
+    } else if (item.kind === 'replaced' && !position.isOpen) throw position.aheadOf(item.revision);
+    else if (item.kind !== 'batch') throw errorOf(item, flags);
     return false;
   });
   if (!isStopped) throw new CodedError<ContractErrorCode>('Unavailable', 'the watch was closed');
@@ -106,45 +112,62 @@ function errorOf(
   return new CodedError('Compacted', message, { hint });
 }
 
+/** The content of a position file: the next revision to print, and then etcd's cluster ID if it is known. */
+interface SavedPosition {
+  next: number;
+  clusterId?: string | undefined;
+}
+
 /** The next revision to print. The file is written after the output, so a crash repeats changes and loses none. */
 class Position {
   /** 0 until the watch has opened at the current revision. */
   next: number;
+  isOpen = false;
   /** Resolves when the file is not being written. */
   saved: Promise<void> = Promise.resolve();
   readonly #file: string | undefined;
-  readonly #isResumed: boolean;
+  #clusterId: string | undefined;
 
-  constructor(next: number, file: string | undefined, isResumed: boolean) {
+  constructor({ next, clusterId }: SavedPosition, file: string | undefined) {
     this.next = next;
+    this.#clusterId = clusterId;
     this.#file = file;
-    this.#isResumed = isResumed;
   }
 
-  /** Throws if the file is ahead of the cluster, which would otherwise hide all changes up to that revision. */
-  async open(current: number): Promise<void> {
-    if (this.#isResumed && this.next > current + 1) {
-      const message = `${this.#file} is at revision ${this.next}, but the cluster is at ${current}`;
-      const hint = 'if the cluster was restored or is another one, delete that file';
-      throw new CodedError<ContractErrorCode>('Conflict', message, { hint });
+  /** Throws if the file belongs to another cluster, where its revision would skip unrelated changes. */
+  async open(current: number, clusterId: string | undefined): Promise<void> {
+    if (this.#clusterId !== undefined && clusterId !== undefined && clusterId !== this.#clusterId) {
+      const message = `${this.#file} belongs to the cluster ID ${this.#clusterId}, but this is ${clusterId}`;
+      throw new CodedError<ContractErrorCode>('Conflict', message, { hint: OTHER_CLUSTER_HINT });
     }
+    this.isOpen = true;
+    this.#clusterId ??= clusterId;
     await this.advance(this.next || current + 1);
+  }
+
+  /** Returns the error for a start that the cluster has not reached, which would hide all changes until then. */
+  aheadOf(current: number): CodedError<ContractErrorCode> {
+    const message = `the watch would start at revision ${this.next}, but the cluster is at ${current}`;
+    const hint = this.#file === undefined ? 'check --rev' : OTHER_CLUSTER_HINT;
+    return new CodedError('Conflict', message, { hint });
   }
 
   advance(next: number): Promise<void> {
     this.next = next;
-    if (this.#file !== undefined) this.saved = writeFileAtomic(this.#file, `${next}\n`);
+    const text = `${next} ${this.#clusterId ?? ''}`.trimEnd();
+    if (this.#file !== undefined) this.saved = writeFileAtomic(this.#file, `${text}\n`);
     return this.saved;
   }
 }
 
 /** Returns undefined if the file does not exist yet. Any other content is rejected, so that it is never overwritten. */
-async function readPosition(file: string): Promise<number | undefined> {
+async function readPosition(file: string): Promise<SavedPosition | undefined> {
   const text = await readFile(file, 'utf8').catch((error: unknown) => {
     if (systemErrorCode(error) === 'ENOENT') return '';
     throw new CodedError('FileUnreadable', errorMessage(error));
   });
   if (text === '') return undefined;
-  if (/^\d{1,15}$/.test(text.trim())) return Number(text);
+  const [, next, clusterId] = /^(\d{1,15})(?: ([0-9a-f]{1,16}))?$/.exec(text.trim()) ?? [];
+  if (next !== undefined) return { next: Number(next), clusterId };
   throw new UsageError(`${file} does not hold a revision`, 'give --resume the name of a new file');
 }

@@ -77,6 +77,17 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
         ({ stderr } = await run('storage reclaim --cluster far'));
       }
       expect(stderr).toContain('still uses');
+
+      await etcdctl('del --prefix /live/');
+      await cluster.members.find(({ name }) => name !== leader.name)?.kill();
+      for (const flags of ['--dry-run', '--yes']) {
+        const refused = await run(`storage reclaim --cluster far ${flags}`);
+        expect(refused).toMatchObject({ code: 1, stdout: '' });
+        expect(refused.stderr).toContain('--force');
+      }
+      const forced = await run('storage reclaim --cluster far --force --json');
+      expect(forced.code).toBe(1);
+      expect(JSON.parse(forced.stdout)).toMatchObject({ members: [{}, {}], skipped: [{}] });
     },
   );
 

@@ -5,6 +5,8 @@ import { formatSize } from '../../contract/sizes.ts';
 import { defragOrder } from '../../contract/storage/defrag-order.ts';
 import { WARN_SHARE } from '../../contract/storage/quota-warning.ts';
 import type { StorageMember, StorageView } from '../../contract/storage/view.ts';
+import { maintenanceEffect } from '../../services/members/quorum-guard.ts';
+import { currentOverview } from './cluster-state.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
 import { jsonLine } from './keys/read.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
@@ -14,10 +16,13 @@ import { canPrompt, confirmOnTerminal } from './prompt.ts';
 const DISARM_WAIT_MS = 15_000;
 /** Members have the same data, so one that stays this much larger had not finished its compaction. */
 const UNEVEN_FACTOR = 1.5;
+const FORCE_HINT = 'or add --force to accept that writes stop while a member is defragmented';
 
 export interface ReclaimFlags extends ClusterFlags {
   keepRevisions: number;
   yes?: true;
+  /** Defragment even if the other members are not a quorum. */
+  force?: true;
   json?: true;
 }
 
@@ -46,6 +51,7 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
     const { compactTo, skipped } = plan;
     for (const { name, reason } of skipped) output.err(`Warning: skipping ${name}: ${reason}\n`);
     const code = skipped.length === 0 ? EXIT_OK : EXIT_FAILURE;
+    if (skipped.length > 0 && !flags.force) await requireSpareMember(target, plan);
     if (flags.dryRun) {
       const members = plan.members.map(({ name }) => name);
       const result = { dryRun: true, compactTo, members, skipped, disarms: plan.alarms.length > 0 };
@@ -57,7 +63,7 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
     }
     const report = (line: string) => (flags.json ? output.err : output.out)(`${line}\n`);
     if (compactTo !== null) report(await compact(target, compactTo));
-    const members = await defragment(target, plan.members, report);
+    const members = await defragment(target, plan.members, flags.force === true, report);
     requireFreeSpace(members, target.again, output);
     const disarmed = plan.alarms.length > 0;
     if (disarmed) report(await disarm(target, plan.alarms));
@@ -89,6 +95,18 @@ function planOf(view: StorageView, keepRevisions: number, again: string): Plan {
   };
 }
 
+/** Throws now if a defragmentation would be refused later, when the history has already been deleted. */
+async function requireSpareMember({ client, clusterId }: Target, plan: Plan): Promise<void> {
+  const { nodes } = await currentOverview(client, clusterId);
+  for (const { name } of plan.members) {
+    const { risk, failing } = maintenanceEffect(nodes, name);
+    if (risk !== 'noQuorum') continue;
+    const message = `nothing was changed, because defragmenting ${name} would cost the quorum`;
+    const hint = `repair ${failing.join(', ')} first, ${FORCE_HINT}`;
+    throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+  }
+}
+
 function planText({ compactTo, members, alarms }: Plan): string {
   const steps = [
     ...(compactTo === null ? [] : [`compact: delete the history before revision ${compactTo}`]),
@@ -114,12 +132,14 @@ async function compact({ client, clusterId }: Target, revision: number): Promise
 async function defragment(
   { client, clusterId }: Target,
   members: readonly StorageMember[],
+  insist: boolean,
   report: (line: string) => void,
 ): Promise<Resized[]> {
   const once = async (node: string) => {
     const { beforeBytes, afterBytes } = await client.call('storage.defragment', {
       clusterId,
       node,
+      insist,
     });
     report(`Defragmented ${node}: ${formatSize(beforeBytes)} to ${formatSize(afterBytes)}`);
     return { beforeBytes, afterBytes };

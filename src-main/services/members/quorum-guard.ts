@@ -34,21 +34,25 @@ export async function freshEffect(
 
 /**
  * Throws FailedPrecondition if taking a member out of service for a while would cost the quorum. Returns the members
- * whose progress is unknown, if the quorum depends on them. A cluster of one or two voters never has a spare, and one
- * without a quorum has nothing to lose.
+ * whose progress is unknown, if the quorum depends on them.
  */
 export async function checkOutage(cluster: Guarded, name: string): Promise<string[]> {
-  const { risk, failing, unverified } = await freshEffect(cluster, ({ nodes }) => {
-    const effect = outageEffect(nodes, name);
-    const hasSpareToLose = effect.before.voters > 2 && effect.before.spare >= 0;
-    return hasSpareToLose ? effect : { ...effect, risk: 'none' };
-  });
+  const { risk, failing, unverified } = await freshEffect(cluster, ({ nodes }) =>
+    maintenanceEffect(nodes, name),
+  );
   if (risk !== 'noQuorum') return risk === 'unverified' ? unverified : [];
   throw failure(
     'FailedPrecondition',
     diagnosisMessage('reason.wouldStop', { name }),
     diagnosisMessage('reason.repairFirst', { names: failing.join(', ') }),
   );
+}
+
+/** A cluster of one or two voters never has a spare, and one without a quorum has nothing to lose. */
+export function maintenanceEffect(nodes: readonly NodeView[], name: string): QuorumEffect {
+  const effect = outageEffect(nodes, name);
+  const hasSpareToLose = effect.before.voters > 2 && effect.before.spare >= 0;
+  return hasSpareToLose ? effect : { ...effect, risk: 'none' };
 }
 
 function mayRecover({ isWorking, reach, process }: NodeView): boolean {

@@ -29,10 +29,11 @@ export function execCommand(
   });
 }
 
-/** Another program's requests cannot be checked, so any protection needs the cluster's name. */
+/** Another program's requests cannot be checked, so any protection needs the cluster's name. kine is always read-only. */
 function requireConfirmation(cluster: ClusterSummary, confirm: string | undefined): void {
   const { name, readOnly, guarded, sharesProtectedId, isDistinct } = cluster;
-  if (confirm === name || !(readOnly || guarded || (sharesProtectedId && !isDistinct))) return;
+  const isProtected = readOnly || guarded || (sharesProtectedId && !isDistinct);
+  if (confirm === name || !(isProtected || cluster.server === 'kine')) return;
   throw new CodedError<ContractErrorCode>(
     'Unconfirmed',
     `${name} is protected, and Raftdeck cannot prevent another program from changing it`,

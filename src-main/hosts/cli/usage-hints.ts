@@ -25,17 +25,20 @@ const COMMAND_HINTS: Readonly<Record<string, string>> = {
 };
 const OPTION_HINTS: Readonly<Record<string, string>> = {
   '--count-only': 'count the lines of raftdeck keys list PREFIX',
+  '--discovery-srv': 'set ETCDCTL_DISCOVERY_SRV',
   '--from-key': 'use --start KEY with keys list, export, delete or watch',
   '--hex': 'use --escapes, which prints other bytes as \\xNN',
   '--ignore-lease': 'omit it: keys put keeps the lease unless you add --lease',
   '--ignore-value': 'to change only the lease, use raftdeck keys lease ID KEY',
+  '--insecure-transport': 'use an https:// address for TLS, and an http:// address without it',
+  '--keepalive-time': 'omit it, or save it: raftdeck connections edit NAME --keepalive SECONDS',
   '--keys-only': 'use raftdeck keys list PREFIX',
   '--limit': 'use raftdeck keys list PREFIX --limit N',
   '--prev-kv': 'use raftdeck keys history KEY, or keys watch --diff',
   '--print-value-only': 'keys get KEY prints only the value; omit it',
 };
 const ETCDCTL_ONLY =
-  /^--(consistency|order|sort-by|(min|max)-(mod|create)-rev|interactive|progress-notify)$/;
+  /^(-i|--(consistency|order|sort-by|(min|max)-(mod|create)-rev|interactive|progress-notify))$/;
 
 function throughExec(command: string): string {
   return `raftdeck exec --cluster NAME -- etcdctl ${command} …`;
@@ -66,6 +69,8 @@ function etcdctlHint(message: string, [group, name = '']: readonly string[]): st
   if (name === 'get' && message.startsWith('too many arguments')) {
     return 'for a range, use raftdeck keys export --start KEY --end KEY';
   }
-  const option = /^unknown option '(--[\w-]+)/.exec(message)?.[1] ?? '';
+  const option = /^unknown option '(-[\w-]+)/.exec(message)?.[1] ?? '';
+  if (name === 'import' && option === '--prefix') return 'to add a prefix to every key, use --to';
+  if (/--write-out.* '(fields|protobuf)'/.test(message)) return `use ${throughExec(name)}`;
   return ETCDCTL_ONLY.test(option) ? `use ${throughExec(name)}` : OPTION_HINTS[option];
 }

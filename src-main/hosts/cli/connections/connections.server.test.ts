@@ -108,6 +108,15 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     }
   });
 
+  it('takes the missing password of the saved user from its variable', async () => {
+    await run(`connections add far --endpoints ${locked.clientUrl} --user root:secret`);
+    const env = { RAFTDECK_PASSPHRASE_FILE: file('passphrase', 'long enough') };
+    expect((await run('connections edit far', env)).code).toBe(2);
+    const edit = await run('connections edit far', { ...env, ETCDCTL_PASSWORD: 'secret' });
+    expect(edit).toMatchObject({ code: 0, stderr: '' });
+    expect((await run('connections test far', env)).code).toBe(0);
+  });
+
   it('exports connections, and imports them into an open app', async () => {
     await run(`connections add far --endpoints ${locked.clientUrl} --user root:secret`);
     const { stdout } = await run('connections export -o -');

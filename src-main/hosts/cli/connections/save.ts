@@ -1,9 +1,10 @@
 /** Implements `raftdeck connections add` and `edit`. */
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '../../../base/errors.ts';
-import type { AccessInput } from '../../../contract/clusters/profiles.ts';
+import type { AccessInput, ProfileView } from '../../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../../contract/clusters/secret-file.ts';
 import type { SecretsState } from '../../../contract/clusters/secrets.ts';
+import { productOf } from '../../../contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { withoutPassword } from '../../../services/clusters/profile-access.ts';
@@ -16,6 +17,8 @@ import type { CommonFlags } from './commands.ts';
 import { findPods, withPodCredentials } from './kubernetes.ts';
 import { accessOf, describe, findSaved, testAccess } from './saved.ts';
 import { applyFlags, type SettingFlags } from './settings.ts';
+
+const NOT_SETTINGS = ['cluster', 'confirm', 'dataDir', 'json', 'test', 'writeOut'];
 
 export interface SaveFlags extends CommonFlags, SettingFlags {
   name?: string;
@@ -47,7 +50,8 @@ export function edit(wanted: string, flags: SaveFlags, output: Output): Promise<
     const { name = cluster.name } = flags;
     if (name !== cluster.name) await requireFreeName(client, name);
     const before = accessOf(profile);
-    const access = await settingsOf(client, before, flags, env, output);
+    const given = withSavedUser(flags, profile, env);
+    const access = await settingsOf(client, before, given, env, output);
     const isChanged = !isDeepStrictEqual(withoutUndefined(access), withoutUndefined(before));
     if (isChanged && flags.test) await requireWorking(client, { ...access, clusterId }, output);
     await unprotect(client, cluster, flags);
@@ -58,6 +62,22 @@ export function edit(wanted: string, flags: SaveFlags, output: Output): Promise<
     await protect(client, cluster, flags);
     return print(client, clusterId, flags, output);
   });
+}
+
+/**
+ * Makes a password from a variable or a prompt apply to the saved user, if the command changes nothing else or that
+ * password is missing. Throws UsageError if there is nothing to change.
+ */
+function withSavedUser(flags: SaveFlags, profile: ProfileView, env: NodeJS.ProcessEnv): SaveFlags {
+  const isBare = Object.keys(flags).every((name) => NOT_SETTINGS.includes(name));
+  const product = productOf(profile.endpoints[0] ?? '');
+  if (profile.user === null || product === 'consul') {
+    if (!isBare) return flags;
+    throw new UsageError('no setting was given', 'see raftdeck connections edit --help');
+  }
+  const variable = product === 'zookeeper' ? env.ZOOKEEPER_PASSWORD : env.ETCDCTL_PASSWORD;
+  const isMissing = !profile.hasPassword && Boolean(variable) && !flags.unset?.includes('user');
+  return isBare || isMissing ? { user: profile.user, ...flags } : flags;
 }
 
 async function settingsOf(

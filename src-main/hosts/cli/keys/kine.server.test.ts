@@ -123,6 +123,16 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     expect(allByEtcdctl(kine.url)).toEqual(expected);
   });
 
+  it('lends its connection to another program only after a confirmation', async () => {
+    const at = ['--data-dir', join(dir, 'exec')];
+    await said(['connections', 'add', 'k3s', '--endpoints', kine.url, ...at]);
+    const etcdctl = ['--', programPath('etcdctl'), 'get', 'absent'];
+    const exec = (...flags: string[]) =>
+      said(['exec', '--cluster', 'k3s', ...at, ...flags, ...etcdctl]);
+    expect((await exec()).code).toBe(125);
+    expect((await exec('--confirm', 'k3s')).code).toBe(0);
+  });
+
   it('refuses a write in the client, before anything is sent', async () => {
     const etcd = new EtcdConnection([kine.url]);
     const put = etcd.put({ key: Buffer.from('/new') }).finally(() => etcd.dispose());

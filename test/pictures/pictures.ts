@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, type Locator, type Page, test } from '@playwright/test';
 import { EtcdConnection } from '../../src-main/remote/connection.ts';
 import { fillStore } from '../../src-main/services/kubernetes/testing/fill-store.ts';
+import { Examples } from '../e2e/examples.ts';
 import { addRemote } from '../e2e/fixtures.ts';
 import { closeChromium, openInBrowser, type RunningApp, serve } from '../e2e/hosts.ts';
 import { fillLikeKubernetes, RUNAWAY_KEY } from '../e2e/runaway-key.ts';
@@ -132,6 +133,27 @@ test('leases', async () => {
   await goTo('leases');
   await expect(page.getByTestId('lease-row')).toHaveCount(5);
   await take('leases', 400);
+});
+
+test('clients', async () => {
+  await goTo('overview');
+  const address = /127\.0\.0\.1:\d+/.exec(await page.getByTestId('nodes').innerText())?.[0];
+  await goTo('clients');
+  await page.getByTestId('clients-record').click();
+  await expect(page.getByTestId('clients-say')).toContainText('Requests are being recorded');
+  const examples = new Examples();
+  try {
+    for (const name of ['wrong-prefix', 'lost-lease', 'stale-swap'] as const)
+      await examples.start(name, address);
+    await page.getByTestId('requests-prefix').fill('/shop/stock/lamp');
+    const failures = page.locator('[data-testid=request-row][data-failed=true]');
+    await failures.nth(4).click();
+    await expect(page.getByTestId('request-command')).toBeVisible();
+    await take('clients', 680);
+  } finally {
+    examples.stop();
+  }
+  await page.getByTestId('clients-record').click();
 });
 
 test('overview', async () => {

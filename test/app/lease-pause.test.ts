@@ -39,14 +39,16 @@ it('a test cluster is listed while it runs, and keeps a lease until expiry is re
   const { id, endpoints } = cluster;
   const [endpoint = ''] = endpoints;
   await lock(endpoint);
-  const [listed, elsewhere] = await Promise.all([
+  const [listed, elsewhere, unnamed] = await Promise.all([
     json('clusters', 'list'),
     commandsIn(await tempDir())('clusters', 'list'),
+    raftdeck(['keys', 'get', 'lock'], { RAFTDECK_DATA_DIR: dataDir }).exit,
     sleep(BEYOND_TTL_MS),
   ]);
   const test = { pid: process.pid };
   expect(listed).toMatchObject([{ id, kind: 'test', endpoints, test, isLeaseExpiryPaused: true }]);
   expect(elsewhere).toEqual([]);
+  expect(unnamed.stderr).toContain('there are no saved clusters');
   expect(await locks(endpoint)).toBe(1);
 
   await json('clusters', 'resume-leases', id);

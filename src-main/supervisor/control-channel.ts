@@ -13,8 +13,8 @@ import {
 const RESPONSE_TIMEOUT_MS = 5_000;
 
 /**
- * - unsent: the node does not listen yet, or has no channel.
- * - silent: the node has not responded, but may still act on the request.
+ * - unsent: the node does not listen yet, has no channel, or has rejected the request.
+ * - silent: the node has not responded in time, but may still act on the request.
  */
 export type Outcome<Result> = { result: Result } | 'unsent' | 'silent';
 
@@ -23,25 +23,27 @@ export async function callNode<Name extends keyof ControlCalls>(
   name: Name,
   ...args: Parameters<ControlCalls[Name]>
 ): Promise<Outcome<ReturnType<ControlCalls[Name]>>> {
-  const opened = await open(dir).catch(() => null);
+  const deadline = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
+  const opened = await open(dir, deadline).catch(() => null);
   if (opened === null) return 'unsent';
   const { socket, token } = opened;
   const request: ControlRequest = { id: 0, name, args };
   try {
     socket.write(`${JSON.stringify({ ...request, token })}\n`);
     const { result, error } = JSON.parse(await firstLine(socket)) as ControlResponse;
-    return error === undefined ? { result: result as ReturnType<ControlCalls[Name]> } : 'silent';
+    return error === undefined ? { result: result as ReturnType<ControlCalls[Name]> } : 'unsent';
   } catch {
-    return 'silent';
+    // A node closes the connection if the token is that of its predecessor, whose address it has not yet replaced.
+    return deadline.aborted ? 'silent' : 'unsent';
   } finally {
     socket.destroy();
   }
 }
 
-async function open(dir: string): Promise<{ socket: Socket; token: string }> {
+async function open(dir: string, signal: AbortSignal): Promise<{ socket: Socket; token: string }> {
   const address = await readFile(controlFiles(dir).address, 'utf8');
   const { path, token } = JSON.parse(address) as ControlAddress;
-  const socket = connect({ path, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
+  const socket = connect({ path, signal });
   await once(socket, 'connect');
   return { socket, token };
 }

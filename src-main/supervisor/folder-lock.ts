@@ -1,6 +1,6 @@
 /** Reads the lock that our node holds on a folder (node/storage/lock-file.ts), without starting a program. */
 import { join } from 'node:path';
-import { isGuardHeld, isHolder, readLock } from '../base/fs/file-lock.ts';
+import { isGuardHeld, isHolder, readLock, removeLock } from '../base/fs/file-lock.ts';
 import { isAlive, processStat } from '../base/fs/process-stat.ts';
 
 export interface FolderLock {
@@ -20,4 +20,8 @@ export function folderLock(dir: string): FolderLock | null {
   const stat = processStat(pid);
   if (stat === undefined || holder.startTime === null) return { pid, isHeld: null };
   return { pid, isHeld: !stat.isZombie && isHolder(holder, stat.startTicks) };
+}
+
+export function removeReleasedLock(dir: string): void {
+  if (folderLock(dir)?.isHeld === false) removeLock(join(dir, 'LOCK'));
 }

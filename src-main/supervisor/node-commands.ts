@@ -10,6 +10,7 @@ import { controlFiles } from '../base/node-control.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { callNode } from './control-channel.ts';
 import type { SupervisorErrorCode } from './errors.ts';
+import { folderLock, removeReleasedLock } from './folder-lock.ts';
 import type { ChildHandle } from './launcher.ts';
 import { signalIfAlive } from './process-info.ts';
 
@@ -36,19 +37,24 @@ export async function requestStop({ child, controlDir }: NodeProcess, clock: Clo
 
 /** Throws Unsupported. */
 export async function pause({ child, controlDir }: NodeProcess, node: string): Promise<void> {
-  if (controlDir !== null) {
-    const file = controlFiles(controlDir).pause;
-    // The file is also how a later supervisor knows about the pause.
-    const outcome = await writeFile(file, '').then(
-      () => callNode(controlDir, 'pause', file),
-      () => 'unsent',
-    );
-    if (outcome !== 'unsent') return;
-    clearPause(controlDir);
-  }
+  if (controlDir !== null && (await pauseByFile(controlDir))) return;
   if (HAS_SIGNALS) return signalIfAlive(child.pid, 'SIGSTOP');
+  if (controlDir !== null) clearPause(controlDir);
   const message = supervisorMessage('cannotPause', { node });
   throw new CodedError<SupervisorErrorCode>('Unsupported', message);
+}
+
+/** Returns whether the node will pause itself. The file is also how a later supervisor knows about the pause. */
+async function pauseByFile(controlDir: string): Promise<boolean> {
+  const file = controlFiles(controlDir).pause;
+  try {
+    await writeFile(file, '');
+  } catch {
+    return false;
+  }
+  // A node checks for the file after it has taken the lock.
+  if (folderLock(controlDir) === null) return true;
+  return (await callNode(controlDir, 'pause', file)) !== 'unsent';
 }
 
 export function resume({ child, controlDir }: NodeProcess): void {
@@ -56,6 +62,12 @@ export function resume({ child, controlDir }: NodeProcess): void {
   if (HAS_SIGNALS) signalIfAlive(child.pid, 'SIGCONT');
 }
 
-export function clearPause(controlDir: string): void {
+/** Removes what the previous process left. Its lock would describe the next process if that got the same pid. */
+export function prepareControl(controlDir: string): void {
+  clearPause(controlDir);
+  removeReleasedLock(controlDir);
+}
+
+function clearPause(controlDir: string): void {
   rmSync(controlFiles(controlDir).pause, { force: true });
 }

@@ -12,8 +12,11 @@ import { freeBasePort } from '../base/testing/free-ports.ts';
 import { ClusterSupervisor } from './cluster-supervisor.ts';
 import { callNode } from './control-channel.ts';
 import { composeDefinition, type NodeDefinition } from './definition.ts';
+import { folderLock } from './folder-lock.ts';
 import { nodePaths } from './layout.ts';
 import type { NodeSnapshot } from './node-state.ts';
+import { findOrphan } from './orphans.ts';
+import type { PidFile } from './pid-file.ts';
 import { requireStopped } from './require-stopped.ts';
 import { tempDir } from './testing/fixtures.ts';
 
@@ -74,6 +77,54 @@ it('finds a node by its lock if the pid file is lost, and keeps its files until 
   expect(n1(await reopen())).toMatchObject({ state: 'stopped', pid: null });
 });
 
+it('keeps a node paused that was paused before it could listen, and then stops it with code 0', async () => {
+  const { supervisor, paths } = await startNode();
+  await supervisor.restart();
+  await supervisor.pauseNode('n1');
+  const { pid } = n1(supervisor);
+  await expect.poll(() => folderLock(paths.controlDir)).toEqual({ pid, isHeld: true });
+  expect(await findOrphan(paths)).toMatchObject({ pid, paused: true });
+  const version = fetch(`${n1(supervisor).clientUrl}/version`, {
+    signal: AbortSignal.timeout(2_000),
+  });
+  await expect(version).rejects.toThrow();
+  await supervisor.stop();
+  expect(n1(supervisor).lastExit).toMatchObject({ code: 0, cause: 'stop' });
+});
+
+/** Restarts the node, and suspends it before it can lock its folder. `recorded` overrides fields of its pid file. */
+async function suspendBeforeLock(recorded: Partial<PidFile>) {
+  const started = await startNode();
+  const { supervisor, paths } = started;
+  await supervisor.stop();
+  const onLaunch = supervisor.onChange(({ nodes }) => {
+    if (nodes[0]?.pid) process.kill(nodes[0].pid, 'SIGSTOP');
+  });
+  await supervisor.start();
+  onLaunch.dispose();
+  const content = JSON.parse(await readFile(paths.pidFile, 'utf8'));
+  await writeFile(paths.pidFile, JSON.stringify(Object.assign(content, recorded)));
+  return { reopen: started.reopen, paths, pid: n1(supervisor).pid as number };
+}
+
+it.runIf(process.platform === 'linux')(
+  'adopts a node that has hung since long ago without locking its folder',
+  async () => {
+    const { reopen, paths, pid } = await suspendBeforeLock({ launchedAtMs: 0 });
+    await expect(requireStopped('n1', paths)).rejects.toMatchObject({ code: 'ClusterRunning' });
+    expect(n1(await reopen())).toMatchObject({ pid, adopted: true });
+  },
+);
+
+it('waits for the lock of a new node whose start time is not recorded, as on Windows and macOS', async () => {
+  const { reopen, paths, pid } = await suspendBeforeLock({ startTime: null });
+  // The previous lock is gone, so it cannot be mistaken for that of a new process with the same pid.
+  expect(folderLock(paths.controlDir)).toBeNull();
+  const reopened = reopen();
+  process.kill(pid, 'SIGCONT');
+  expect(n1(await reopened)).toMatchObject({ pid, adopted: true });
+});
+
 it('keeps the channel private, and ignores a request with another token', async () => {
   const { paths, pid } = await startNode();
   const { controlDir } = paths;
@@ -82,7 +133,7 @@ it('keeps the channel private, and ignores a request with another token', async 
   const file = controlFiles(controlDir).address;
   const address = JSON.parse(await readFile(file, 'utf8'));
   await writeFile(file, JSON.stringify({ ...address, token: 'other' }));
-  expect(await callNode(controlDir, 'shutDown')).toBe('silent');
+  expect(await callNode(controlDir, 'shutDown')).toBe('unsent');
   expect(isAlive(pid)).toBe(true);
 });
 

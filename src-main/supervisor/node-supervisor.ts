@@ -15,7 +15,7 @@ import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts
 import { clientUrl, type NodePaths, peerUrl } from './layout.ts';
 import type { LogTail } from './log-tail.ts';
 import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
-import { clearPause, type NodeProcess, pause, requestStop, resume } from './node-commands.ts';
+import { type NodeProcess, pause, prepareControl, requestStop, resume } from './node-commands.ts';
 import {
   describeExit,
   exitReason,
@@ -236,7 +236,7 @@ export class NodeSupervisor {
     await mkdir(paths.nodeDir, { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.dataDir), { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.logFile), { recursive: true, mode: 0o700 });
-    clearPause(paths.controlDir);
+    prepareControl(paths.controlDir);
     await rotateIfLarger(paths.stderrFile, MAX_STDERR_BYTES, LOG_FILES);
     await rotateIfLarger(paths.logFile, MAX_LOG_BYTES, LOG_FILES);
     this.#stderrOffset = await sizeOf(paths.stderrFile);

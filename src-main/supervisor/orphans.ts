@@ -1,6 +1,7 @@
 /** Finds out whether a process that an earlier supervisor started is still running. */
 import { existsSync } from 'node:fs';
-import { processStat } from '../base/fs/process-stat.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isAlive, processStat } from '../base/fs/process-stat.ts';
 import { CONTROL_FLAG, controlFiles } from '../base/node-control.ts';
 import { callNode } from './control-channel.ts';
 import { folderLock } from './folder-lock.ts';
@@ -10,6 +11,9 @@ import { findProcess, processInfo } from './process-info.ts';
 
 /** A node has locked its control folder by this time after its launch, or has exited. */
 const LOCKS_WITHIN_MS = 60_000;
+/** Until this time after the launch, a supervisor waits for that lock instead of reporting an unknown state. */
+const AWAIT_LOCK_MS = 10_000;
+const LOCK_POLL_MS = 50;
 
 /** What distinguishes a process from a later one with the same pid: a folder that it has locked, or its start time. */
 export type Identity = { lockedDir: string } | { startTime: string };
@@ -31,6 +35,7 @@ type Found = Pick<Orphan, 'pid' | 'identity'> & { paused?: boolean };
 export async function findOrphan(paths: NodePaths): Promise<Orphan | null> {
   const { controlDir, pidFile } = paths;
   const recorded = await readPidFile(pidFile);
+  if (recorded !== null) await untilLocked(recorded, controlDir);
   const controlled = await inControlLock(controlDir);
   const needsLookUp = !controlled?.identity && recorded !== null;
   const found = (needsLookUp ? await byRecord(recorded, paths) : null) ?? controlled;
@@ -42,6 +47,14 @@ export async function findOrphan(paths: NodePaths): Promise<Orphan | null> {
   const paused = isStopped || (hasControl && existsSync(controlFiles(controlDir).pause));
   const launchedAtMs = recorded?.launchedAtMs ?? null;
   return { pid, identity, command, launchedAtMs, hasControl, paused };
+}
+
+/** Waits for a node that has just been launched, if only its lock can identify it. */
+async function untilLocked(recorded: PidFile, dir: string): Promise<void> {
+  const { pid, startTime, command, launchedAtMs } = recorded;
+  if (pid === null || startTime !== null || !command.includes(CONTROL_FLAG)) return;
+  const isYoung = () => Math.abs(Date.now() - launchedAtMs) < AWAIT_LOCK_MS;
+  while (isYoung() && isAlive(pid) && folderLock(dir) === null) await sleep(LOCK_POLL_MS);
 }
 
 async function inControlLock(dir: string): Promise<Found | null> {
@@ -60,7 +73,7 @@ function inLock(dir: string): Found | null {
 
 /** Looks up etcd, a node of an earlier release, or a node that is too young to have locked its control folder. */
 async function byRecord(recorded: PidFile, paths: NodePaths): Promise<Found | null> {
-  if (recorded.command.includes(CONTROL_FLAG)) {
+  if (recorded.command.includes(CONTROL_FLAG) && recorded.startTime === null) {
     const hadLock = folderLock(paths.controlDir)?.pid === recorded.pid;
     const isOld = Date.now() - recorded.launchedAtMs > LOCKS_WITHIN_MS;
     if (hadLock || isOld) return null;

@@ -11,11 +11,16 @@ export type Handlers<Calls> = {
     : never;
 };
 
+let isShuttingDown = false;
+
 export const CONTROL_HANDLERS: Handlers<ControlCalls> = {
   identify: () => process.pid,
   shutDown: () => {
+    // A second signal would abort the shutdown, but a second request only repeats the first.
+    if (isShuttingDown) return;
+    isShuttingDown = true;
     // A node that is still starting has no listener, and may exit at any point.
-    if (!process.emit('SIGTERM', 'SIGTERM')) process.kill(process.pid, 'SIGTERM');
+    if (!process.emit('SIGTERM', 'SIGTERM')) process.exit(0);
   },
   // `respond` begins the pause once the response is sent.
   pause: () => {},
@@ -43,7 +48,7 @@ export async function respond<Calls extends ControlCalls>(
   });
 }
 
-function blockWhile(isPaused: () => boolean): void {
+export function blockWhile(isPaused: () => boolean): void {
   const never = new Int32Array(new SharedArrayBuffer(4));
   while (isPaused()) Atomics.wait(never, 0, 0, PAUSE_POLL_MS);
 }

@@ -1,7 +1,7 @@
 /** The control channel of a supervised node. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { errorMessage } from '../../base/errors.ts';
@@ -9,7 +9,7 @@ import { privateSocketPath, removePrivateSocket } from '../../base/fs/socket-fol
 import type { Logger } from '../../base/logger.ts';
 import { type ControlAddress, type ControlRequest, controlFiles } from '../../base/node-control.ts';
 import { LockFile } from '../storage/lock-file.ts';
-import { CONTROL_HANDLERS, respond } from './calls.ts';
+import { blockWhile, CONTROL_HANDLERS, respond } from './calls.ts';
 
 const TOKEN_BYTES = 32;
 
@@ -33,6 +33,8 @@ export async function listenForControl(dir: string, logger: Logger): Promise<voi
     // Some file systems cannot hold a socket. The supervisor then uses signals.
     logger.warn('cannot open the control channel', { reason: errorMessage(error) });
   }
+  // The supervisor may have paused the node before it could be reached.
+  blockWhile(() => existsSync(controlFiles(dir).pause));
 }
 
 function removeSocketOfKilledNode(dir: string, file: string): void {

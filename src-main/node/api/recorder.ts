@@ -1,4 +1,5 @@
 import { RecorderService } from '../../proto/raftdeck/recorder.ts';
+import { encodeRequests } from '../requests/codec.ts';
 import type { LeaseLookup } from '../requests/open-clients.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';
 import { type ServiceImplementation, unary } from '../rpc/service.ts';
@@ -17,7 +18,9 @@ export function recorderService(
   return {
     name: 'raftdeck.recorder.Recorder',
     methods: [
-      unary(RecorderService.requests, async (request) => recorder.read(request)),
+      unary({ ...RecorderService.requests, responseSerialize: encodeRequests }, async (request) =>
+        recorder.read(request),
+      ),
       unary(RecorderService.clients, ({ key }) =>
         recorder.clients.list(key, lookUp).catch((error: unknown) => {
           throw toRpcError(error);

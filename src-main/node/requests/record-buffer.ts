@@ -13,20 +13,21 @@ const CALLER_BYTES = 512;
 class Segment {
   readonly first: number;
   count = 0;
-  readonly #writer: RecordWriter;
+  readonly writer: RecordWriter;
   readonly #callers: Caller[] = [];
   /** The index of the latest caller from each address. */
   readonly #byAddress = new Map<string, number>();
   readonly #methods = new Map<string, number>();
 
-  constructor(first: number, capacity: number) {
+  constructor(first: number, writer: RecordWriter) {
     this.first = first;
-    this.#writer = new RecordWriter(capacity);
+    this.writer = writer;
+    writer.length = 0;
   }
 
   fits(bytes: number): boolean {
-    const used = this.#writer.length + this.#callers.length * CALLER_BYTES;
-    return used + bytes <= this.#writer.bytes.length;
+    const used = this.writer.length + this.#callers.length * CALLER_BYTES;
+    return used + bytes <= this.writer.bytes.length;
   }
 
   add(method: string, caller: Caller, record: RequestRecord): void {
@@ -35,12 +36,12 @@ class Segment {
       index = this.#methods.size;
       this.#methods.set(method, index);
     }
-    this.#writer.write(record, this.#indexOf(caller), index);
+    this.writer.write(record, this.#indexOf(caller), index);
     this.count++;
   }
 
   from(number: number): Chunk {
-    const records = this.#writer.after(number - this.first);
+    const records = this.writer.after(number - this.first);
     return { records, callers: [...this.#callers], methods: [...this.#methods.keys()] };
   }
 
@@ -62,6 +63,8 @@ export class RecordBuffer {
   /** The number of the next record. */
   next: number;
   readonly #segments: Segment[] = [];
+  /** The memory of released segments. Page faults on new memory would be the largest cost of a record. */
+  readonly #spare: RecordWriter[] = [];
 
   constructor(first: number) {
     this.next = first;
@@ -71,14 +74,22 @@ export class RecordBuffer {
     const bytes = packedSize(record);
     let segment = this.#segments[this.#segments.length - 1];
     if (segment === undefined || !segment.fits(bytes)) {
-      segment = new Segment(this.next, Math.max(SEGMENT_BYTES, bytes));
+      const spare = bytes <= SEGMENT_BYTES ? this.#spare.pop() : undefined;
+      segment = new Segment(this.next, spare ?? new RecordWriter(Math.max(SEGMENT_BYTES, bytes)));
       if (this.#segments.push(segment) > MAX_SEGMENTS) this.#segments.shift();
     }
     segment.add(method, caller, record);
     this.next++;
   }
 
-  /** Returns records from this number on, which must not exceed `next`. */
+  /** Reuses the memory of records before this number. No response that refers to them may be waiting to be sent. */
+  release(before: number): void {
+    while ((this.#segments[1]?.first ?? Infinity) <= before) {
+      this.#spare.push((this.#segments.shift() as Segment).writer);
+    }
+  }
+
+  /** Returns records from this number on, which must not exceed `next`. They are views of the buffer. */
   read(from: number): Omit<RequestsResponse, 'isNewReader'> {
     const unread = this.#segments.filter(({ first, count }) => first + count > from);
     const taken = unread.slice(0, MAX_SEGMENTS_PER_READ);

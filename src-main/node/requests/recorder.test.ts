@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { MAX_KEPT_BYTES, unpackRecords } from '../../base/request-record.ts';
 import { FakeClock } from '../../base/testing/fake-clock.ts';
-import type { RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+import { RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+import { encodeRequests } from './codec.ts';
 import { callerAt, RequestRecorder } from './recorder.ts';
 
 const HOLD_MS = 1_000;
@@ -77,6 +78,25 @@ describe('the request recorder', () => {
     expect(kept.map((text) => Number.parseInt(text, 10))).toEqual(
       Array.from({ length: 1_000 - dropped }, (_, i) => dropped + i),
     );
+  });
+
+  it('reuses the memory of records only after every reader has acknowledged them', () => {
+    const { read, add } = setUp();
+    let { next } = read('fast');
+    read('slow');
+    const sent = Array.from({ length: 60 }, (_, i) => `${i} `.padEnd(MAX_KEPT_BYTES, 'x'));
+    const exchange = (batch: string[]) => {
+      for (const text of batch) add(text);
+      const response = read('fast', next);
+      expect(texts(RequestsResponse.decode(Buffer.concat(encodeRequests(response))))).toEqual(
+        batch,
+      );
+      ({ next } = response);
+    };
+    for (let i = 0; i < sent.length; i += 10) exchange(sent.slice(i, i + 10));
+    const last = read('slow', 0, 0);
+    for (let i = 0; i < 3; i++) exchange(sent.toReversed());
+    expect(texts(last)).toEqual(sent);
   });
 
   it('keeps the caller of each record when one address changes its user', () => {

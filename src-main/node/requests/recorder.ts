@@ -46,7 +46,7 @@ export class RequestRecorder implements CallObserver {
   userOf: (context: CallContext) => string | undefined = () => undefined;
   readonly #clock: Clock;
   readonly #debugLogger: Logger | undefined;
-  /** The number of each reader's first record, and the timer that forgets the reader. */
+  /** The number of the first record that each reader has not acknowledged, and the timer that forgets the reader. */
   readonly #readers = new Map<string, { first: number; cancel(): void }>();
   #buffer: RecordBuffer | undefined;
   /** Above the number of every record so far. */
@@ -69,14 +69,19 @@ export class RequestRecorder implements CallObserver {
     // Numbers start at the time in microseconds, so that a position from before a restart precedes every record.
     this.#buffer ??= new RecordBuffer(Math.max(Date.now() * 1_000, this.#unusedNumber));
     const buffer = this.#buffer;
-    const first = known?.first ?? buffer.next;
-    const records = buffer.read(from > first && from <= buffer.next ? from : first);
+    const previous = known?.first ?? buffer.next;
+    const first = from > previous && from <= buffer.next ? from : previous;
+    const records = buffer.read(first);
     known?.cancel();
-    if (holdMs === 0) this.#forget(reader);
-    else {
+    if (holdMs === 0) {
+      // Nothing holds these records for this reader any more, so their memory may be reused before they are sent.
+      for (const chunk of records.chunks) chunk.records = Buffer.from(chunk.records);
+      this.#forget(reader);
+    } else {
       const cancel = this.#clock.setTimer(holdMs, () => this.#forget(reader));
       this.#readers.set(reader, { first, cancel });
       this.isOn = true;
+      buffer.release(Math.min(...Array.from(this.#readers.values(), (one) => one.first)));
     }
     return { ...records, isNewReader: known === undefined };
   }

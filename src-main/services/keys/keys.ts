@@ -65,7 +65,7 @@ export async function countKeys(
 
 export async function getKey(
   etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
-  input: Pick<CallParsed<'keys.get'>, 'key' | 'revision'>,
+  input: CallParsed<'keys.get'>,
   options: CallOptions,
 ): Promise<KeyDetail | null> {
   const key = Buffer.from(input.key);

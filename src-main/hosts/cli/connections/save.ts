@@ -36,6 +36,7 @@ export function add(name: string, flags: SaveFlags, output: Output): Promise<num
     await prepareSecrets(client, access, output);
     const added = await client.call('clusters.addRemote', { name, ...access });
     await protect(client, added, flags);
+    if (flags.test) await learnClusterId(client, added);
     return print(client, added.id, flags, output);
   });
 }
@@ -129,6 +130,12 @@ async function requireWorking(
   }
   for (const { endpoint, error } of tests)
     if (error) output.err(`Warning: ${endpoint}: ${error}\n`);
+}
+
+/** The ID is saved with the first response, even a denial. `exec` needs it to recognize kine and a protected cluster. */
+async function learnClusterId(client: ContractClient, added: ClusterSummary): Promise<void> {
+  if (added.product !== undefined || added.etcdClusterId !== undefined) return;
+  await client.call('keys.count', { clusterId: added.id, key: Uint8Array.of(0) }).catch(() => {});
 }
 
 /** Sets up encryption if a secret needs it and a passphrase is available, and otherwise warns that it will be lost. */

@@ -37,7 +37,7 @@ export async function getDirectly(
   let etcd: EtcdConnection | undefined;
   try {
     etcd = new EtcdConnection(addresses.endpoints, { access, electionWaitMs: ELECTION_WAIT_MS });
-    return { detail: await getKey(etcd, { key, revision }, {}) };
+    return { detail: await getKey(etcd, { clusterId: '', key, revision }, {}) };
   } catch (error) {
     return { error };
   } finally {

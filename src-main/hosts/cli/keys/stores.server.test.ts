@@ -148,7 +148,7 @@ it.skipIf(!hasZooKeeper)('waits for a lagging observer before it compares', inFu
       for (const socket of [observer, leader]) socket.on('error', () => observer.destroy());
       observer.on('close', () => leader.destroy());
       observer.pipe(leader).pipe(observer);
-      // The observer gets no pings to answer meanwhile, so the next thing that it sends is a client's sync.
+      // The observer receives no pings meanwhile, so the next thing that it sends is a client's sync.
       hold = () => {
         leader.unpipe(observer);
         observer.once('data', () => leader.pipe(observer));

@@ -145,6 +145,11 @@ export interface RequestRow {
 
 export interface RequestBatch extends RecordingState {
   rows: RequestRow[];
+  /**
+   * Unix milliseconds. The stream has now sent or counted all earlier requests of the nodes without a problem. It is 0
+   * while rows are waiting, and in a stream that does not record.
+   */
+  completeUntilMs: number;
 }
 
 /**

@@ -4,6 +4,13 @@ import { removeDir, startMember, type TestMember, tempDir } from '../../../test/
 import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { run } from './main.ts';
 
+/** Signals only the command, and not the test runner. */
+function hangUp(others: readonly unknown[]): void {
+  for (const listener of process.listeners('SIGHUP')) {
+    if (!others.includes(listener)) listener('SIGHUP');
+  }
+}
+
 describe('raftdeck requests', () => {
   const dir = tempDir();
   let member: TestMember;
@@ -37,7 +44,7 @@ describe('raftdeck requests', () => {
       },
     });
     const isRecording = () =>
-      expect.poll(() => seen.stderr).toBe('Recording requests on 1 node.\n');
+      expect.poll(() => seen.stderr).toContain('Recording requests on 1 node.\n');
     return { isRecording, ended: exit.then((code) => ({ code, ...seen })) };
   }
 
@@ -72,6 +79,37 @@ describe('raftdeck requests', () => {
     expect((await ended).stdout).toMatch(
       /^[\d:.]{12} {2}m0 .* Txn {2}\/a\\nb {2}Comparison false .* version = 2 for \/a\\nb, but no such key existed\.\n$/,
     );
+  });
+
+  it('prints the requests that preceded a signal before it exits', async () => {
+    const others = process.listeners('SIGHUP');
+    const { isRecording, ended } = requests(member.clientUrl, '--json', 'never printed');
+    await isRecording();
+    await member.client.put('/last', '1');
+    hangUp(others);
+    const { code, stdout, stderr } = await ended;
+    expect(code).toBe(0);
+    // An overloaded machine may exceed the time that the command waits.
+    expect(stdout + stderr).toMatch(/"key":"\/last"|the last requests may be missing/);
+  });
+
+  it("accepts etcdctl's get as a method", async () => {
+    const { isRecording, ended } = requests(member.clientUrl, '--method get', 'Range');
+    await isRecording();
+    await member.client.put('/a', '1');
+    await member.client.get('/a');
+    const { stdout, stderr } = await ended;
+    expect(stdout).not.toContain('Put');
+    expect(stderr).not.toContain('Warning');
+  });
+
+  it('warns about a method that does not exist', async () => {
+    const others = process.listeners('SIGHUP');
+    const { isRecording, ended } = requests(member.clientUrl, '--method putt', 'never printed');
+    await isRecording();
+    hangUp(others);
+    const { stderr } = await ended;
+    expect(stderr).toContain('no method of etcd starts with "putt"');
   });
 
   it.runIf(hasEtcd)('fails for etcd, instead of printing nothing', async () => {

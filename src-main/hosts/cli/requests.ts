@@ -1,10 +1,13 @@
 /** Implements `raftdeck requests`. */
+import { settlesWithin } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { RecordingState, RequestRow } from '../../contract/clients/rows.ts';
 import { clientText, reasonText, resultText, spanText } from '../../contract/clients/wording.ts';
 import { displayText } from '../../contract/escapes.ts';
 import { formatSize } from '../../contract/sizes.ts';
+import { HTTP_ROUTES } from '../../proto/etcd/http.ts';
 import { requestJsonLine } from '../../services/clients/json-lines.ts';
+import { matchesMethod } from '../../services/clients/request-log.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
 import { parseArgument, type Spelling } from './keys/spelling.ts';
 import { EXIT_OK, type Output } from './output.ts';
@@ -12,6 +15,13 @@ import { Shutdown } from './shutdown.ts';
 
 /** Waiting does not solve these problems. */
 const PERMANENT = ['Unsupported', 'PermissionDenied', 'Unauthenticated'];
+/** After a signal, the command waits this long for the requests that the nodes have not reported yet. */
+const LAST_REQUESTS_MS = 3_000;
+const METHODS = [
+  ...HTTP_ROUTES.map(([, path]) => path.slice(path.lastIndexOf('/') + 1)),
+  ...['RangeStream', 'LeaseExpired', 'HealthCheck', 'HealthWatch'],
+  ...['GET', 'PUT', 'POST', 'DELETE'].map((verb) => `${verb} /v2/keys`),
+];
 
 export interface RequestsFlags extends ClusterFlags, Spelling {
   prefix?: string;
@@ -26,11 +36,26 @@ export interface RequestsFlags extends ClusterFlags, Spelling {
 /** Runs until a signal arrives or the reader closes the pipe. */
 export async function printRequests(flags: RequestsFlags, output: Output): Promise<number> {
   const prefix = flags.prefix === undefined ? undefined : parseArgument(flags.prefix, flags);
+  const { method } = flags;
+  if (method !== undefined && !METHODS.some((name) => matchesMethod(name, method))) {
+    output.err(
+      `Warning: no method of etcd starts with "${displayText(method)}". Examples are Range, Put, Txn, Watch and Lease.\n`,
+    );
+  }
   await withCluster({ ...flags, isLong: true, runsUntilStopped: true }, output, async (target) => {
     const shutdown = new Shutdown();
-    void shutdown.requested.then(() => target.client.close());
+    let stopAtMs = Number.POSITIVE_INFINITY;
+    const following = follow(target, prefix, flags, output, () => stopAtMs);
+    void shutdown.requested.then(async () => {
+      stopAtMs = Date.now();
+      if (await settlesWithin(LAST_REQUESTS_MS, following)) return;
+      output.err(
+        'Warning: the last requests may be missing, because they did not arrive in time.\n',
+      );
+      target.client.close();
+    });
     try {
-      await follow(target, prefix, flags, output);
+      await following;
     } catch (error) {
       if (!shutdown.isRequested) throw error;
     } finally {
@@ -40,11 +65,13 @@ export async function printRequests(flags: RequestsFlags, output: Output): Promi
   return EXIT_OK;
 }
 
+/** Returns once the requests before `stopAtMs` are printed, or the pipe is closed. */
 async function follow(
   { client, clusterId }: Target,
   prefix: Uint8Array | undefined,
   flags: RequestsFlags,
   output: Output,
+  stopAtMs: () => number,
 ): Promise<void> {
   const filter = {
     prefix,
@@ -59,7 +86,9 @@ async function follow(
   const isStopped = await client.follow('clients.requests', input, async (batch) => {
     reportChanges(previous, batch, output);
     previous = batch;
-    return batch.rows.length > 0 && !(await output.write(batch.rows.map(format).join('')));
+    if (batch.rows.length > 0 && !(await output.write(batch.rows.map(format).join(''))))
+      return true;
+    return batch.completeUntilMs > stopAtMs();
   });
   if (!isStopped)
     throw new CodedError('Unavailable', 'the cluster was removed or the app has exited');

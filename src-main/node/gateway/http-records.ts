@@ -7,6 +7,8 @@ import { callerAt, type RequestRecorder } from '../requests/recorder.ts';
 import { type RpcError, RpcStatus } from '../rpc/status.ts';
 
 const V2_PATH = /^\/v2\/(keys|members|machines|stats|auth)([^?]*)/;
+/** The start of the errors that then quote the body, which may hold a password or a secret value. */
+const QUOTING_ERROR = /^(the request is not valid JSON|invalid value for \S+ field [^:]+)/;
 const STATUSES: Readonly<Record<number, RpcStatus>> = {
   400: RpcStatus.INVALID_ARGUMENT,
   401: RpcStatus.UNAUTHENTICATED,
@@ -49,8 +51,7 @@ export function recordRejection(
   method: string | undefined,
   { status, message }: RpcError,
 ): void {
-  // The message of a parse error may quote the body.
-  const error = method?.includes('.Auth/') ? 'the request is malformed' : message.slice(0, 500);
+  const error = (QUOTING_ERROR.exec(message)?.[0] ?? message).slice(0, 500);
   const key = Buffer.from(method === undefined ? (request.url?.split('?', 1)[0] ?? '') : '');
   const notes = Notes.create({ error, key: keptKey(key) });
   recorder.exchanged(method ?? `${request.method} /v3`, callerOf(request), { status, notes });

@@ -276,6 +276,24 @@ describe.each([
       });
     });
 
+    it('match every prefix if the record lacks some of their keys', async () => {
+      const { where } = await record(clusterId, { prefix: bytes('/late/') });
+      const success = [put('/early', 'x'.repeat(40_000)), put('/late/a')];
+      await cluster.at(0).client.txn({ success });
+      expect(brief(await where(({ method }) => method === 'Txn'))).toBe('Txn /early OK');
+    });
+
+    it('do not quote the body of a rejected JSON request', async () => {
+      const { rows } = await record(clusterId, { onlyFailures: true });
+      await post(`${first}/v3/kv/put`, { key: btoa('/a'), value: 'not base64: hunter2' });
+      await fetch(`${first}/v3/kv/put`, { method: 'POST', body: '{"value": hunter2}' });
+      await until('both rejections', () => rows().length === 2);
+      expect(rows().map(({ result }) => result)).toMatchObject([
+        { message: 'invalid value for bytes field value' },
+        { message: 'the request is not valid JSON' },
+      ]);
+    });
+
     it('are reported as missing while a node is down, and recorded again afterwards', async () => {
       const { where, items } = await record(clusterId);
       await cluster.at(1).kill();

@@ -56,6 +56,8 @@ export class ClientInspector implements Disposable {
   #recording: Recording | null = null;
   /** The state of the current recording, or else the losses of the last. */
   #state: RecordingState = { nodes: [], dropped: 0, interruptions: 0 };
+  /** The log has all earlier requests of the nodes that respond. */
+  #completeUntilMs = 0;
 
   constructor(deps: InspectorDeps) {
     const { etcd, monitor, clock } = deps;
@@ -96,7 +98,8 @@ export class ClientInspector implements Disposable {
     const recording = input.record ? this.#record() : null;
     // The first batch of a recording stream is the promise that later requests are recorded.
     const send = () => {
-      if (!input.record || this.#recording?.state()) stream.send(this.#state);
+      if (!input.record || this.#recording?.state())
+        stream.send(this.#state, this.#completeUntilMs);
     };
     const subscription = this.#onRequests.on(send);
     const removal = this.#onDispose.on(() => sink.end());
@@ -148,7 +151,7 @@ export class ClientInspector implements Disposable {
 
   /** Records until the result is disposed, and for as long as another caller does. */
   #record(): Disposable {
-    this.#recording ??= new Recording(this.#source);
+    this.#recording ??= new Recording(this.#source, this.#deps.wallClockMs);
     const recording = this.#recording;
     // An expiry is attributed through the leases that the nodes list.
     const clients = this.#followClients(() => {});
@@ -185,19 +188,20 @@ export class ClientInspector implements Disposable {
     const recording = this.#recording;
     if (recording === null) return;
     const wasStarting = recording.state() === null;
-    const requests = await recording.read();
+    const { requests, untilMs } = await recording.read();
     if (wasStarting && recording.state() !== null) this.#clientPoller.runSoon();
     this.#state = recording.state() ?? this.#state;
-    await this.#append(requests);
+    await this.#append(requests, untilMs);
   }
 
-  #append(requests: RecordedRequest[]): Promise<void> {
+  #append(requests: RecordedRequest[], untilMs = 0): Promise<void> {
     return this.#appends.take(async () => {
       await this.#directory.learn(new Map(requests.map((one) => [one.caller, one])).values());
       for (const request of requests) {
         request.client = this.#directory.attribute(request);
         this.log.add(request);
       }
+      this.#completeUntilMs = untilMs;
       this.#onRequests.emit();
     });
   }

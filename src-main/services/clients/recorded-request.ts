@@ -23,6 +23,8 @@ interface Summary
   extends Pick<RequestRow, 'lease' | 'result' | 'isFailure' | 'reasons' | 'revision'> {
   /** All keys and ranges that the request names. */
   spans: KeySpan[];
+  /** True if the record was truncated, so that the request may concern other keys too. */
+  mayHaveMoreKeys: boolean;
   /** The keys that it put. */
   written: Uint8Array[];
 }
@@ -112,6 +114,9 @@ export class RecordedRequest {
     const lease = this.method.startsWith('Lease') ? (response?.ID ?? request?.ID) : request?.lease;
     return {
       spans: key.length > 0 ? [{ key, rangeEnd }] : [...given, ...spansOf(request)],
+      mayHaveMoreKeys: expiry
+        ? expiry.keyCount > expiry.keys.length
+        : this.method === 'Txn' && messages.isRequestCut,
       written: response === null ? [] : this.#written(request, response),
       lease: expiry ? idToHex(expiry.id) : typeof lease === 'string' ? lease : null,
       result,

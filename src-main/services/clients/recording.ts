@@ -12,14 +12,16 @@ export class Recording {
   readonly #source: NodeSource;
   readonly #calls: NodeCalls;
   readonly #reader = randomUUID();
-  /** The number of each node's next record. */
-  readonly #positions = new Map<string, number>();
+  /** The number of each node's next record, and the Unix time before which all its records have been read. */
+  readonly #positions = new Map<string, { next: number; untilMs: number }>();
+  readonly #wallClockMs: () => number;
   #arrived: RecordedRequest[][] = [];
   #dropped = 0;
   #interruptions = 0;
 
-  constructor(source: NodeSource) {
+  constructor(source: NodeSource, wallClockMs: () => number) {
     this.#source = source;
+    this.#wallClockMs = wallClockMs;
     this.#calls = new NodeCalls(source);
   }
 
@@ -29,10 +31,16 @@ export class Recording {
     return nodes && { nodes, dropped: this.#dropped, interruptions: this.#interruptions };
   }
 
-  /** Returns the requests since the last read, oldest first. */
-  async read(): Promise<RecordedRequest[]> {
+  /** Returns the requests since the last read, oldest first, and the time up to which the responding nodes are read. */
+  async read(): Promise<{ requests: RecordedRequest[]; untilMs: number }> {
+    const startMs = this.#wallClockMs();
     await this.#calls.round((name, url) => this.#readNode(name, url, HOLD_MS));
-    return this.#take();
+    const nodes = this.#calls.coverage();
+    if (nodes === null) return { requests: this.#take(), untilMs: 0 };
+    const times = nodes
+      .filter(({ problem }) => problem === null)
+      .map(({ name }) => this.#positions.get(name)?.untilMs ?? 0);
+    return { requests: this.#take(), untilMs: Math.min(startMs, ...times) };
   }
 
   /** Returns the last requests. */
@@ -44,11 +52,12 @@ export class Recording {
   }
 
   async #readNode(name: string, url: string, holdMs: number): Promise<void> {
-    const from = this.#positions.get(name) ?? 0;
+    const { next: from = 0, untilMs = 0 } = this.#positions.get(name) ?? {};
+    const startMs = this.#wallClockMs();
     const request = { reader: this.#reader, holdMs, from };
     const response = await this.#source.etcd.recordedRequests(url, request, LIMITS);
     this.#arrived.push(requestsOf(name, response));
-    this.#positions.set(name, response.next);
+    this.#positions.set(name, { next: response.next, untilMs: response.more ? untilMs : startMs });
     this.#dropped += response.dropped;
     if (response.isNewReader && from > 0) this.#interruptions++;
   }

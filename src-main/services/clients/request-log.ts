@@ -76,12 +76,20 @@ export function matches(request: RecordedRequest, filter: RequestFilter): boolea
   if (client === undefined ? request.client?.isOwn && !withOwn : request.client?.id !== client) {
     return false;
   }
-  if (method && !request.method.toLowerCase().startsWith(method.toLowerCase())) return false;
+  if (method && !matchesMethod(request.method, method)) return false;
   // A stream lasts as long as its client wants, so it is not a slow request.
   const { kind, durationMs } = request.record;
   if (minDurationMs && !(kind === 'call' && durationMs >= minDurationMs)) return false;
   if (onlyFailures && !request.summary.isFailure) return false;
-  return !prefix?.length || request.summary.spans.some((span) => touches(span, prefix));
+  if (!prefix?.length) return true;
+  const { spans, mayHaveMoreKeys } = request.summary;
+  return mayHaveMoreKeys || spans.some((span) => touches(span, prefix));
+}
+
+/** `typed` is the start of a method's name in any case, or etcdctl's "get" for a range. */
+export function matchesMethod(method: string, typed: string): boolean {
+  const start = typed.toLowerCase();
+  return method.toLowerCase().startsWith(start) || (start === 'get' && method.startsWith('Range'));
 }
 
 function touches({ key, rangeEnd }: KeySpan, prefix: Uint8Array): boolean {

@@ -28,13 +28,14 @@ export class RequestStream {
   }
 
   /** Sends the new rows, or an empty batch if only the state has changed. */
-  send(state: RecordingState): void {
-    const { newest } = this.#input;
+  send(state: RecordingState, untilMs: number): void {
+    const { newest, record } = this.#input;
     while (!this.isPaused) {
       if (newest === undefined) this.#missed += Math.max(0, this.#log.first - this.#next);
       this.#next = Math.max(this.#next, this.#log.first);
       const rows = newest === undefined ? this.#oldestRows() : this.#newestRows(newest);
-      const current = { ...state, dropped: state.dropped + this.#missed };
+      const completeUntilMs = record && this.#next === this.#log.next ? untilMs : 0;
+      const current = { ...state, dropped: state.dropped + this.#missed, completeUntilMs };
       const text = JSON.stringify(current);
       if (rows.length === 0 && text === this.#sentState) return;
       this.#sentState = text;

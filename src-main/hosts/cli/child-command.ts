@@ -21,6 +21,15 @@ const FROM_KEYBOARD: NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];
 /** If one of these ends the command, it ends this process too, so that a calling script stops. None dumps core. */
 const RAISED: NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'];
 
+const CMD_BUILTIN =
+  /^(assoc|call|cd|chdir|cls|copy|date|del|dir|echo|erase|exit|for|ftype|if|md|mkdir|mklink|move|path|pause|rd|ren|rename|rmdir|set|start|time|type|ver|vol)$/i;
+
+/** The package's types omit `_parse`, which searches PATH. */
+interface CrossSpawn {
+  spawn: typeof spawn;
+  _parse(command: string, args: string[]): { file: string | undefined };
+}
+
 type Exit = number | NodeJS.Signals;
 
 export interface ChildCommand {
@@ -45,7 +54,7 @@ export async function withChildCommand(
   for (const signal of FORWARDED) process.on(signal, forward);
   let exit: Exit;
   try {
-    const start = await spawner();
+    const start = await spawnerFor(command);
     exit = await work({
       starting: starting.signal,
       run(env, onStart) {
@@ -66,10 +75,12 @@ export async function withChildCommand(
 }
 
 /** On Windows, commands such as npm are batch files, whose arguments must be escaped for cmd.exe. */
-async function spawner(): Promise<typeof spawn> {
-  return process.platform === 'win32'
-    ? ((await import('cross-spawn')).spawn as typeof spawn)
-    : spawn;
+async function spawnerFor(command: string): Promise<typeof spawn> {
+  if (process.platform !== 'win32') return spawn;
+  const crossSpawn = (await import('cross-spawn')).default as unknown as CrossSpawn;
+  // cmd.exe has no exit code of its own for a missing command, so Node reports that instead.
+  const exists = CMD_BUILTIN.test(command) || crossSpawn._parse(command, []).file !== undefined;
+  return exists ? crossSpawn.spawn : spawn;
 }
 
 function exitOf(child: ChildProcess, command: string, output: Output): Promise<Exit> {
@@ -77,8 +88,8 @@ function exitOf(child: ChildProcess, command: string, output: Output): Promise<E
     child.once('exit', (code, signal) => resolve(signal ?? code ?? 0));
     child.on('error', (error) => {
       const isMissing = systemErrorCode(error) === 'ENOENT';
-      // On Windows, cmd.exe has a pid before it finds the command missing, and cross-spawn then emits no exit.
-      if (child.pid !== undefined && !isMissing) return;
+      // cross-spawn reports exit code 1 of a builtin of cmd.exe as a missing command, and then emits no exit.
+      if (child.pid !== undefined) return isMissing ? resolve(1) : undefined;
       const cause = isMissing ? 'command not found' : (systemErrorCode(error) ?? error.message);
       const hint = isMissing
         ? "check its name and PATH; for pipes, variables or several commands, use: -- sh -c '…'"

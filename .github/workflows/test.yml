@@ -68,6 +68,27 @@ jobs:
       - run: npm ci
       - run: npm run sim -- --plant all
 
+  # The scenario that `npm run test:windows` runs under Wine on Linux.
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, windows-2025]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm ci
+      - run: npm run test:windows
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: platforms-${{ matrix.runner }}
+          path: test-output
+
   window:
     strategy:
       fail-fast: false

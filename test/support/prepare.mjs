@@ -6,7 +6,9 @@ import { search } from './programs/find.mjs';
 import { installPrograms } from './programs/install.mjs';
 import { PROGRAMS } from './programs/registry.mjs';
 
-export const ALL_PROGRAMS = Object.keys(PROGRAMS);
+const NAMES = Object.keys(PROGRAMS);
+export const WINE_PROGRAMS = NAMES.filter((name) => PROGRAMS[name].isWineOnly);
+export const ALL_PROGRAMS = NAMES.filter((name) => !PROGRAMS[name].isWineOnly);
 export const GATE_PROGRAMS = ALL_PROGRAMS.filter((name) => !PROGRAMS[name].isFullOnly);
 export const PREPARE_OPTIONS = {
   'no-download': { type: 'boolean' },
@@ -21,9 +23,8 @@ function describeMissing(name) {
 
 /** Returns the path of each program by name, or null. With `require-programs`, throws if one is missing. */
 export async function prepare(names, options) {
-  const unknown = names.find((name) => !ALL_PROGRAMS.includes(name));
-  if (unknown)
-    throw new Error(`Unknown program ${unknown}. Choose from ${ALL_PROGRAMS.join(', ')}.`);
+  const unknown = names.find((name) => !NAMES.includes(name));
+  if (unknown) throw new Error(`Unknown program ${unknown}. Choose from ${NAMES.join(', ')}.`);
   const paths = options['no-download']
     ? names.map((name) => search(name))
     : await installPrograms(names);

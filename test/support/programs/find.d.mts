@@ -15,6 +15,7 @@ export type ProgramName =
   | 'kubectl'
   | 'nghttp'
   | `node-${22 | 24}`
+  | 'node-windows'
   | 'openssl'
   | 'pgbouncer'
   | 'postgres'
@@ -26,6 +27,7 @@ export type ProgramName =
   | 'ssh'
   | 'sshd'
   | 'strace'
+  | 'wine'
   | 'zookeeper'
   | 'fish'
   | 'zsh';

@@ -17,7 +17,7 @@ const run = (program, args, env) =>
 
 const userFile = (name) => [join(homedir(), name)].find(existsSync);
 
-export async function installFromConda(folder, spec) {
+export async function installFromConda(folder, spec, platform) {
   const bin = inCache(folder, 'bin');
   // micromamba writes this file last.
   if (
@@ -28,9 +28,10 @@ export async function installFromConda(folder, spec) {
   // micromamba records each environment in the home folder, so it gets its own, with the user's settings.
   const home = inCache('micromamba');
   mkdirSync(home, { recursive: true });
+  const target = platform === undefined ? [] : ['--platform', platform];
   await run(
     'micromamba',
-    ['create', '-y', '-q', '-p', inCache(folder), '-c', 'conda-forge', spec],
+    ['create', '-y', '-q', '-p', inCache(folder), '-c', 'conda-forge', ...target, spec],
     {
       HOME: home,
       XDG_CACHE_HOME: home,

@@ -8,10 +8,10 @@ const CACHE = TEST_CACHE_DIR || join(XDG_CACHE_HOME || join(homedir(), '.cache')
 
 export const inCache = (...parts) => resolve(CACHE, ...parts);
 
-/** Returns whether this user may run the file. A jar only needs to be readable. */
+/** Returns whether this user may run the file. A file that Java or Wine runs only needs to be readable. */
 export function isRunnable(path) {
   try {
-    accessSync(path, path.endsWith('.jar') ? constants.R_OK : constants.X_OK);
+    accessSync(path, /\.(jar|exe)$/.test(path) ? constants.R_OK : constants.X_OK);
     return statSync(path).isFile();
   } catch {
     return false;

@@ -12,8 +12,9 @@ import { inCache } from './paths.mjs';
  * @property {string[]} [fallbacks] Names on PATH, or paths, that are used only if the program cannot be installed.
  * @property {{ args: string[], prints?: RegExp, needs: string }} [probe] A run that must succeed.
  * @property {keyof typeof DEBIAN_BUNDLES} [debian]
- * @property {[folder: string, spec: string]} [conda] The folder in the cache, and the package of conda-forge.
+ * @property {[folder: string, spec: string, platform?: string]} [conda] The folder in the cache, and the package of conda-forge.
  * @property {boolean} [isFullOnly] Only `npm run test:all` needs it.
+ * @property {boolean} [isWineOnly] Only `npm run test:windows` needs it.
  */
 
 /** An apt pattern for the versioned package behind a metapackage. */
@@ -28,6 +29,7 @@ export const DEBIAN_BUNDLES = {
   curl: { packages: ['curl'], files: ['usr/bin/curl'] },
   // The supervisor recognizes a process by its command line, which a launcher would change.
   etcd: { packages: ['etcd-server', 'etcd-client'], links: ['usr/bin/etcd', 'usr/bin/etcdctl'] },
+  iproute: { packages: ['iproute2'], files: ['bin/ip', 'usr/bin/ip'] },
   nghttp: { packages: ['nghttp2-client'], files: ['usr/bin/nghttp', 'usr/bin/h2load'] },
   openssl: { packages: ['openssl'], files: ['usr/bin/openssl'] },
   pgbouncer: { packages: ['pgbouncer'], files: ['usr/sbin/pgbouncer'] },
@@ -47,6 +49,10 @@ export const DEBIAN_BUNDLES = {
   },
   ssh: { packages: ['openssh-server', 'openssh-client'], files: ['usr/sbin/sshd', 'usr/bin/ssh*'] },
   strace: { packages: ['strace'], files: ['usr/bin/strace'] },
+  wine: {
+    packages: ['wine64', 'libwine', 'libz-mingw-w64'],
+    files: ['usr/lib/wine/wine64', 'usr/lib/wine/wineserver64'],
+  },
   zookeeper: {
     packages: ['libzookeeper-java', 'libslf4j-java', 'default-jre-headless'],
     files: ['usr/lib/jvm/*/bin/java'],
@@ -109,6 +115,7 @@ export const PROGRAMS = {
   go: { folders: ['/usr/local/go/bin'] },
   gofmt: { sibling: 'go' },
   h2load: { debian: 'nghttp' },
+  ip: { folders: ['/usr/sbin'], debian: 'iproute', isWineOnly: true },
   // macOS has a placeholder that fails.
   java: { probe: { args: ['-version'], needs: 'a Java runtime' }, debian: 'zookeeper' },
   'kube-apiserver': { conda: ['kubernetes', 'kubernetes-server'], isFullOnly: true },
@@ -118,6 +125,12 @@ export const PROGRAMS = {
   nghttp: { debian: 'nghttp' },
   'node-22': node(22, false),
   'node-24': node(24, true),
+  'node-windows': {
+    file: 'node.exe',
+    folders: [inCache('node-windows')],
+    conda: ['node-windows', 'nodejs=22', 'win-64'],
+    isWineOnly: true,
+  },
   openssl: { debian: 'openssl' },
   pgbouncer: { folders: ['/usr/sbin'], debian: 'pgbouncer' },
   postgres: {
@@ -141,6 +154,9 @@ export const PROGRAMS = {
   ssh: { debian: 'ssh' },
   sshd: { folders: ['/usr/sbin'], debian: 'ssh' },
   strace: { debian: 'strace', isFullOnly: true },
+  unshare: { isWineOnly: true },
+  wine: { file: 'wine64', debian: 'wine', isWineOnly: true },
+  wineserver: { file: 'wineserver64', sibling: 'wine', debian: 'wine', isWineOnly: true },
   zookeeper: {
     file: 'zookeeper.jar',
     variable: 'ZOOKEEPER_JAR',

@@ -66,7 +66,7 @@ export interface RecordingState {
   nodes: NodeCoverage[];
   /** The number of requests that were lost because a buffer was full. */
   dropped: number;
-  /** How often a node recorded nothing for a time, because it restarted or was unreachable. */
+  /** How often a node recorded nothing for a time, because it stopped, started or was unreachable. */
   interruptions: number;
 }
 

@@ -1,6 +1,12 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { removeDir, startMember, type TestMember, tempDir } from '../../../test/support/cluster.ts';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import {
+  removeDir,
+  startMember,
+  TestCluster,
+  type TestMember,
+  tempDir,
+} from '../../../test/support/cluster.ts';
 import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { run } from './main.ts';
 
@@ -43,8 +49,8 @@ describe('raftdeck requests', () => {
         return !seen.stdout.includes(last);
       },
     });
-    const isRecording = () =>
-      expect.poll(() => seen.stderr).toContain('Recording requests on 1 node.\n');
+    const isRecording = (nodes = '1 node') =>
+      expect.poll(() => seen.stderr).toContain(`Recording requests on ${nodes}.\n`);
     return { isRecording, ended: exit.then((code) => ({ code, ...seen })) };
   }
 
@@ -65,6 +71,16 @@ describe('raftdeck requests', () => {
       { method: 'Put', key: '/app/a', result: 'OK', failed: false, protocol: 'grpc' },
       { method: 'Range', key: '/app/a', result: '1 key' },
     ]);
+  });
+
+  it('records on all members from the start, if only one address is given', async () => {
+    const cluster = await TestCluster.start({ count: 3 });
+    onTestFinished(() => cluster.dispose());
+    const [given, other] = cluster.members as [TestMember, TestMember];
+    const { isRecording, ended } = requests(given.clientUrl, '--json', '/elsewhere');
+    await isRecording('3 nodes');
+    await other.client.put('/elsewhere', '1');
+    expect(await ended).toMatchObject({ code: 0, stderr: 'Recording requests on 3 nodes.\n' });
   });
 
   it('prints a failure with its reason on one line, whatever the key holds', async () => {

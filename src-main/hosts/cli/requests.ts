@@ -121,7 +121,9 @@ function reportChanges(
     output.err(`Warning: ${dropped - previous.dropped} requests were dropped by a full buffer.\n`);
   }
   if (interruptions > previous.interruptions) {
-    output.err('Warning: a node restarted or was unreachable, so requests may be missing.\n');
+    output.err(
+      'Warning: a node stopped, started or was unreachable, so requests may be missing.\n',
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 /** Runs real clients against real nodes, and reads their requests as the Clients view and the command do. */
+
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -11,6 +12,7 @@ import type { RequestFilter } from '../../contract/clients/clients.ts';
 import type { ClientList, RequestRow } from '../../contract/clients/rows.ts';
 import { reasonText, resultText, spanText } from '../../contract/clients/wording.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
+import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { Compare_CompareTarget as Target } from '../../proto/etcd/rpc.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
@@ -110,6 +112,9 @@ describe.each([
       [first = '', second = ''] = cluster.endpoints;
       const profile = { name: engine, endpoints: cluster.endpoints };
       clusterId = (await client.call('clusters.addRemote', profile)).id;
+      // A node on a database is known only by its address until it has registered.
+      const isNamed = ({ nodes }: ClusterOverview) => nodes.every(({ name }) => /^m\d$/.test(name));
+      await client.overviewWhere(clusterId, isNamed, 'the nodes are named');
     });
     afterAll(() => cluster?.dispose());
 

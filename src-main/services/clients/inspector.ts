@@ -53,6 +53,7 @@ export class ClientInspector implements Disposable {
   readonly #onDispose = new Signal<void>();
   /** Keeps the last requests of a recording in order with those of a round that is still running. */
   readonly #appends = new Sequencer();
+  #hasMembers = false;
   #recording: Recording | null = null;
   /** The state of the current recording, or else the losses of the last. */
   #state: RecordingState = { nodes: [], dropped: 0, interruptions: 0 };
@@ -65,7 +66,11 @@ export class ClientInspector implements Disposable {
     this.#source = {
       etcd,
       clock,
-      nodes: () => monitor.overview().nodes,
+      nodes: () => {
+        // Until then a remote cluster's nodes are only the given endpoints. A later gap in polling changes nothing.
+        this.#hasMembers ||= monitor.isSurveyed() || deps.isLocal;
+        return this.#hasMembers ? monitor.overview().nodes : [];
+      },
       urlOf: (name) => monitor.urlOf(name),
     };
     this.#directory = new ClientDirectory(
@@ -126,6 +131,8 @@ export class ClientInspector implements Disposable {
   }
 
   async ofKey(key: Uint8Array): Promise<KeyClients> {
+    if (!this.#hasMembers)
+      await this.#deps.monitor.until(() => this.#source.nodes().length > 0, LIMITS.timeoutMs);
     const calls = new NodeCalls(this.#source);
     const sightings: Sighting[] = [];
     await calls.round(async (node, url) => {
@@ -171,7 +178,8 @@ export class ClientInspector implements Disposable {
   #followClients(onRound: () => void): Disposable {
     // The monitor provides the member list.
     let members = 0;
-    const interest = this.#deps.monitor.follow(({ nodes }) => {
+    const interest = this.#deps.monitor.follow(() => {
+      const nodes = this.#source.nodes();
       if (members === 0 && nodes.length > 0) this.#clientPoller.runSoon();
       members = nodes.length;
     }, 'background');

@@ -5,6 +5,8 @@ import { type RecordedRequest, requestsOf } from './recorded-request.ts';
 
 /** A node stops recording after this long without a read, so that a crashed app leaves nothing switched on. */
 const HOLD_MS = 15_000;
+/** Enough for a node's full buffer. */
+const MAX_BACKLOG_READS = 5;
 const LIMITS = { timeoutMs: 5_000 };
 
 /** One recording: it switches the nodes' recorders on with its first read, and off with its last. */
@@ -12,12 +14,17 @@ export class Recording {
   readonly #source: NodeSource;
   readonly #calls: NodeCalls;
   readonly #reader = randomUUID();
-  /** The number of each node's next record, and the Unix time before which all its records have been read. */
+  /**
+   * The number of each node's next record, and the Unix time before which all its records have been read. The key is its
+   * URL, because its name changes when the member list first includes it.
+   */
   readonly #positions = new Map<string, { next: number; untilMs: number }>();
   readonly #wallClockMs: () => number;
   #arrived: RecordedRequest[][] = [];
   #dropped = 0;
   #interruptions = 0;
+  /** The nodes of the last round; null before the recording has begun on all of them. */
+  #covered: string[] | null = null;
 
   constructor(source: NodeSource, wallClockMs: () => number) {
     this.#source = source;
@@ -34,32 +41,45 @@ export class Recording {
   /** Returns the requests since the last read, oldest first, and the time up to which the responding nodes are read. */
   async read(): Promise<{ requests: RecordedRequest[]; untilMs: number }> {
     const startMs = this.#wallClockMs();
-    await this.#calls.round((name, url) => this.#readNode(name, url, HOLD_MS));
+    await this.#calls.round(async (name, url) => void (await this.#readNode(name, url, HOLD_MS)));
     const nodes = this.#calls.coverage();
     if (nodes === null) return { requests: this.#take(), untilMs: 0 };
+    this.#noteChangedNodes(nodes.map(({ name }) => this.#source.urlOf(name) ?? name).sort());
     const times = nodes
       .filter(({ problem }) => problem === null)
-      .map(({ name }) => this.#positions.get(name)?.untilMs ?? 0);
+      .map(({ name }) => this.#positions.get(this.#source.urlOf(name) ?? '')?.untilMs ?? 0);
     return { requests: this.#take(), untilMs: Math.min(startMs, ...times) };
   }
 
   /** Returns the last requests. */
   async stop(): Promise<RecordedRequest[]> {
     await this.#calls.settled();
-    await this.#calls.round((name, url) => this.#readNode(name, url, 0));
+    await this.#calls.round(async (name, url) => {
+      // A response is limited in size, and the node frees its records with the last read.
+      for (let i = 0; i < MAX_BACKLOG_READS && (await this.#readNode(name, url, HOLD_MS)); i++);
+      await this.#readNode(name, url, 0);
+    });
     await this.#calls.settled();
     return this.#take();
   }
 
-  async #readNode(name: string, url: string, holdMs: number): Promise<void> {
-    const { next: from = 0, untilMs = 0 } = this.#positions.get(name) ?? {};
+  /** A node that stops takes its unread requests with it, and one that starts serves some before it records. */
+  #noteChangedNodes(urls: string[]): void {
+    if (this.#covered !== null && this.#covered.join() !== urls.join()) this.#interruptions++;
+    this.#covered = urls;
+  }
+
+  /** Returns whether the node has more records. */
+  async #readNode(name: string, url: string, holdMs: number): Promise<boolean> {
+    const { next: from = 0, untilMs = 0 } = this.#positions.get(url) ?? {};
     const startMs = this.#wallClockMs();
     const request = { reader: this.#reader, holdMs, from };
     const response = await this.#source.etcd.recordedRequests(url, request, LIMITS);
     this.#arrived.push(requestsOf(name, response));
-    this.#positions.set(name, { next: response.next, untilMs: response.more ? untilMs : startMs });
+    this.#positions.set(url, { next: response.next, untilMs: response.more ? untilMs : startMs });
     this.#dropped += response.dropped;
     if (response.isNewReader && from > 0) this.#interruptions++;
+    return response.more;
   }
 
   #take(): RecordedRequest[] {

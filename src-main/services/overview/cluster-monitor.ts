@@ -83,7 +83,7 @@ export class ClusterMonitor implements Disposable {
       clock,
       wallClockMs,
       snapshot: () => snapshotOf(this.#sources, sampler.facts()),
-      isReady: () => this.#isSurveyed() && !sampler.isKine,
+      isReady: () => this.isSurveyed() && !sampler.isKine,
       isShown: () => (interest() === null ? null : interest() === 'full'),
       comparisonFile: options.comparisonFile,
       onChange,
@@ -126,9 +126,9 @@ export class ClusterMonitor implements Disposable {
       sampler: this.#sampler,
       collector: this.#collector,
       clock: this.#clock,
-      isSurveyed: () => this.#isSurveyed(),
+      isSurveyed: () => this.isSurveyed(),
       // kine has nothing to examine beyond whether it responds.
-      isDisposed: () => this.#disposed || (this.#sampler.isKine && this.#isSurveyed()),
+      isDisposed: () => this.#disposed || (this.#sampler.isKine && this.isSurveyed()),
       observations: () => this.observations(),
     };
     try {
@@ -249,7 +249,8 @@ export class ClusterMonitor implements Disposable {
     this.#sampler.dispose();
   }
 
-  #isSurveyed(): boolean {
+  /** Returns whether the members are known, and each has been polled. */
+  isSurveyed(): boolean {
     const isLive = !this.#disposed && this.#sampler.connection.kind !== 'snapshot';
     return isLive && this.#state.isComplete && this.#sampler.isSurveyed;
   }

@@ -113,6 +113,14 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: 'Check process {pid}, and try again after it has exited.',
     zh: '请检查进程 {pid}，并在它退出后重试。',
   },
+  noProcessList: {
+    en: 'node {node} may still be running, because the system did not list its processes; its files were kept',
+    zh: '系统未列出进程，节点 {node} 可能仍在运行，因此保留了它的文件',
+  },
+  noProcessListHint: {
+    en: 'Try again, or make sure that the node has exited and delete {dir} yourself.',
+    zh: '请重试；或者确认该节点已退出，然后自行删除 {dir}。',
+  },
   restartedMeanwhile: {
     en: 'node {node} was restarted during this change',
     zh: '节点 {node} 在此变更期间被重新启动',

@@ -1,7 +1,6 @@
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Etcd3 } from 'etcd3';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { TestClient } from '../../test/support/client.ts';
 import { NODE_MAIN } from '../../test/support/cluster.ts';
@@ -142,9 +141,13 @@ it(
   inFull,
   async () => {
     const { supervisor, client, pid } = await startNode();
-    const etcd3 = new Etcd3({ hosts: n1(supervisor).clientUrl });
-    onTestFinished(() => etcd3.close());
-    await etcd3.lease(4, { autoKeepAlive: false }).put('/leased').value('1');
+    const post = (path: string, body: object) =>
+      fetch(`${n1(supervisor).clientUrl}/v3/${path}`, {
+        method: 'POST',
+        body: JSON.stringify(body),
+      });
+    await post('lease/grant', { ID: 1, TTL: 4 });
+    await post('kv/put', { key: btoa('/leased'), lease: 1 });
     process.kill(pid, 'SIGSTOP');
     await sleep(7_000);
     process.kill(pid, 'SIGCONT');

@@ -79,6 +79,8 @@ async function byRecord(recorded: PidFile, paths: NodePaths): Promise<Found | nu
     if (hadLock || isOld) return null;
   }
   const pid = recorded.pid ?? (await findProcess(recorded.command));
+  // There is no pid to report. The ports prevent a second start, and `requireStopped` keeps the files.
+  if (pid === 'unknown') return null;
   const info = pid === null ? null : await processInfo(pid);
   if (pid === null || info === null) return null;
   const { startTime, paused } = info;

@@ -34,10 +34,13 @@ export async function processInfo(
   return { startTime: start.join(' '), paused: state.startsWith('T') };
 }
 
-/** Returns the pid of a process whose command line contains all of these parts, or null. */
-export async function findProcess(command: readonly string[]): Promise<number | null> {
+/** Returns the pid of a process whose command line contains all of these parts, null if there is none, or 'unknown'. */
+export async function findProcess(command: readonly string[]): Promise<number | null | 'unknown'> {
   if (command.length === 0) return null;
-  for (const [pid, line] of await commandLines()) {
+  const lines = await commandLines();
+  // A list without this process is incomplete, as when PowerShell is blocked.
+  if (!lines.some(([pid]) => pid === process.pid)) return 'unknown';
+  for (const [pid, line] of lines) {
     if (command.every((part) => line.includes(part))) return pid;
   }
   return null;

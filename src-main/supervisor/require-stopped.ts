@@ -12,15 +12,23 @@ import { findProcess } from './process-info.ts';
 export async function requireStopped(node: string, paths: NodePaths): Promise<void> {
   const pid = (await findOrphan(paths))?.pid ?? (await unsupervisedUser(paths));
   if (pid === null) return;
+  if (pid === 'unknown') {
+    const hint = supervisorMessage('noProcessListHint', { dir: paths.clusterDir });
+    const message = supervisorMessage('noProcessList', { node });
+    throw new CodedError<SupervisorErrorCode>('ClusterRunning', message, { hint });
+  }
   const message = supervisorMessage('mayBeRunning', { node, pid });
   const hint = supervisorMessage('mayBeRunningHint', { pid });
   throw new CodedError<SupervisorErrorCode>('ClusterRunning', message, { hint });
 }
 
 /** Finds a process whose pid file is lost, or that the user has started on the folder. */
-async function unsupervisedUser(paths: NodePaths): Promise<number | null> {
+async function unsupervisedUser(paths: NodePaths): Promise<number | null | 'unknown'> {
   const lock = folderLock(paths.stateDir);
   if (lock !== null && lock.isHeld !== false) return lock.pid;
   // Only our node has a control folder, and it always takes the lock.
-  return existsSync(paths.controlDir) ? null : findProcess(['--data-dir', paths.dataDir]);
+  if (existsSync(paths.controlDir)) return null;
+  const found = await findProcess(['--data-dir', paths.dataDir]);
+  const hasNoLock = existsSync(paths.dataDir) && !existsSync(paths.stateDir);
+  return found === 'unknown' && !hasNoLock ? null : found;
 }

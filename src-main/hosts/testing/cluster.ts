@@ -63,7 +63,7 @@ export class TemporaryCluster implements Api.Cluster {
     this.#warn = warn;
     this.#userFlags = new NodeFlags(options);
     this.#owner = {
-      folder: join(resolve(tmpdir()), TEST_FOLDER_PREFIX + unique),
+      folder: join(resolve(tmpdir()), `${TEST_FOLDER_PREFIX}${process.pid}-${unique}`),
       timeoutMs: options.timeoutMs ?? TIMEOUT_MS + fileBytes(options.seed) / SEED_BYTES_PER_MS,
       recordsRequests: options.record === true,
       onLost: (lease) => this.#losses.settle(lease, true),

@@ -1,6 +1,6 @@
 /** Deletes the folders of test clusters whose nodes could not, because they were killed together with their owner. */
 import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { cleanUp } from '../../base/fs/clean-up.ts';
 import { isAlive, pidNamespace } from '../../base/fs/process-stat.ts';
 import {
@@ -18,6 +18,13 @@ export async function sweepAbandoned(parent: string): Promise<void> {
 
 async function isAbandoned(folder: string): Promise<boolean> {
   try {
+    // On Windows a node may delete the record and leave the folder, whose name has the owner's pid too.
+    if (process.platform === 'win32') {
+      const pid = /^(\d+)-[0-9a-f]{8}-/.exec(
+        basename(folder).slice(TEST_FOLDER_PREFIX.length),
+      )?.[1];
+      return pid !== undefined && !isAlive(Number(pid));
+    }
     const record: TestClusterRecord = JSON.parse(await readFile(join(folder, RECORD_FILE), 'utf8'));
     // Containers can share the temporary folder, and do not see each other's processes.
     return record.pidNamespace === pidNamespace() && record.pid > 0 && !isAlive(record.pid);

@@ -61,7 +61,9 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
     expect(await run()).toEqual({ ok: true, isDue: false, file, atMs });
     await rm(file);
     expect(await run()).toMatchObject({ ok: true, keys: 1 });
-    const recordFile = join(dir, 'data', 'backups', 'shop.json');
+    const records = join(dir, 'data', 'backups');
+    const [name = ''] = (await readdir(records)).filter((one) => /^r-\w+\.json$/.test(one));
+    const recordFile = join(records, name);
     const record = JSON.parse(await readFile(recordFile, 'utf8'));
     record.last.atMs -= 23.9 * 3_600_000;
     await writeFile(recordFile, JSON.stringify(record));

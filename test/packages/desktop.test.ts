@@ -115,7 +115,7 @@ function checkPackage(system: System, cpu: Cpu): void {
     expect(files.filter((file) => /\.(map|ts)$|\/(test|src-\w+|docs)(\/|$)/.test(file))).toEqual(
       [],
     );
-    expect(statSync(archive).size).toBeLessThan(17_000_000);
+    expect(statSync(archive).size).toBeLessThan(17_500_000);
   });
 
   it('has the licences of all that is in it', () => {

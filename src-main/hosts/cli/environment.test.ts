@@ -20,6 +20,6 @@ it.each([
   ['powershell', "$env:ETCDCTL_CACERT = 'C:\\a\\ca.pem'"],
   ['cmd', 'set "ETCDCTL_CACERT=C:\\a\\ca.pem"'],
 ] as const)('keeps the backslashes of a Windows path in %s', (shell, line) => {
-  const certificates = { ca: 'C:\\a\\ca.pem', client: 'C:\\a\\client.pem' };
+  const certificates = { ca: 'C:\\a\\ca.pem', client: 'C:\\a\\client.pem', program: '' };
   expect(environmentLines(['https://127.0.0.1:2379'], certificates, shell)[1]).toBe(line);
 });

@@ -206,9 +206,9 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     expect(status.stdout).toMatch(/healthy.*kine \(read-only\)/);
     expect([doctor.code, doctor.stderr]).toEqual([2, expect.stringContaining('is kine')]);
     expect(status.stdout + doctor.stdout).not.toMatch(/leader|quorum|candidate|reclaim/i);
-    const isHealthy = ({ cluster }: { cluster: { health: string } }) =>
-      cluster.health === 'healthy';
-    expect(await client.overviewWhere(clusterId, isHealthy, 'kine is healthy')).toMatchObject({
+    const isUp = ({ cluster }: { cluster: { health: string; upCount: number } }) =>
+      cluster.health === 'healthy' && cluster.upCount === 1;
+    expect(await client.overviewWhere(clusterId, isUp, 'kine is healthy')).toMatchObject({
       cluster: { server: 'kine' },
       leader: null,
       term: null,

@@ -5,7 +5,7 @@
 import * as escapes from '../../src-main/contract/escapes.ts';
 
 export { compareBytes, equalBytes, prefixRangeEnd } from '../../src-main/contract/bytes.ts';
-export { hasHidden, utf8Decode, utf8Encode } from '../../src-main/contract/escapes.ts';
+export { utf8Decode, utf8Encode } from '../../src-main/contract/escapes.ts';
 
 const { utf8Decode, utf8Encode } = escapes;
 

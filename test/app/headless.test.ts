@@ -107,7 +107,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
     const users = await etcdctl('user list', '--confirm far ');
     expect(users).toMatchObject({ code: 0, stdout: 'root\nsomebody\n' });
 
-    const script = 'echo "$ETCDCTL_KEY"; trap "exit 7" TERM; while :; do sleep 0.1; done';
+    const script = 'trap "exit 7" TERM; echo "$ETCDCTL_KEY"; while :; do sleep 0.1; done';
     const running = start('exec --cluster far --confirm far -- sh -c', script);
     const key = await running.firstLine();
     expect(existsSync(key)).toBe(true);

@@ -71,7 +71,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: EXPIRY,
-        find: '    for (const view of leases) this.#add(view, extendMs);',
+        find: "    for (const view of leases) this.#add(view, extendMs).since = 'election';",
         replace: '    for (const view of leases) this.#add({ ...view, remainingTtl: 1 }, 0);',
       },
     ],
@@ -95,7 +95,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: EXPIRY,
-        find: '    for (const view of leases) this.#add(view, extendMs);\n',
+        find: "    for (const view of leases) this.#add(view, extendMs).since = 'election';\n",
         replace: '',
       },
     ],
@@ -124,8 +124,8 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'src-main/node/apply/lease.ts',
-        find: '  for (const key of leases.keys(ID)) {',
-        replace: '  for (const key of leases.keys(ID).slice(0, 1)) {',
+        find: '  for (const key of keys) {',
+        replace: '  for (const key of keys.slice(0, 1)) {',
       },
     ],
   },

@@ -26,6 +26,11 @@ export function temporaryName(file: string): string {
   return join(dirname(file), `.${basename(file)}.${randomBytes(6).toString('hex')}.tmp`);
 }
 
+/** Returns true if `name` is the base name of a result of `temporaryName(file)`. */
+export function isTemporaryName(name: string, file: string): boolean {
+  return /^\.(.+)\.[0-9a-f]{12}\.tmp$/.exec(name)?.[1] === basename(file);
+}
+
 /** Creates `file`, which must not exist, with its content synced to disk. */
 export async function writeSynced(file: string, data: string): Promise<void> {
   const handle = await open(file, 'wx', 0o600);

@@ -4,6 +4,7 @@ import { chmod, mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/p
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { machineId } from '../base/fs/file-lock.ts';
+import { temporaryName } from './atomic-file.ts';
 import { defaultDataDir, prepareDataDir } from './data-dir.ts';
 import { InstanceLock, lockFile } from './instance-lock.ts';
 import { processInfo } from './process-info.ts';
@@ -42,6 +43,19 @@ describe('data folder', () => {
     await writeFile(join(dir, '.DS_Store'), '');
     await prepareDataDir(dir, 'app');
     expect(await readdir(dir)).toContain('raftdeck.json');
+  });
+
+  it('is accepted while another command is writing the marker', async () => {
+    const dir = await tempDir();
+    await writeFile(temporaryName(join(dir, 'raftdeck.json')), '');
+    await prepareDataDir(dir, 'app');
+    expect(await readdir(dir)).toContain('raftdeck.json');
+  });
+
+  it('is refused if it holds the temporary file of another name', async () => {
+    const dir = await tempDir();
+    await writeFile(temporaryName(join(dir, 'thesis.txt')), '');
+    await expect(prepareDataDir(dir, 'app')).rejects.toMatchObject({ code: 'DataDirForeign' });
   });
 
   it('is refused when it is of the other kind', async () => {

@@ -10,7 +10,7 @@ import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
 import { SYSTEM_FILES } from '../base/fs/system-files.ts';
 import type { Text } from '../base/message.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
-import { temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
+import { isTemporaryName, temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 
 export { defaultDataDir } from './default-data-dir.ts';
@@ -40,7 +40,8 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
     await checkWritable(dir);
     return;
   }
-  if (names.some((name) => !SYSTEM_FILES.includes(name))) {
+  // Another command may be writing the marker right now, or may have been killed while it did.
+  if (names.some((name) => !SYSTEM_FILES.includes(name) && !isTemporaryName(name, MARKER_FILE))) {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
       supervisorMessage('notDataDir', { dir, marker: MARKER_FILE }),

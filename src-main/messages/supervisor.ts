@@ -144,7 +144,7 @@ export const supervisorMessage = defineMessages('supervisor', {
     zh: '在 Windows 上只能暂停本版本中正在运行的 Raftdeck 节点，而 {node} 不是',
   },
   stateUnknown: {
-    en: 'cannot tell whether process {pid} is node {node}, because the system did not report its start time',
+    en: 'cannot determine whether process {pid} is node {node}, because the system did not report its start time',
     zh: '无法判断进程 {pid} 是否为节点 {node}，因为系统未报告其启动时间',
   },
   stateUnknownHint: {

@@ -6,7 +6,7 @@ import { supervisorMessage } from '../messages/supervisor.ts';
  * - crashed: the node exited unexpectedly and will not be restarted.
  * - backoff: the node exited unexpectedly and will be restarted.
  * - orphaned: an earlier supervisor started the node, and it was neither adopted nor stopped.
- * - unknown: a process has the node's pid, but the system does not say whether it is the node.
+ * - unknown: the node may be running, but the system does not identify its process.
  */
 export type NodeState =
   | 'stopped'

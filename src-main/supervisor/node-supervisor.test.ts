@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isAlive } from '../base/fs/process-stat.ts';
 import { FakeClock } from '../base/testing/fake-clock.ts';
 import { freePorts } from '../base/testing/free-ports.ts';
@@ -14,6 +14,7 @@ import { type NodePaths, nodePaths } from './layout.ts';
 import { describeExit, type NodeSnapshot } from './node-state.ts';
 import { findOrphan } from './orphans.ts';
 import { writeLaunchMark, writePidFile } from './pid-file.ts';
+import { requireStopped } from './require-stopped.ts';
 import { DEFAULT_RESTART_LIMITS } from './restart-policy.ts';
 import { type FakeMode, type FakeNode, fakeNode, tempDir } from './testing/fixtures.ts';
 
@@ -406,6 +407,23 @@ describe('a pid file', () => {
     await supervisor.stop();
     expect(n1(supervisor)).toMatchObject({ state: 'stopped', pid: null });
   });
+
+  it.runIf(process.platform === 'linux')(
+    'without a pid makes the state unknown and keeps the files if ps cannot be run',
+    async () => {
+      const { pidFile, paths } = await rig('serve');
+      await writeLaunchMark(pidFile, ['etcd', '--name', 'n1']);
+      const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+      vi.stubEnv('PATH', await tempDir());
+      try {
+        expect(await findOrphan(paths)).toMatchObject({ pid: null, identity: null });
+        await expect(requireStopped('n1', paths)).rejects.toThrow('did not list its processes');
+      } finally {
+        platform.mockRestore();
+        vi.unstubAllEnvs();
+      }
+    },
+  );
 
   it.each(['', '{"pid":1}', 'garbage'])('that reads "%s" finds nothing', async (text) => {
     const { pidFile, paths } = await rig('serve');

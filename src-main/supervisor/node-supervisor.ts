@@ -23,7 +23,7 @@ import {
   type NodeSnapshot,
   type NodeState,
 } from './node-state.ts';
-import { findOrphan, type Orphan } from './orphans.ts';
+import { findOrphan, type Orphan, stateUnknown } from './orphans.ts';
 import { removePidFile, writeLaunchMark, writePidFile } from './pid-file.ts';
 import { checkPorts } from './ports.ts';
 import { whenListening } from './readiness.ts';
@@ -302,12 +302,7 @@ export class NodeSupervisor {
   async #adoptOrphan(): Promise<void> {
     const { paths, node, clock } = this.#options;
     const orphan = this.#orphan?.identity ? this.#orphan : await findOrphan(paths);
-    if (orphan?.identity === null) {
-      const params = { node: node.name, pid: String(orphan.pid) };
-      const hint = supervisorMessage('stateUnknownHint', { pid: params.pid });
-      const message = supervisorMessage('stateUnknown', params);
-      throw new CodedError<SupervisorErrorCode>('NodeStateUnknown', message, { hint });
-    }
+    if (orphan?.identity === null) throw stateUnknown(node.name, orphan.pid, paths);
     this.#orphan = null;
     if (orphan === null) return this.#enter('stopped');
     this.#command = orphan.command;

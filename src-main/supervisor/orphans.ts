@@ -1,9 +1,13 @@
 /** Finds out whether a process that an earlier supervisor started is still running. */
+
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { CodedError } from '../base/errors.ts';
 import { isAlive, processStat } from '../base/fs/process-stat.ts';
 import { CONTROL_FLAG, controlFiles } from '../base/node-control.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import { callNode } from './control-channel.ts';
+import type { SupervisorErrorCode } from './errors.ts';
 import { folderLock } from './folder-lock.ts';
 import type { NodePaths } from './layout.ts';
 import { type PidFile, readPidFile } from './pid-file.ts';
@@ -18,18 +22,18 @@ const LOCK_POLL_MS = 50;
 /** What distinguishes a process from a later one with the same pid: a folder that it has locked, or its start time. */
 export type Identity = { lockedDir: string } | { startTime: string };
 
-export interface Orphan {
-  pid: number;
-  /** null if it is unknown whether the process with this pid is the node. */
-  identity: Identity | null;
+/** A null identity means that it is unknown whether the node runs. The pid is null if processes cannot be listed. */
+type Candidate = { pid: number; identity: Identity } | { pid: number | null; identity: null };
+
+export type Orphan = Candidate & {
   command: string[];
   /** Unix milliseconds. */
   launchedAtMs: number | null;
   hasControl: boolean;
   paused: boolean;
-}
+};
 
-type Found = Pick<Orphan, 'pid' | 'identity'> & { paused?: boolean };
+type Found = Candidate & { paused?: boolean };
 
 /** Returns null if the node is certainly not running. */
 export async function findOrphan(paths: NodePaths): Promise<Orphan | null> {
@@ -40,13 +44,13 @@ export async function findOrphan(paths: NodePaths): Promise<Orphan | null> {
   const needsLookUp = !controlled?.identity && recorded !== null;
   const found = (needsLookUp ? await byRecord(recorded, paths) : null) ?? controlled;
   if (found === null) return null;
-  const { pid, identity } = found;
   const command = recorded?.command ?? [];
   const hasControl = found === controlled || command.includes(CONTROL_FLAG);
-  const isStopped = found.paused ?? processStat(pid)?.isPaused === true;
+  const isStopped =
+    found.paused ?? (found.pid !== null && processStat(found.pid)?.isPaused === true);
   const paused = isStopped || (hasControl && existsSync(controlFiles(controlDir).pause));
   const launchedAtMs = recorded?.launchedAtMs ?? null;
-  return { pid, identity, command, launchedAtMs, hasControl, paused };
+  return { ...found, command, launchedAtMs, hasControl, paused };
 }
 
 /** Waits for a node that has just been launched, if only its lock can identify it. */
@@ -59,7 +63,7 @@ async function untilLocked(recorded: PidFile, dir: string): Promise<void> {
 
 async function inControlLock(dir: string): Promise<Found | null> {
   const found = inLock(dir);
-  if (found === null || found.identity !== null) return found;
+  if (found === null || found.pid === null || found.identity !== null) return found;
   const outcome = await callNode(dir, 'identify');
   const isSame = typeof outcome === 'object' && outcome.result === found.pid;
   return isSame ? { pid: found.pid, identity: { lockedDir: dir } } : found;
@@ -68,7 +72,8 @@ async function inControlLock(dir: string): Promise<Found | null> {
 function inLock(dir: string): Found | null {
   const lock = folderLock(dir);
   if (lock === null || lock.isHeld === false) return null;
-  return { pid: lock.pid, identity: lock.isHeld ? { lockedDir: dir } : null };
+  const { pid } = lock;
+  return lock.isHeld ? { pid, identity: { lockedDir: dir } } : { pid, identity: null };
 }
 
 /** Looks up etcd, a node of an earlier release, or a node that is too young to have locked its control folder. */
@@ -79,8 +84,7 @@ async function byRecord(recorded: PidFile, paths: NodePaths): Promise<Found | nu
     if (hadLock || isOld) return null;
   }
   const pid = recorded.pid ?? (await findProcess(recorded.command));
-  // There is no pid to report. The ports prevent a second start, and `requireStopped` keeps the files.
-  if (pid === 'unknown') return null;
+  if (pid === 'unknown') return { pid: null, identity: null };
   const info = pid === null ? null : await processInfo(pid);
   if (pid === null || info === null) return null;
   const { startTime, paused } = info;
@@ -91,4 +95,19 @@ async function byRecord(recorded: PidFile, paths: NodePaths): Promise<Found | nu
   // Nodes of earlier releases lock only their state.
   const locked = inLock(paths.stateDir);
   return locked?.pid === pid ? locked : { pid, identity: null };
+}
+
+/** Returns the error for a command on a node that `findOrphan` could not identify. */
+export function stateUnknown(node: string, pid: number | null, paths: NodePaths): Error {
+  const [message, hint] =
+    pid === null
+      ? [
+          supervisorMessage('noProcessList', { node }),
+          supervisorMessage('noProcessListHint', { dir: paths.clusterDir }),
+        ]
+      : [
+          supervisorMessage('stateUnknown', { node, pid: String(pid) }),
+          supervisorMessage('stateUnknownHint', { pid: String(pid) }),
+        ];
+  return new CodedError<SupervisorErrorCode>('NodeStateUnknown', message, { hint });
 }

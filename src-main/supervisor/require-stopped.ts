@@ -10,7 +10,8 @@ import { findProcess } from './process-info.ts';
 
 /** Throws ClusterRunning if a process uses the node's data folder, or may use it and cannot be identified. */
 export async function requireStopped(node: string, paths: NodePaths): Promise<void> {
-  const pid = (await findOrphan(paths))?.pid ?? (await unsupervisedUser(paths));
+  const orphan = await findOrphan(paths);
+  const pid = orphan === null ? await unsupervisedUser(paths) : (orphan.pid ?? 'unknown');
   if (pid === null) return;
   if (pid === 'unknown') {
     const hint = supervisorMessage('noProcessListHint', { dir: paths.clusterDir });

@@ -132,6 +132,10 @@ export const failuresMessage = defineMessages('failures', {
     en: '{flag} cannot be used, because a test cluster manages its nodes, their data and their peers itself',
     zh: '不能使用 {flag}，因为测试集群自行管理节点、数据和对等连接',
   },
+  flagManaged: {
+    en: '{flag} conflicts with the way a test cluster starts, fails and resets its nodes; remove it',
+    zh: '{flag} 与测试集群启动节点、注入故障和重置的方式冲突；请移除它',
+  },
   flagTls: {
     en: '{flag} has no effect without TLS; add --tls or the option "tls"',
     zh: '未启用 TLS 时 {flag} 无效；请添加 --tls 或选项“tls”',

@@ -8,6 +8,7 @@ import type { Cluster, ClusterOptions } from '../../src-main/hosts/testing/api.d
 import { startCluster } from '../../src-main/hosts/testing/index.ts';
 import { holdPorts } from '../../src-main/hosts/testing/node.ts';
 import { inFull } from '../support/full.ts';
+import { tempDir } from './raftdeck.ts';
 
 async function started(options: ClusterOptions): Promise<Cluster> {
   const cluster = await startCluster(options);
@@ -61,17 +62,29 @@ it('warns of an unknown option and of a flag without effect, and starts', async 
   ]);
 });
 
+it('starts with the conflicting flags that an earlier release accepted, and warns', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const flags = ['--auto-tls', '--peer-auto-tls', '--data-dir', await tempDir()];
+  const cluster = await started({ flags });
+  await cluster.reset();
+  expect((await fetch(`${cluster.endpoints[0]}/health`)).status).toBe(200);
+  const warnings = warn.mock.calls.map(([text]) => text).join('\n');
+  expect(warnings).toMatch(/add --tls.*do not use TLS.*--data-dir conflicts/s);
+});
+
 it.each([
   [{ flags: ['--listen-client-urls', 'http://127.0.0.1:0'] }, 'use --port'],
-  [{ flags: ['-data-dir=x'] }, '--data-dir cannot be used'],
+  [{ flags: ['-data-dir=x'], nodes: 3 }, '--data-dir cannot be used'],
+  [{ flags: ['-data-dir=x'], strictFlags: true }, '--data-dir conflicts'],
   [{ flags: ['--config-file', 'x'] }, '--config-file cannot be used'],
   [{ flags: ['--help'] }, '--help cannot be used'],
   [{ flags: ['--initial-cluster-state', 'existing'] }, 'cannot be used'],
-  [{ flags: ['--experimental-fault-lab=false'] }, 'cannot be used'],
-  [{ flags: ['--auto-tls'] }, 'add --tls'],
-  [{ flags: ['--peer-auto-tls'], tls: true }, 'do not use TLS'],
+  [{ flags: ['--experimental-fault-lab=false'], strictFlags: true }, 'conflicts'],
+  [{ flags: ['--auto-tls'], strictFlags: true }, 'add --tls'],
+  [{ flags: ['--peer-auto-tls'], tls: true, strictFlags: true }, 'do not use TLS'],
   [{ flags: ['--listen-metrics-urls=http://127.0.0.1:0'], nodes: 3 }, 'the same address'],
-  [{ flags: ['--experimental-restore-from=x'], seed: {} }, 'with a seed'],
+  [{ flags: ['--experimental-restore-from=x'], seed: {}, strictFlags: true }, 'with a seed'],
   [{ flags: '--max-txn-ops 5' }, 'flags must be an array of strings'],
   [{ port: '2379' }, 'port must be an integer'],
   [{ port: 65_535, nodes: 2 }, 'too high'],

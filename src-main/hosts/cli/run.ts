@@ -22,7 +22,7 @@ export function runCommand(
 ): Promise<number> {
   const warn = (message: string) => output.err(`Warning: ${message}\n`);
   return withChildCommand([command, ...args], output, async (child) => {
-    const options = { ...rest, flags, variables, record };
+    const options = { ...rest, flags, strictFlags: true, variables, record };
     const cluster = await TemporaryCluster.start(options, child.starting, warn);
     try {
       const control = await serveControl(cluster);

@@ -12,6 +12,8 @@ export interface ClusterOptions {
   seedEncoding?: string | undefined;
   /** Further etcd flags for every node, such as `['--max-txn-ops', '1000']`. */
   flags?: readonly string[] | undefined;
+  /** Rejects the flags that otherwise cause a warning because they conflict with the cluster, such as `--auto-tls` without `tls`. */
+  strictFlags?: boolean | undefined;
   /** The client port of n1. Each further node adds 2. Default: free ports. */
   port?: number | undefined;
   /** Serves clients over TLS, with generated certificates unless `flags` names others. */

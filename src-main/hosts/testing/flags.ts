@@ -5,18 +5,20 @@ import { failuresMessage } from '../../messages/failures.ts';
 import type { ClusterOptions } from './api.d.ts';
 import type { TemporaryNode } from './node.ts';
 
-type Reason = `flag${'Port' | 'Own' | 'Tls' | 'PeerTls' | 'Shared' | 'Seed'}`;
+type Reason = `flag${'Port' | 'Own' | 'Tls' | 'PeerTls' | 'Shared' | 'Seed' | 'Managed'}`;
+
+/** Release 0.3 started a usable cluster with these flags, so they are errors only with `strictFlags`. */
+const TOLERATED: readonly Reason[] = ['flagTls', 'flagPeerTls', 'flagSeed', 'flagManaged'];
 
 const OWN = new Set([
-  ...['name', 'data-dir', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster'],
-  ...['config-file', 'database-url', 'experimental-lease-pause-file', 'help', 'h', 'version'],
-  'experimental-control-dir',
+  ...['name', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster', 'config-file'],
+  ...['experimental-lease-pause-file', 'experimental-control-dir', 'help', 'h', 'version'],
 ]);
 const CLIENT_TLS =
   /^((cert|key|trusted-ca|client-crl)-file|client-cert-(auth|allowed-.*)|auto-tls)$/;
 const PEER_TLS = /^peer-(.*-file|client-cert-auth|cert-allowed-.*|auto-tls)$/;
 /** Every node would get the same address. */
-const PER_NODE = /^(advertise-client|listen-client-http|listen-metrics)-urls$/;
+const PER_NODE = /^listen-(client-http|metrics)-urls$/;
 /** The flags that take no value, among those that this file checks. */
 const SWITCHES = /(auto-tls|client-cert-auth|force-new-cluster|fault-lab|^help|^h|^version)$/;
 
@@ -27,7 +29,7 @@ export class NodeFlags {
   readonly #values = new Map<string, string>();
 
   /** Throws InvalidArgument for a flag that cannot work in this cluster. */
-  constructor(options: ClusterOptions) {
+  constructor(options: ClusterOptions, warn: (message: string) => void) {
     this.#args = options.flags ?? [];
     for (const [i, arg] of this.#args.entries()) {
       const [, name, value] = /^--?([a-z][a-z\d-]*)(?:=(.*))?$/s.exec(arg) ?? [];
@@ -37,7 +39,11 @@ export class NodeFlags {
     for (const name of this.#values.keys()) {
       const reason = this.#objection(name, options);
       if (reason === undefined) continue;
-      throw new CodedError('InvalidArgument', failuresMessage(reason, { flag: `--${name}` }));
+      const message = failuresMessage(reason, { flag: `--${name}` });
+      if (options.strictFlags || !TOLERATED.includes(reason)) {
+        throw new CodedError('InvalidArgument', message);
+      }
+      warn(`${message}`);
     }
   }
 
@@ -72,10 +78,12 @@ export class NodeFlags {
     const isSet = this.isSet(name);
     if (name === 'listen-client-urls') return 'flagPort';
     if (OWN.has(name)) return 'flagOwn';
-    if (name === 'experimental-fault-lab') return isSet ? undefined : 'flagOwn';
+    if (name === 'experimental-fault-lab') return isSet ? undefined : 'flagManaged';
+    if (name === 'data-dir') return nodes > 1 ? 'flagOwn' : 'flagManaged';
     if (!isSet) return undefined;
     if (name === 'initial-cluster-state' && this.#values.get(name) !== 'new') return 'flagOwn';
-    if (name === 'force-new-cluster') return 'flagOwn';
+    if (name === 'force-new-cluster' || name === 'database-url') return 'flagManaged';
+    if (name === 'advertise-client-urls' && nodes > 1) return 'flagManaged';
     if (name === 'experimental-restore-from' && seed !== undefined) return 'flagSeed';
     if (PER_NODE.test(name) && nodes > 1) return 'flagShared';
     if (PEER_TLS.test(name)) return 'flagPeerTls';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { pidNamespace } from '../../base/fs/process-stat.ts';
 import { tempDir } from '../../supervisor/testing/fixtures.ts';
 import { sweepAbandoned } from './sweep.ts';
@@ -22,4 +22,15 @@ it('deletes a folder only if its owner is known to have exited', async () => {
   }
   await sweepAbandoned(parent);
   expect(readdirSync(parent).sort()).toEqual(Object.keys(records).slice(1));
+});
+
+it('on Windows deletes a folder only if the pid in its name has exited', async () => {
+  const parent = await tempDir();
+  const { pid } = spawnSync(process.execPath, ['-v']);
+  const kept = ['raftdeck-run-12345678-abcd-4abc', `raftdeck-run-${process.pid}-0123abcd-abcd`];
+  for (const name of [...kept, `raftdeck-run-${pid}-0123abcd-abcd`]) mkdirSync(join(parent, name));
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => platform.mockRestore());
+  await sweepAbandoned(parent);
+  expect(readdirSync(parent).sort()).toEqual(kept.sort());
 });

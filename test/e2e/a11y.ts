@@ -24,7 +24,7 @@ export async function expectAccessible(page: Page, dialog: string): Promise<void
   expect(await stumbles(page, part), dialog).toEqual([]);
 }
 
-/** Returns the controls in the page or the open dialog that cannot be scrolled to a clickable position. */
+/** Returns the controls in the UI or the open dialog that cannot be scrolled to a clickable position. */
 export function outOfReach(page: Page): Promise<string[]> {
   return page.evaluate(() => {
     const controls = (document.querySelector('dialog[open]') ?? document).querySelectorAll(
@@ -76,7 +76,7 @@ export interface Stop {
 /** The number of Tab presses between checks of the result. */
 const TABS_AT_ONCE = 20;
 
-/** Presses Tab from the top of the page until the focus wraps around, and returns the tab stops. */
+/** Presses Tab from the top of the document until the focus wraps around, and returns the tab stops. */
 export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
   await page.evaluate(() => {
     const walk = { stops: [] as Stop[], isRound: false };

@@ -8,7 +8,7 @@ import { stumbles } from './a11y.ts';
 import { addRemote, expect, goTo, inShell, screenshots, test } from './fixtures.ts';
 
 test(
-  'the cron line makes a backup, and the restore commands bring it back',
+  'the cron line creates a backup, and the restore commands restore it',
   inFull,
   async ({ page }) => {
     test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');

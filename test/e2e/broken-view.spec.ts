@@ -6,7 +6,7 @@ const CHUNK = /\/assets\/.*\.js$/;
 const MARK = 'leases-grant';
 
 test(
-  'a view that throws says so and leaves the rest alone',
+  'a view that throws shows the error, and the other views keep working',
   inFull,
   async ({ page, app }, testInfo) => {
     test.skip(testInfo.project.name.startsWith('electron'), 'its files come by no network');
@@ -39,7 +39,7 @@ test(
   },
 );
 
-test('a page that is loaded anew is where it was', inFull, async ({ page }) => {
+test('a reload keeps the current view', inFull, async ({ page }) => {
   await goTo(page, 'storage');
   const before = page.url();
   await page.reload();

@@ -19,7 +19,7 @@ const rowsOf = (page: Page, selector: string) =>
 /** Only Linux shows which process has a connection. */
 const named = (name: string) => (process.platform === 'linux' ? `node ${name}.mjs` : '127.0.0.1');
 
-test('explains a stale compare-and-swap', async ({ page, target }) => {
+test('explains why a stale compare-and-swap failed', async ({ page, target }) => {
   await startRecording(page);
   await examples.start('stale-swap', target.nodes[1]);
   await rowsOf(page, '[data-method=Txn][data-failed=true]').first().click();
@@ -36,7 +36,7 @@ test('explains a stale compare-and-swap', async ({ page, target }) => {
   expect(await runCode(page, 'request-command', 'etcdctl')).toContain('FAILURE');
 });
 
-test('explains a lease that is not renewed', async ({ page, target }) => {
+test('explains the expiry of a lease that was never renewed', async ({ page, target }) => {
   await startRecording(page);
   await examples.start('lost-lease', target.nodes[2]);
   await rowsOf(page, '[data-method=LeaseExpired]').click();
@@ -47,7 +47,7 @@ test('explains a lease that is not renewed', async ({ page, target }) => {
   await screenshots(page, 'clients-expiry');
 });
 
-test('explains a watch on the wrong prefix', async ({ page, target }) => {
+test('explains why a watch on the wrong prefix gets no events', async ({ page, target }) => {
   await startRecording(page);
   await examples.start('wrong-prefix', target.nodes[0]);
   await page.getByTestId('client-row').filter({ hasText: '1 watch' }).click();
@@ -73,7 +73,7 @@ test('explains a watch on the wrong prefix', async ({ page, target }) => {
 });
 
 test(
-  'filters a flood of requests, masks secrets, and stops',
+  'filters a flood of requests, masks secrets, and stops recording',
   inFull,
   async ({ page, target: { client } }) => {
     await startRecording(page);

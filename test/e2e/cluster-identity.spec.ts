@@ -4,7 +4,7 @@ import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
-test.describe('a connection belongs to one cluster', inFull, () => {
+test.describe('cluster identity check', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');
   let own: TestMember;
   let other: TestMember;

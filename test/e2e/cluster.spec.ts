@@ -4,37 +4,41 @@ import { expect, goTo, healthy, ownApp, screenshots, test, withNode } from './fi
 
 test.use({ firstRun: true });
 
-test('the first run brings up three nodes and shows them', ownApp, async ({ page }) => {
-  await goTo(page, 'overview');
-  for (const name of ['n1', 'n2', 'n3']) {
-    await expect(page.getByTestId(`node-${name}`)).toHaveAttribute('data-state', 'running');
-  }
-  await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
-  await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(2);
-  // The charts include data collected before the view was opened.
-  await expect(page.getByTestId('plots').getByRole('img').first()).toBeVisible();
-  await expect(page.getByTestId('plots')).toContainText('Measured since');
-  await screenshots(page, 'overview');
+test(
+  'the first run starts three nodes and shows the getting-started steps until dismissed',
+  ownApp,
+  async ({ page }) => {
+    await goTo(page, 'overview');
+    for (const name of ['n1', 'n2', 'n3']) {
+      await expect(page.getByTestId(`node-${name}`)).toHaveAttribute('data-state', 'running');
+    }
+    await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
+    await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(2);
+    // The charts include data collected before the view was opened.
+    await expect(page.getByTestId('plots').getByRole('img').first()).toBeVisible();
+    await expect(page.getByTestId('plots')).toContainText('Measured since');
+    await screenshots(page, 'overview');
 
-  // The getting-started suggestions are shown until they are dismissed.
-  await page.getByTestId('first-samples').click();
-  await expect(page.getByTestId('key-row').first()).toContainText('/config/eu/checkout/currency');
-  await goTo(page, 'overview');
-  await page.getByTestId('first-fail').click();
-  await expect(page.getByTestId('scenario-list')).toBeVisible();
-  await goTo(page, 'overview');
-  await page.getByTestId('first-program').click();
-  await expect(page.getByTestId('connection-code')).toContainText('127.0.0.1');
-  await page.keyboard.press('Escape');
-  await page.getByTestId('first-close').click();
-  await expect(page.getByTestId('first-steps')).toBeHidden();
-  await page.reload();
-  await healthy(page);
-  await expect(page.getByTestId('nodes')).toBeVisible();
-  await expect(page.getByTestId('first-steps')).toBeHidden();
-});
+    // The getting-started suggestions are shown until they are dismissed.
+    await page.getByTestId('first-samples').click();
+    await expect(page.getByTestId('key-row').first()).toContainText('/config/eu/checkout/currency');
+    await goTo(page, 'overview');
+    await page.getByTestId('first-fail').click();
+    await expect(page.getByTestId('scenario-list')).toBeVisible();
+    await goTo(page, 'overview');
+    await page.getByTestId('first-program').click();
+    await expect(page.getByTestId('connection-code')).toContainText('127.0.0.1');
+    await page.keyboard.press('Escape');
+    await page.getByTestId('first-close').click();
+    await expect(page.getByTestId('first-steps')).toBeHidden();
+    await page.reload();
+    await healthy(page);
+    await expect(page.getByTestId('nodes')).toBeVisible();
+    await expect(page.getByTestId('first-steps')).toBeHidden();
+  },
+);
 
-test('a killed leader is replaced within seconds while the app stays usable, and comes back when started', async ({
+test('a killed leader is replaced while the app stays usable, and rejoins when started', async ({
   page,
 }) => {
   await goTo(page, 'overview');
@@ -67,7 +71,7 @@ test('a killed leader is replaced within seconds while the app stays usable, and
 });
 
 test(
-  'without quorum the overview shows recovery steps, and starting one node restores it',
+  'the overview shows recovery steps without quorum, and starting one node restores quorum',
   inFull,
   async ({ page }) => {
     await createKey(page, '/before/it', 'kept');
@@ -120,7 +124,7 @@ test('a permanently lost quorum is recovered from the last node', {
   await createKey(page, '/after/it', 'written');
 });
 
-test('logs of all nodes, and the notes', async ({ page }) => {
+test('the Logs view shows node logs, and the Notes view shows its content', async ({ page }) => {
   await goTo(page, 'logs');
   await expect(page.getByText('serving clients').first()).toBeVisible();
   await screenshots(page, 'logs');

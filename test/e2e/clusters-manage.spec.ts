@@ -16,7 +16,7 @@ import {
 } from './fixtures.ts';
 
 test(
-  'a clone has the data of that moment and ports of its own; colours and groups are kept',
+  'a clone copies the data and uses its own ports; its order and group survive a reload',
   inFull,
   async ({
     page,
@@ -101,16 +101,20 @@ test('a cluster is renamed, then removed after a data loss warning', {
   expect(readdirSync(join(dataDir, 'clusters'))).toEqual([]);
 });
 
-test('connection settings that were copied reach the cluster', inFull, async ({ page }) => {
-  test.skip(!has('etcdctl'), 'etcdctl was not found');
-  await page.getByTestId('cluster-menu').click();
-  await page.getByTestId('menu-connect').click();
-  const code = page.getByTestId('connection-code').locator('code');
-  const command = (await code.textContent()) ?? '';
-  expect(inShell(`export ETCDCTL_API=3\n${command}`)).toContain('127.0.0.1');
-  await page.getByRole('tab', { name: 'Variables' }).click();
-  const variables = (await code.textContent()) ?? '';
-  expect(inShell(`export ETCDCTL_API=3\n${variables}\netcdctl put from here`)).toBe('OK\n');
-  await page.getByRole('tab', { name: 'Go' }).click();
-  await screenshots(page, 'connection');
-});
+test(
+  'the displayed connection command and variables reach the cluster',
+  inFull,
+  async ({ page }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
+    await page.getByTestId('cluster-menu').click();
+    await page.getByTestId('menu-connect').click();
+    const code = page.getByTestId('connection-code').locator('code');
+    const command = (await code.textContent()) ?? '';
+    expect(inShell(`export ETCDCTL_API=3\n${command}`)).toContain('127.0.0.1');
+    await page.getByRole('tab', { name: 'Variables' }).click();
+    const variables = (await code.textContent()) ?? '';
+    expect(inShell(`export ETCDCTL_API=3\n${variables}\netcdctl put from here`)).toBe('OK\n');
+    await page.getByRole('tab', { name: 'Go' }).click();
+    await screenshots(page, 'connection');
+  },
+);

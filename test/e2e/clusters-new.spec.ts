@@ -93,7 +93,7 @@ test(
 );
 
 test(
-  'five nodes on the ports that were asked for; a port that is taken is named',
+  'creates a five-node cluster, and reports a port that is already in use',
   inFull,
   async ({ page }) => {
     const port = await freeBasePort(10);
@@ -117,7 +117,7 @@ test(
   },
 );
 
-test('the options and the guard speak Chinese', inFull, async ({ page }) => {
+test('the options for a new cluster are translated into Chinese', inFull, async ({ page }) => {
   await page.keyboard.press('Control+k');
   await page.keyboard.type('简体');
   await page.keyboard.press('Enter');

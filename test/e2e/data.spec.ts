@@ -10,7 +10,7 @@ function put(endpoint: string, key: string, value: string): void {
   expect(etcdctl([endpoint], 'put', key, value)).toMatchObject({ code: 0, stdout: 'OK\n' });
 }
 
-test('what a client puts through any node shows in the watch panel, once and in order', async ({
+test('a watch shows puts through every node once, and holds events while paused', async ({
   page,
 }) => {
   const nodes = await endpoints(page);
@@ -33,7 +33,7 @@ test('what a client puts through any node shows in the watch panel, once and in 
   await expect(events).toHaveCount(4);
 });
 
-test('keys: create, find by prefix, edit, delete; every node has what was written', async ({
+test('a key is created, found by prefix, edited and deleted, and the edit reaches every node', async ({
   page,
   target: { nodes },
   etcd3,
@@ -75,7 +75,9 @@ test('keys: create, find by prefix, edit, delete; every node has what was writte
   await expect(page.getByTestId('keys-none')).toBeVisible();
 });
 
-test('a value that changed meanwhile is never overwritten silently', async ({ page }) => {
+test('saving a concurrently changed value shows a conflict instead of overwriting it', async ({
+  page,
+}) => {
   const [node] = (await endpoints(page)) as [string];
   put(node, '/shared', 'first');
   await goTo(page, 'keys');
@@ -95,28 +97,32 @@ test('a value that changed meanwhile is never overwritten silently', async ({ pa
   expect(etcdctl([node], 'get', '/shared', '--print-value-only').stdout.trim()).toBe('mine');
 });
 
-test('leases: grant, see it count down with its key, revoke', inFull, async ({ page }) => {
-  const [node] = (await endpoints(page)) as [string];
-  await goTo(page, 'leases');
-  await page.getByTestId('leases-grant').click();
-  await page.getByTestId('grant-ttl').fill('600');
-  await expectAccessible(page, 'grant-dialog');
-  await page.getByTestId('grant-submit').click();
-  const row = page.getByTestId('lease-row');
-  await expect(row).toHaveCount(1);
-  const id = (await row.getAttribute('data-id')) as string;
-  expect(etcdctl([node], 'put', '/leased', 'v', `--lease=${id}`).stdout).toBe('OK\n');
-  await row.click();
-  await expect(page.getByTestId('lease-drawer')).toBeVisible();
-  await expect(page.getByTestId('lease-keys')).toContainText('/leased');
-  await screenshots(page, 'leases');
-  await page
-    .getByTestId('lease-drawer')
-    .getByRole('button', { name: /revoke/i })
-    .click();
-  await expect(page.getByTestId('revoke-deletes')).toContainText('1');
-  await expectAccessible(page, 'revoke-dialog');
-  await page.getByTestId('revoke-submit').click();
-  await expect(page.getByTestId('leases-empty')).toBeVisible();
-  expect(etcdctl([node], 'get', '/leased').stdout).toBe('');
-});
+test(
+  'a granted lease lists its key, and revoking the lease deletes the key',
+  inFull,
+  async ({ page }) => {
+    const [node] = (await endpoints(page)) as [string];
+    await goTo(page, 'leases');
+    await page.getByTestId('leases-grant').click();
+    await page.getByTestId('grant-ttl').fill('600');
+    await expectAccessible(page, 'grant-dialog');
+    await page.getByTestId('grant-submit').click();
+    const row = page.getByTestId('lease-row');
+    await expect(row).toHaveCount(1);
+    const id = (await row.getAttribute('data-id')) as string;
+    expect(etcdctl([node], 'put', '/leased', 'v', `--lease=${id}`).stdout).toBe('OK\n');
+    await row.click();
+    await expect(page.getByTestId('lease-drawer')).toBeVisible();
+    await expect(page.getByTestId('lease-keys')).toContainText('/leased');
+    await screenshots(page, 'leases');
+    await page
+      .getByTestId('lease-drawer')
+      .getByRole('button', { name: /revoke/i })
+      .click();
+    await expect(page.getByTestId('revoke-deletes')).toContainText('1');
+    await expectAccessible(page, 'revoke-dialog');
+    await page.getByTestId('revoke-submit').click();
+    await expect(page.getByTestId('leases-empty')).toBeVisible();
+    expect(etcdctl([node], 'get', '/leased').stdout).toBe('');
+  },
+);

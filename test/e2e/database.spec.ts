@@ -17,7 +17,7 @@ test.describe('nodes on a database', () => {
     await postgres?.dispose();
   });
 
-  test('are shown with their database, and without Raft', async ({ page }) => {
+  test('are shown with the Database view instead of the Raft view', async ({ page }) => {
     await addRemote(page, nodes.endpoints.join(','), 'shared');
     await expect(page.getByTestId('overview-sentence')).toHaveText(
       /^Healthy\.\s+\d+ of \d+ checks ran\. The database is online/,

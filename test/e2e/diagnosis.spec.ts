@@ -57,7 +57,7 @@ test('the members route shows the overview, which counts and lists its checks', 
   await screenshots(page, 'overview-checks');
 });
 
-test('names an isolated node, draws its links as cut, guards the others and copies a report', async ({
+test('reports an isolated node and its cut links, copies a report, and warns before stopping another node', async ({
   page,
   dataDir,
 }) => {
@@ -93,7 +93,7 @@ test('names an isolated node, draws its links as cut, guards the others and copi
   await expect(page.getByTestId('finding')).toHaveCount(0);
 });
 
-test('names a slow disk, plots it, and gives no advice for a lost quorum', {
+test('reports and plots a slow disk without showing quorum recovery steps', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page, dataDir, target: { client } }) => {
   const [node] = await followers(page);
@@ -117,9 +117,9 @@ test('names a slow disk, plots it, and gives no advice for a lost quorum', {
   await screenshots(page, 'overview-slow-disk');
 });
 
-test('compares the data when all checks are run', { tag: [inFull.tag, ownApp.tag] }, async ({
-  page,
-}) => {
+test("running all checks also compares the members' data", {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page }) => {
   await goTo(page, 'overview');
   await page.getByTestId('checks-toggle').click();
   await expect(page.getByTestId('checks-compare')).toBeVisible();
@@ -132,29 +132,33 @@ test('compares the data when all checks are run', { tag: [inFull.tag, ownApp.tag
   await expect(page.getByTestId('checks-compare')).toBeHidden();
 });
 
-test('removes a member that never started from its finding', inFull, async ({ page }) => {
-  test.skip(!hasEtcd, 'etcd is not installed');
-  const etcd = await startMember('etcd');
-  try {
-    await addRemote(page, etcd.address);
-    const added = etcdctl(
-      [etcd.address],
-      'member',
-      'add',
-      'x',
-      '--learner',
-      '--peer-urls=unix://never-started:1',
-    );
-    expect(added.code).toBe(0);
-    const remove = finding(page, 'member-unstarted').getByRole('button', { name: /^Remove/ });
-    await expect(remove).toBeVisible({ timeout: 30_000 });
-    await expect(page.getByTestId('nodes')).toContainText('Not started');
-    await screenshots(page, 'overview-unstarted');
-    await remove.click();
-    await page.getByTestId('member-submit').click();
-    await healthy(page);
-    await expect(page.getByTestId('member-state')).toHaveCount(1);
-  } finally {
-    await etcd.dispose();
-  }
-});
+test(
+  'removes a member that never started, using the button in its finding',
+  inFull,
+  async ({ page }) => {
+    test.skip(!hasEtcd, 'etcd is not installed');
+    const etcd = await startMember('etcd');
+    try {
+      await addRemote(page, etcd.address);
+      const added = etcdctl(
+        [etcd.address],
+        'member',
+        'add',
+        'x',
+        '--learner',
+        '--peer-urls=unix://never-started:1',
+      );
+      expect(added.code).toBe(0);
+      const remove = finding(page, 'member-unstarted').getByRole('button', { name: /^Remove/ });
+      await expect(remove).toBeVisible({ timeout: 30_000 });
+      await expect(page.getByTestId('nodes')).toContainText('Not started');
+      await screenshots(page, 'overview-unstarted');
+      await remove.click();
+      await page.getByTestId('member-submit').click();
+      await healthy(page);
+      await expect(page.getByTestId('member-state')).toHaveCount(1);
+    } finally {
+      await etcd.dispose();
+    }
+  },
+);

@@ -15,7 +15,7 @@ async function applyAndClose(page: Page, outcome: string): Promise<void> {
   await page.getByTestId('apply-close').click();
 }
 
-test('Changes lists what happened since a revision, and reverts a selection', async ({
+test('the Changes view lists the changes since a revision, and reverts a selection', async ({
   page,
   target: { client },
 }) => {
@@ -66,10 +66,13 @@ test('Changes lists what happened since a revision, and reverts a selection', as
   await expect(rows).toHaveText([/theirs/, /Added/]);
 });
 
-test.describe('with a second cluster', inFull, () => {
+test.describe('the Changes view with a second cluster', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not on PATH');
 
-  test('copies keys, undoes it, and applies the other way', async ({ page, target }) => {
+  test('copies keys, undoes the copy, and applies the differences in the opposite direction', async ({
+    page,
+    target,
+  }) => {
     const etcd = await startMember('etcd');
     const far = new TestClient(`http://${etcd.address}`);
     try {

@@ -21,7 +21,9 @@ const focused = (page: Page) =>
     return at?.getAttribute('aria-label') ?? at?.textContent?.trim() ?? '';
   });
 
-test('the palette: everything from the keyboard', async ({ page }) => {
+test('the command palette opens views, finds keys and runs actions by keyboard', async ({
+  page,
+}) => {
   await page.getByTestId('nav-overview').focus();
   const palette = page.getByTestId('palette');
   await page.keyboard.press('Control+k');
@@ -88,7 +90,7 @@ test(
     await expect(page.getByTestId('leases-view')).toBeVisible();
     await expect(main).toBeFocused();
     expect(await main.evaluate(isMarked)).toBe(true);
-    // In the palette, Tab moves through the list and does not reach the page behind it.
+    // In the palette, Tab moves through the list and does not reach the view behind it.
     await page.keyboard.press('Control+k');
     const chosen = page.getByTestId('palette').getByRole('option', { selected: true });
     const first = await chosen.innerText();
@@ -128,7 +130,7 @@ test(
 );
 
 test(
-  'the sheet lists the current shortcuts, and a dialog disables them',
+  'the shortcut sheet lists the current shortcuts and disables them while it is open',
   inFull,
   async ({ page }) => {
     await goTo(page, 'watch');
@@ -154,7 +156,9 @@ test(
   },
 );
 
-test('a dialog that destroys begins on Cancel and gives the focus back', async ({ page }) => {
+test('a destructive dialog focuses Cancel first and restores the focus when it closes', async ({
+  page,
+}) => {
   const menu = page.getByTestId('cluster-menu');
   await menu.focus();
   await page.keyboard.press('Enter');
@@ -170,7 +174,7 @@ test('a dialog that destroys begins on Cancel and gives the focus back', async (
 });
 
 test(
-  'Tab reaches everything and shows where it is; F6 goes from part to part',
+  'every Tab stop has a name and a focus indicator, and F6 moves between regions',
   inFull,
   async ({ page }) => {
     for (const view of [...VIEWS, 'raft', 'users']) {
@@ -192,7 +196,7 @@ test(
     await expect(page.locator('main :focus')).toBeVisible();
     await page.keyboard.press('Shift+F6');
     await expect(page.getByTestId('nav-watch')).toBeFocused();
-    // After switching views, the focus is in the new view, not at the top of the page.
+    // After switching views, the focus is in the new view, not at the top of the document.
     await page.keyboard.press('F6');
     await page.keyboard.press('Control+2');
     await expect(page.locator('.view h1')).toHaveText('Keys');
@@ -200,49 +204,55 @@ test(
   },
 );
 
-test('the watch by keyboard alone', inFull, async ({ page, target: { client } }) => {
-  await page.keyboard.press('Control+3');
-  await expect(page.getByTestId('watch-view')).toBeVisible();
-  await page.keyboard.press('w');
-  await page.keyboard.type('/k/');
-  await page.keyboard.press('Enter');
-  const pane = page.locator('[data-testid="watch-pane"][data-active="true"]');
-  await expect(pane.getByTestId('watch-status')).toHaveText('Live');
-  for (let i = 0; i < 60; i++) await client.put(`/k/${i}`, `line ${i}`);
-  await expect(pane.getByTestId('watch-count')).toHaveText('60 events');
-  expect(await stumbles(page)).toEqual([]);
-  await pane.getByTestId('watch-list').focus();
-  await page.keyboard.press('Home');
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('Enter');
-  await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
-  await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
-  await client.put('/k/later', 'x');
-  await expect(pane.getByTestId('watch-held')).toContainText('1 ');
-  expect(await stumbles(page)).toEqual([]);
-  await page.keyboard.press('Escape');
-  await page.keyboard.press('Escape');
-  await expect(pane.getByTestId('watch-count')).toHaveText('61 events');
-  await expect(pane.getByTestId('watch-event').last()).toContainText('/k/later');
-  await page.keyboard.press('w');
-  await page.keyboard.type('/second/');
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('watch-pane')).toHaveCount(2);
-  await page.keyboard.press('[');
-  await expect(pane).toHaveAccessibleName(/\/k\//);
-  await page.keyboard.press('Shift+B');
-  await expect(page.getByTestId('watch-pane')).toHaveCount(1);
-  await page.keyboard.press('b');
-  await expect(page.getByTestId('watch-pane')).toHaveCount(2);
-  await page.keyboard.press('Shift+P');
-  await expect(page.getByTestId('watch-pane').getByText('Paused', { exact: true })).toHaveCount(2);
-  await page.keyboard.press('Shift+X');
-  await expect(page.getByTestId('watch-session')).toHaveCount(1);
-  client.close();
-});
+test(
+  'the Watch view can be operated by keyboard alone',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await page.keyboard.press('Control+3');
+    await expect(page.getByTestId('watch-view')).toBeVisible();
+    await page.keyboard.press('w');
+    await page.keyboard.type('/k/');
+    await page.keyboard.press('Enter');
+    const pane = page.locator('[data-testid="watch-pane"][data-active="true"]');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Live');
+    for (let i = 0; i < 60; i++) await client.put(`/k/${i}`, `line ${i}`);
+    await expect(pane.getByTestId('watch-count')).toHaveText('60 events');
+    expect(await stumbles(page)).toEqual([]);
+    await pane.getByTestId('watch-list').focus();
+    await page.keyboard.press('Home');
+    await page.keyboard.press('ArrowDown');
+    await page.keyboard.press('Enter');
+    await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
+    await client.put('/k/later', 'x');
+    await expect(pane.getByTestId('watch-held')).toContainText('1 ');
+    expect(await stumbles(page)).toEqual([]);
+    await page.keyboard.press('Escape');
+    await page.keyboard.press('Escape');
+    await expect(pane.getByTestId('watch-count')).toHaveText('61 events');
+    await expect(pane.getByTestId('watch-event').last()).toContainText('/k/later');
+    await page.keyboard.press('w');
+    await page.keyboard.type('/second/');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('watch-pane')).toHaveCount(2);
+    await page.keyboard.press('[');
+    await expect(pane).toHaveAccessibleName(/\/k\//);
+    await page.keyboard.press('Shift+B');
+    await expect(page.getByTestId('watch-pane')).toHaveCount(1);
+    await page.keyboard.press('b');
+    await expect(page.getByTestId('watch-pane')).toHaveCount(2);
+    await page.keyboard.press('Shift+P');
+    await expect(page.getByTestId('watch-pane').getByText('Paused', { exact: true })).toHaveCount(
+      2,
+    );
+    await page.keyboard.press('Shift+X');
+    await expect(page.getByTestId('watch-session')).toHaveCount(1);
+    client.close();
+  },
+);
 
 test(
-  'every control can be clicked and heads are whole, in a small window and enlarged twice',
+  'no control is out of reach and no header is cut off in a small window or at 200% zoom',
   inFull,
   async ({ page, target: { client } }) => {
     await client.put('/reach/a', '1');
@@ -305,7 +315,7 @@ test(
 );
 
 test(
-  'enlarged twice, a key is read, edited and renamed by keyboard alone',
+  'a key is read, edited, renamed and deleted by keyboard alone at 200% zoom',
   inFull,
   async ({ page, target: { client } }) => {
     const textAt = async (key: string) => (await client.get(key)).kvs[0]?.value.toString();
@@ -360,31 +370,35 @@ test(
   },
 );
 
-test('while Japanese is typed, Esc belongs to the conversion', inFull, async ({ page }) => {
-  const input = await page.context().newCDPSession(page);
-  await goTo(page, 'keys');
-  for (const [key, field] of [
-    ['/', 'keys-search'],
-    ['n', 'create-key'],
-  ] as const) {
-    await page.getByRole('main').press(key);
-    await expect(page.getByTestId(field)).toBeFocused();
-    await input.send('Input.imeSetComposition', {
-      text: 'かぎ',
-      selectionStart: 2,
-      selectionEnd: 2,
-    });
-    // Send Escape as an input method forwards it, with key code 229 and no action of its own.
-    const press = { type: 'rawKeyDown', key: 'Escape', windowsVirtualKeyCode: 229 } as const;
-    await input.send('Input.dispatchKeyEvent', press);
-    await input.send('Input.insertText', { text: '鍵' });
-    await expect(page.getByTestId(field)).toHaveValue('鍵');
-    await expect(page.getByTestId(field)).toBeFocused();
-    await page.getByTestId(field).fill('');
-  }
-});
+test(
+  'Escape during IME composition neither clears the field nor closes the dialog',
+  inFull,
+  async ({ page }) => {
+    const input = await page.context().newCDPSession(page);
+    await goTo(page, 'keys');
+    for (const [key, field] of [
+      ['/', 'keys-search'],
+      ['n', 'create-key'],
+    ] as const) {
+      await page.getByRole('main').press(key);
+      await expect(page.getByTestId(field)).toBeFocused();
+      await input.send('Input.imeSetComposition', {
+        text: 'かぎ',
+        selectionStart: 2,
+        selectionEnd: 2,
+      });
+      // Send Escape as an input method forwards it, with key code 229 and no action of its own.
+      const press = { type: 'rawKeyDown', key: 'Escape', windowsVirtualKeyCode: 229 } as const;
+      await input.send('Input.dispatchKeyEvent', press);
+      await input.send('Input.insertText', { text: '鍵' });
+      await expect(page.getByTestId(field)).toHaveValue('鍵');
+      await expect(page.getByTestId(field)).toBeFocused();
+      await page.getByTestId(field).fill('');
+    }
+  },
+);
 
-test('in forced colours what is chosen has a sign of its own', inFull, async ({ page }) => {
+test('selected items have an outline in forced-colours mode', inFull, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active' });
   await goTo(page, 'leases');
   const filters = page.getByTestId('leases-view').getByRole('radio');
@@ -399,7 +413,7 @@ test('in forced colours what is chosen has a sign of its own', inFull, async ({ 
 });
 
 test(
-  'nothing jumps while events come, are held and are read',
+  'the Watch view has no layout shifts while events arrive, are paused and resume',
   inFull,
   async ({ page, target: { client } }) => {
     await goTo(page, 'watch');
@@ -442,64 +456,70 @@ test(
 const KEPT =
   /^(?:etcd|etcdctl|Raft|Raftdeck|PUT|DEL|JSON|TypeScript|Esc|Enter|Ctrl|Space|Shift|Tab|Home|End|PageUp|PageDown|MiB|KiB|GiB|B|ms|n\d|dev|De|zh|English|ID|TTL|API|F6|K|W|endpoints|prefix|prev|kv|watch|put|hello|example|leader|learner|follower|shell|bash|zsh|PowerShell|cmd)$/i;
 
-test('English and Chinese are switched live, wherever one is', inFull, async ({ page }) => {
-  await goTo(page, 'watch');
-  await page.getByTestId('watch-key').fill('/zh/');
-  await page.getByTestId('watch-key').press('Enter');
-  await expect(page.getByTestId('watch-status')).toHaveText('Live');
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type('简体');
-  await page.keyboard.press('Enter');
-  await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
-  // Switching the language did not reopen the stream.
-  await expect(page.getByTestId('watch-status')).toHaveText('实时');
-  await expect(page.getByTestId('nav-watch')).toContainText('监听');
-  const english = () =>
-    page.evaluate(() => {
-      const shown = document.querySelectorAll('.title, .rail, .nav, .status, .main, dialog[open]');
-      const texts = [...shown].flatMap((part) => {
-        const walker = document.createTreeWalker(part, NodeFilter.SHOW_TEXT);
-        const list: string[] = [];
-        while (walker.nextNode()) {
-          const { parentElement: parent, textContent } = walker.currentNode;
-          if (parent?.closest('.mono, code') === null) list.push(textContent ?? '');
-        }
-        const labels = [...part.querySelectorAll('[aria-label], [title], [placeholder]')].filter(
-          (element) => element.closest('.mono, code') === null,
+test(
+  'the language switches between English and Chinese without a reload or untranslated text',
+  inFull,
+  async ({ page }) => {
+    await goTo(page, 'watch');
+    await page.getByTestId('watch-key').fill('/zh/');
+    await page.getByTestId('watch-key').press('Enter');
+    await expect(page.getByTestId('watch-status')).toHaveText('Live');
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('简体');
+    await page.keyboard.press('Enter');
+    await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
+    // Switching the language did not reopen the stream.
+    await expect(page.getByTestId('watch-status')).toHaveText('实时');
+    await expect(page.getByTestId('nav-watch')).toContainText('监听');
+    const english = () =>
+      page.evaluate(() => {
+        const shown = document.querySelectorAll(
+          '.title, .rail, .nav, .status, .main, dialog[open]',
         );
-        for (const element of labels) {
-          for (const name of ['aria-label', 'title', 'placeholder']) {
-            list.push(element.getAttribute(name) ?? '');
+        const texts = [...shown].flatMap((part) => {
+          const walker = document.createTreeWalker(part, NodeFilter.SHOW_TEXT);
+          const list: string[] = [];
+          while (walker.nextNode()) {
+            const { parentElement: parent, textContent } = walker.currentNode;
+            if (parent?.closest('.mono, code') === null) list.push(textContent ?? '');
           }
-        }
-        return list;
+          const labels = [...part.querySelectorAll('[aria-label], [title], [placeholder]')].filter(
+            (element) => element.closest('.mono, code') === null,
+          );
+          for (const element of labels) {
+            for (const name of ['aria-label', 'title', 'placeholder']) {
+              list.push(element.getAttribute(name) ?? '');
+            }
+          }
+          return list;
+        });
+        return texts.flatMap((text) => text.match(/[A-Za-z][A-Za-z0-9]+/g) ?? []);
       });
-      return texts.flatMap((text) => text.match(/[A-Za-z][A-Za-z0-9]+/g) ?? []);
-    });
-  const left = async () => [...new Set(await english())].filter((word) => !KEPT.test(word));
-  expect(await left()).toEqual([]);
-  await screenshots(page, 'watch-zh');
-  await page.keyboard.press('w');
-  await page.getByRole('radio', { name: '范围' }).click();
-  await page.getByRole('radio', { name: '从修订版本' }).click();
-  await screenshots(page, 'watch-form-zh');
-  await page.keyboard.press('Escape');
-  for (const [keys, name] of [
-    ['r', 'rules'],
-    ['Control+/', 'shortcuts'],
-    ['Control+k', 'palette'],
-  ] as const) {
-    await page.getByTestId('nav-watch').focus();
-    await page.keyboard.press(keys);
-    await expect(page.locator('dialog[open]')).toBeVisible();
-    expect(await left(), name).toEqual([]);
-    await screenshots(page, `${name}-zh`);
+    const left = async () => [...new Set(await english())].filter((word) => !KEPT.test(word));
+    expect(await left()).toEqual([]);
+    await screenshots(page, 'watch-zh');
+    await page.keyboard.press('w');
+    await page.getByRole('radio', { name: '范围' }).click();
+    await page.getByRole('radio', { name: '从修订版本' }).click();
+    await screenshots(page, 'watch-form-zh');
     await page.keyboard.press('Escape');
-    await expect(page.locator('dialog[open]')).toHaveCount(0);
-  }
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type('English');
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('nav-watch')).toContainText('Watch');
-  expect(await focused(page)).not.toBe('');
-});
+    for (const [keys, name] of [
+      ['r', 'rules'],
+      ['Control+/', 'shortcuts'],
+      ['Control+k', 'palette'],
+    ] as const) {
+      await page.getByTestId('nav-watch').focus();
+      await page.keyboard.press(keys);
+      await expect(page.locator('dialog[open]')).toBeVisible();
+      expect(await left(), name).toEqual([]);
+      await screenshots(page, `${name}-zh`);
+      await page.keyboard.press('Escape');
+      await expect(page.locator('dialog[open]')).toHaveCount(0);
+    }
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('English');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('nav-watch')).toContainText('Watch');
+    expect(await focused(page)).not.toBe('');
+  },
+);

@@ -233,7 +233,7 @@ export function asProgram(source: string, name: string, cwd: string = ROOT): str
 
 export type Language = 'etcdctl' | 'raftdeck' | 'TypeScript';
 
-/** Returns the clipboard text. The test grants permissions only for reading it, after the page has copied. */
+/** Returns the clipboard text. The test grants permissions only for reading it, after the UI has copied. */
 export async function copied(page: Page): Promise<string> {
   const origin = await page.evaluate<string>('location.origin');
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write'], { origin });

@@ -38,8 +38,8 @@ async function revisionOf(client: Etcd3, key: string): Promise<number> {
   return Number(kvs[0]?.mod_revision ?? 0);
 }
 
-test.describe('the detail of a key', () => {
-  test('values are shown by their content, and a choice is remembered', async ({
+test.describe('the key detail pane', () => {
+  test('detects the format of a value, and remembers a manually chosen format', async ({
     page,
     etcd3: client,
   }) => {
@@ -89,7 +89,7 @@ test.describe('the detail of a key', () => {
   });
 
   test(
-    'size, revisions, version, and a lease that counts down',
+    'shows the size, revisions, version and lease countdown',
     inFull,
     async ({ page, etcd3: client }) => {
       const lease = client.lease(60);
@@ -117,7 +117,7 @@ test.describe('the detail of a key', () => {
     },
   );
 
-  test('editing checks, formats, shows the change, and saves by the keyboard', async ({
+  test('validates and formats an edit, shows its diff, and saves it by keyboard', async ({
     page,
     etcd3: client,
   }) => {
@@ -186,7 +186,7 @@ test.describe('the detail of a key', () => {
   });
 
   test(
-    'an edit outlives a reload, and is marked in the list',
+    'keeps an unsaved edit across a reload, and marks the key in the list',
     inFull,
     async ({ page, etcd3: client }) => {
       await client.put('/d/kept').value('one');
@@ -217,7 +217,7 @@ test.describe('the detail of a key', () => {
   );
 
   test(
-    'a conflict opens a merge of three texts, and overwrites nothing',
+    'opens a three-way merge on a conflict instead of overwriting',
     inFull,
     async ({ page, etcd3: client }) => {
       const key = '/m/config.json';
@@ -288,7 +288,7 @@ test.describe('the detail of a key', () => {
   );
 
   test(
-    'the history goes back to the compaction, compares any two, restores one',
+    'lists the history back to the compaction, compares any two versions, and restores one',
     inFull,
     async ({ page, etcd3: client }) => {
       const key = '/h/limits.json';
@@ -360,13 +360,13 @@ test.describe('the detail of a key', () => {
   );
 
   test(
-    'what is done can be copied as etcdctl and as TypeScript',
+    'copies a read as an etcdctl command, and a save as etcdctl or TypeScript',
     inFull,
     async ({ page, etcd3: client }) => {
       test.skip(!has('etcdctl'), 'etcdctl was not found');
       await client.put('/c/it').value("it's");
       await show(page, '/c/it');
-      // The page has no clipboard permission here. The script is a string because it uses the page's globals.
+      // The renderer has no clipboard permission here. The script is a string because it uses browser globals.
       await page.evaluate(
         'navigator.clipboard.writeText = async (text) => { globalThis.copied = text; }',
       );
@@ -396,7 +396,7 @@ test.describe('the detail of a key', () => {
 });
 
 test(
-  'text over a selection that the editor has not heard of yet is taken in',
+  'the editor accepts text typed over a selection before selectionchange arrives',
   inFull,
   async ({ page, etcd3: client }) => {
     await client.put('/late/a.json').value('{"retries": 3}');

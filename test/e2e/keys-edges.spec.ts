@@ -15,8 +15,8 @@ async function expectNoOverflow(page: Page): Promise<void> {
   expect(content).toBeLessThanOrEqual(window);
 }
 
-onEachKind('odd keys of', () => {
-  test('none, one, a very long one, a very large one, and a cluster that goes away', async ({
+onEachKind('the key list of', () => {
+  test('handles no keys, one key, a very long key, a very large value and a cluster outage', async ({
     page,
     target: { client, etcd },
   }) => {
@@ -97,7 +97,7 @@ async function holdBack(page: Page, ...names: string[]): Promise<() => void> {
 }
 
 test(
-  'Enter after a prefix opens its first key, and none of the former list',
+  'Enter after typing a prefix opens its first key, not a key of the previous list',
   inFull,
   async ({ page, target: { client } }) => {
     await client.put('/a/first', 'former');
@@ -143,7 +143,7 @@ test(
 );
 
 test(
-  'an odd name can be seen, is copied as it is, and said in the shell that is chosen',
+  'special characters in a key are marked, copied unchanged, and quoted for the chosen shell',
   inFull,
   async ({ page, target: { client } }) => {
     const name = '/odd/a  b\u202e\\c\nd';
@@ -168,7 +168,7 @@ test(
 );
 
 test(
-  'End shows the last key as soon as the cluster has counted them',
+  'End scrolls to the last key as soon as the key count arrives',
   inFull,
   async ({ page, target: { client } }) => {
     const name = (i: number) => `/many/${String(i).padStart(4, '0')}`;
@@ -192,7 +192,7 @@ test(
 );
 
 test(
-  'a search is begun, cancelled and cleared before its first result',
+  'a search can be cancelled and cleared before its first result',
   inFull,
   async ({ page, target: { client } }) => {
     await client.put('/slow', 'link');

@@ -210,7 +210,11 @@ async function arrange(page: Page, client: Etcd3): Promise<void> {
 }
 
 test.describe('keys', () => {
-  test('are sorted, starred and given room', ({ page, etcd3 }) => arrange(page, etcd3));
+  test('can be sorted and starred, and stars and the divider position survive a reload', ({
+    page,
+    etcd3,
+  }) => arrange(page, etcd3));
   test('are browsed as a tree', ({ page, etcd3 }) => browseAsTree(page, etcd3));
-  test('are marked and worked on', ({ page, etcd3 }) => workOnRows(page, etcd3));
+  test('can be listed by range, selected, and copied from the row menu', ({ page, etcd3 }) =>
+    workOnRows(page, etcd3));
 });

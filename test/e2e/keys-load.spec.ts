@@ -14,7 +14,7 @@ const nameOf = (i: number) => {
   return `/load/${folder}/user-${String(i % KEYS_PER_FOLDER).padStart(6, '0')}`;
 };
 
-/** Returns the time from an action to the frame that shows its result, measured in the page. */
+/** Returns the time from an action to the frame that shows its result, measured in the renderer. */
 async function timed(page: Page, act: string, isDone: string): Promise<number> {
   return page.evaluate(`new Promise((resolve, reject) => {
     const one = (id) => document.querySelector('[data-testid=' + id + ']');
@@ -48,7 +48,9 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
   test.use({ where: 'a remote etcd' });
   test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
 
-  test('are browsed', { tag: [inFull.tag, ownApp.tag] }, async ({ page, target: { client } }) => {
+  test('are browsed and searched without freezing the UI', {
+    tag: [inFull.tag, ownApp.tag],
+  }, async ({ page, target: { client } }) => {
     test.setTimeout(120_000 + KEYS * 0.6);
     const told: string[] = [];
     const slow: Task[] = [];

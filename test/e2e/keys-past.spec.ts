@@ -7,11 +7,11 @@ import { expect, goTo, runCode, screenshots, test } from './fixtures.ts';
 /** Formats a revision as the UI does. */
 const shown = (revision: number) => revision.toLocaleString('en-US');
 
-test.describe('looking back', () => {
+test.describe('browsing a past revision', () => {
   test.skip(!hasEtcd, 'etcdctl is not on PATH');
 
   test(
-    'shows the whole space as it was, and restores one value',
+    'shows the keys as of that revision, and restores a single value',
     inFull,
     async ({ page, target: { nodes, client } }) => {
       const revisionNow = () =>

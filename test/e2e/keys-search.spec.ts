@@ -65,16 +65,20 @@ test.describe('key search', () => {
     await expect(page.getByTestId('keys-list')).toContainText('/app/Users/00001');
   });
 
-  test('a runaway pattern is aborted', inFull, async ({ page, target: { client } }) => {
-    await client.put(`/slow/${'a'.repeat(60)}!`, 'x');
-    await goTo(page, 'keys');
-    await page.getByTestId('find-regex').click();
-    await page.getByTestId('keys-search').fill('^/slow/(a+)+$');
-    await expect(page.getByTestId('find-failed')).toContainText('The pattern timed out');
-  });
+  test(
+    'aborts a regular expression that times out',
+    inFull,
+    async ({ page, target: { client } }) => {
+      await client.put(`/slow/${'a'.repeat(60)}!`, 'x');
+      await goTo(page, 'keys');
+      await page.getByTestId('find-regex').click();
+      await page.getByTestId('keys-search').fill('^/slow/(a+)+$');
+      await expect(page.getByTestId('find-failed')).toContainText('The pattern timed out');
+    },
+  );
 
   test(
-    'matches can be selected, renamed and deleted as in the list',
+    'lets matches be selected, renamed and deleted as in the key list',
     inFull,
     async ({ page, target: { client } }) => {
       await putMany(client, 8, (i) => [`/${i}/${i % 2 === 0 ? 'old' : 'new'}`, 'x']);
@@ -114,7 +118,7 @@ test.describe('key search', () => {
   );
 
   test(
-    'finds a part of a name that no key starts with, by the keyboard',
+    'finds a substring of a key from the command palette, by keyboard',
     inFull,
     async ({ page, target: { client } }) => {
       await client.put('/shop/config/payments/limits', '3');

@@ -39,10 +39,10 @@ async function drop(page: Page, path: string): Promise<void> {
   await expect(page.getByTestId('import-form')).toHaveAttribute('data-phase', 'checked');
 }
 
-test.describe('keys in files', () => {
+test.describe('key export and import', () => {
   test.skip(!hasEtcd, 'etcdctl is not on PATH');
 
-  test('are exported, previewed, imported and undone', async ({
+  test('round-trips keys through files, previews conflicts, undoes an import and reports invalid lines', async ({
     page,
     target: { nodes, client },
   }, info) => {
@@ -163,7 +163,7 @@ test.describe('keys in files', () => {
     await expect(page.getByTestId('import-format')).toHaveValue('etcdctl');
   });
 
-  test('are imported in the encoding that the user chooses from the previews', async ({
+  test('imports a file in the encoding that the user chooses from the previews', async ({
     page,
     target: { nodes },
   }, info) => {

@@ -7,7 +7,7 @@ test.describe('deleted keys', () => {
   test.skip(!hasEtcd, 'etcdctl is not on PATH');
 
   test(
-    'are found with their last values, and come back by a click',
+    'are listed with their last values and can be restored',
     inFull,
     async ({ page, target: { nodes, client } }) => {
       for (const name of ['a', 'b', 'c']) await client.put(`/t/${name}`, `last of ${name}`);

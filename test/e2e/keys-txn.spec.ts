@@ -4,7 +4,10 @@ import { has } from '../support/programs/find.mjs';
 import { asProgram, expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
 
 test.describe('transactions', () => {
-  test('are built, run, copied and run again', async ({ page, etcd3: client }) => {
+  test('are built, run, copied as code, and reopened after a reload', async ({
+    page,
+    etcd3: client,
+  }) => {
     test.skip(!has('etcdctl'), 'etcdctl was not found');
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-say')).toContainText('no keys', { ignoreCase: true });
@@ -97,7 +100,7 @@ test.describe('transactions', () => {
   );
 
   test(
-    'that cannot be run say why, and change nothing',
+    'show an error and change nothing if they are invalid',
     inFull,
     async ({ page, etcd3: client }) => {
       await goTo(page, 'keys');

@@ -42,7 +42,9 @@ test.describe('an etcd inside Kubernetes', { tag: [inFull.tag, ownApp.tag] }, ()
     await Promise.all([etcd?.dispose(), kubernetes?.dispose()]);
   });
 
-  test('is chosen from what a context has, and brings its certificates', async ({ page }) => {
+  test('is selected from the pods of a context, and uses the certificates from its Secret', async ({
+    page,
+  }) => {
     const loggedIn = join(kubernetes.dir, 'logged-in');
     const script = `echo 'Open https://login.example/device and enter ABCD-1234' >&2
       while [ ! -e "$0" ]; do sleep 0.1; done; echo '{"status":{"token":"admin"}}'`;

@@ -17,7 +17,7 @@ async function grant(client: TestClient): Promise<void> {
   }
 }
 
-/** Starts recording the page's long tasks. */
+/** Starts recording the renderer's long tasks. */
 async function observe(page: Page): Promise<() => Promise<number[]>> {
   await page.evaluate(() => {
     const blocks: number[] = [];
@@ -86,7 +86,7 @@ async function orphans(page: Page): Promise<void> {
 }
 
 test(
-  'a lease counts down, expires with its keys and fades out; others are sorted and kept',
+  'leases count down and fade out on expiry, and can be sorted, granted and revoked',
   inFull,
   async ({ page, target: { client } }) => {
     await client.grant(900);
@@ -125,7 +125,7 @@ test(
   },
 );
 
-test('a lease is labelled by its keys, and its drawer attaches more', async ({
+test('a lease is labelled by its keys, and more keys can be attached from its drawer', async ({
   page,
   target: { client },
 }) => {
@@ -163,10 +163,9 @@ test('a lease is labelled by its keys, and its drawer attaches more', async ({
 });
 
 test.describe('ten thousand leases', () => {
-  test('are listed, found and checked', { tag: [inFull.tag, ownApp.tag] }, async ({
-    page,
-    target: { client },
-  }) => {
+  test('are listed, searched by ID and checked for attached keys', {
+    tag: [inFull.tag, ownApp.tag],
+  }, async ({ page, target: { client } }) => {
     await grant(client);
     await tenThousand(page);
   });

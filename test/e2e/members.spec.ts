@@ -44,7 +44,7 @@ async function promote(page: Page, name: string): Promise<void> {
 }
 
 test(
-  'a local cluster grows and shrinks',
+  'a local cluster adds a learner, promotes it, makes it leader and removes a member',
   ownApp,
   async ({
     page,
@@ -158,7 +158,9 @@ test.describe('a remote etcd of three members', inFull, () => {
   });
   test.afterAll(() => Promise.all([etcd.dispose(), added.dispose()]));
 
-  test('adds, promotes, moves the leader and removes', async ({ page }) => {
+  test('adds and promotes a member, changes its peer URLs, transfers leadership and removes a member', async ({
+    page,
+  }) => {
     await addRemote(page, etcd.endpoints.join(','));
     await goTo(page, 'overview');
     await page.getByTestId('member-add').click();

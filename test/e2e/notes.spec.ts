@@ -21,7 +21,7 @@ async function command(page: Page, words: string): Promise<void> {
 }
 
 test(
-  'the view opens on the questions, and their result can be copied',
+  'the Notes view opens on the questionnaire, whose recommendation can be copied',
   inFull,
   async ({ page }) => {
     await goTo(page, 'notes');
@@ -63,7 +63,7 @@ test(
 );
 
 test(
-  'the matrix: filters, details with their sources, keys, both languages',
+  'the comparison table supports filters, keyboard navigation, source links and both languages',
   inFull,
   async ({ page }) => {
     await openTable(page);
@@ -131,7 +131,7 @@ test(
 );
 
 test(
-  'own notes are kept: beside their row, over a reload and a restart',
+  "the user's notes are saved per row and survive a reload and a restart",
   { tag: [inFull.tag, ownApp.tag] },
   async ({ page, app, dataDir }, testInfo) => {
     await openTable(page);
@@ -192,13 +192,17 @@ async function tryOut(page: Page, key: string): Promise<void> {
   await screenshots(page, `notes-try-${key}`);
 }
 
-test('a claim that nothing can show says so', inFull, async ({ page }) => {
-  await openTable(page);
-  await row(page, 'ecosystem-licence').click();
-  await expect(page.getByTestId('no-experiment')).toContainText('No experiment');
-  await expect(page.getByTestId('experiment-run')).toBeHidden();
-  await screenshots(page, 'notes-no-try');
-});
+test(
+  'a claim without an experiment is labelled as such and has no Run button',
+  inFull,
+  async ({ page }) => {
+    await openTable(page);
+    await row(page, 'ecosystem-licence').click();
+    await expect(page.getByTestId('no-experiment')).toContainText('No experiment');
+    await expect(page.getByTestId('experiment-run')).toBeHidden();
+    await screenshots(page, 'notes-no-try');
+  },
+);
 
 test(
   'an experiment runs on the local cluster, and shows that its claim holds',
@@ -229,7 +233,7 @@ test(
 );
 
 test(
-  'an experiment that is stopped has no verdict, and can be run again',
+  'a stopped experiment shows no verdict, leaves no keys, and can be run again',
   inFull,
   async ({ page }) => {
     await openTable(page);

@@ -1,19 +1,19 @@
 import type { Page } from '@playwright/test';
 
-/** The longest that the page should block. Only reported, because it depends on the machine. */
+/** The longest that the renderer should block. Only reported, because it depends on the machine. */
 export const MAX_BLOCK_MS = 50;
-/** A task with this much CPU time is too slow for any machine, and suggests work on all rows at once. */
+/** A task with this much CPU time is too slow for any machine, and suggests that it processes every row. */
 export const FREEZE_MS = 250;
 
-/** A task on the page's main thread, with its wall time and CPU time. */
+/** A task on the renderer's main thread, with its wall time and CPU time. */
 export interface Task {
   wallMs: number;
   cpuMs: number;
 }
 
 /**
- * Traces the page's tasks. On a busy machine wall time includes waiting for a CPU, so the trace's CPU time is a better
- * measure of the page's own work.
+ * Traces the renderer's tasks. On a busy machine wall time includes waiting for a CPU, so the trace's CPU time is a better
+ * measure of the renderer's own work.
  */
 export async function traceTasks(page: Page, run: () => Promise<void>): Promise<Task[]> {
   const browser = page.context().browser();

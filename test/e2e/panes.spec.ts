@@ -3,7 +3,7 @@ import { inFull } from '../support/full.ts';
 import { endpoints, expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
 test(
-  'two clusters stand side by side, each with a view of its own, also after a reload',
+  'two clusters are shown side by side with independent views that survive a reload',
   inFull,
   async ({ page, target: { client } }) => {
     for (let i = 0; i < 40; i++) await client.put(`/app/service-${i}/config`, `{"port": ${i}}`);

@@ -6,7 +6,7 @@ import { addRemote, expect, healthy, screenshots, test } from './fixtures.ts';
 import { savedBy } from './saved.ts';
 
 test(
-  'connections go to a file without secrets, and come back from it',
+  'connections are exported to a file and imported from it, and an invalid file is rejected',
   inFull,
   async ({ page }) => {
     test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');

@@ -20,7 +20,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
     await etcd?.dispose();
   });
 
-  test('skips TLS verification only if the pasted text says so, and then shows it', async ({
+  test('skips TLS verification only if the pasted settings request it, and then shows a warning', async ({
     page,
   }) => {
     const pod = (skip: string, password: string) =>

@@ -30,7 +30,7 @@ async function choose(page: Page, kind: string, node: string): Promise<void> {
   await page.getByTestId('fault-node').selectOption(node);
 }
 
-test('Raft shows each member, how the leader sees the others, and what happened', async ({
+test('the Raft view shows the members, the replication state of the followers, and events', async ({
   page,
 }) => {
   await goTo(page, 'raft');
@@ -51,27 +51,31 @@ test('Raft shows each member, how the leader sees the others, and what happened'
   await screenshots(page, 'raft-zh');
 });
 
-test('a leader that is isolated is replaced; healed, it follows', inFull, async ({ page }) => {
-  await goTo(page, 'raft');
-  const leader = await leaderOf(page);
-  await page.getByTestId('open-lab').click();
-  await choose(page, 'isolate', leader);
-  await expect(page.getByTestId('fault-consequence')).toContainText('elect a new leader');
-  await page.getByTestId('fault-lab').getByRole('radio', { name: 'Until healed' }).click();
-  await screenshots(page, 'raft-lab');
-  await page.getByTestId('fault-inject').click();
-  await expect(page.getByTestId('faults-active').locator('li')).toHaveCount(2);
-  await expect(page.getByTestId(`raft-${leader}`)).not.toHaveAttribute('data-role', 'leader');
-  const next = await leaderOf(page);
-  expect(next).not.toBe(leader);
-  await screenshots(page, 'raft-isolated');
-  await page.getByTestId('fault-heal').click();
-  await expect(page.getByTestId('faults-active')).toContainText('No active faults');
-  await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
-  await expect(page.getByTestId('raft-sentence')).toContainText('All followers are in sync');
-});
+test(
+  'an isolated leader is replaced, and rejoins as a follower when healed',
+  inFull,
+  async ({ page }) => {
+    await goTo(page, 'raft');
+    const leader = await leaderOf(page);
+    await page.getByTestId('open-lab').click();
+    await choose(page, 'isolate', leader);
+    await expect(page.getByTestId('fault-consequence')).toContainText('elect a new leader');
+    await page.getByTestId('fault-lab').getByRole('radio', { name: 'Until healed' }).click();
+    await screenshots(page, 'raft-lab');
+    await page.getByTestId('fault-inject').click();
+    await expect(page.getByTestId('faults-active').locator('li')).toHaveCount(2);
+    await expect(page.getByTestId(`raft-${leader}`)).not.toHaveAttribute('data-role', 'leader');
+    const next = await leaderOf(page);
+    expect(next).not.toBe(leader);
+    await screenshots(page, 'raft-isolated');
+    await page.getByTestId('fault-heal').click();
+    await expect(page.getByTestId('faults-active')).toContainText('No active faults');
+    await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
+    await expect(page.getByTestId('raft-sentence')).toContainText('All followers are in sync');
+  },
+);
 
-test('a leader that is killed: the timeline has the crash and the election, and it is started again', {
+test('a killed leader is shown as crashed in the timeline, is replaced, and can be restarted', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page }) => {
   await goTo(page, 'raft');
@@ -98,7 +102,7 @@ test('a leader that is killed: the timeline has the crash and the election, and 
   await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
 });
 
-test('a stopped leader: the stop precedes the election, and both views report the same outage', {
+test('stopping the leader is listed before the election, and both views report the same outage', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page }) => {
   await goTo(page, 'overview');
@@ -243,7 +247,7 @@ test('a scenario runs, reports its observations and heals the cluster', {
 });
 
 test(
-  'the same key from each node: a member that is cut off reads stale, or not at all',
+  'the Reads tab shows that an isolated member has no quorum and serves stale serializable reads',
   inFull,
   async ({ page }) => {
     await goTo(page, 'raft');
@@ -317,7 +321,7 @@ test.describe('a remote etcd of three members', inFull, () => {
 });
 
 test(
-  'the Clients tab triggers failures, and explains one that affects nobody',
+  'the Clients tab triggers failures, and reports a failure that affects no client',
   inFull,
   async ({ page }) => {
     test.skip(!has('etcdctl'), 'etcdctl was not found');

@@ -2,7 +2,7 @@ import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
 
 test.describe('a change to a cluster', () => {
-  test('is refused while it is marked read-only, until that is taken back', async ({
+  test('is rejected while the cluster is marked read-only, until writes are allowed again', async ({
     page,
     dataDir,
     target: { client },

@@ -11,7 +11,9 @@ test.describe('a remote etcd', () => {
   });
   test.afterAll(() => etcd.dispose());
 
-  test('is tested, added, read, watched; refused endpoints are explained', async ({ page }) => {
+  test('is tested, added, read and watched, and a refused connection is explained', async ({
+    page,
+  }) => {
     await page.getByTestId('add-cluster').click();
     await screenshots(page, 'add-cluster');
     // Use a test port where nothing listens. The connection is tested immediately and not saved.

@@ -3,11 +3,11 @@ import { electronOf } from './hosts.ts';
 
 interface Saved {
   path: string;
-  /** The file name that the page suggests. */
+  /** The file name that the UI suggests. */
   name: string;
 }
 
-/** Runs `work` and returns the file that the page saves. */
+/** Runs `work` and returns the file that the UI saves. */
 export async function savedBy(page: Page, work: () => Promise<void>): Promise<Saved> {
   const electron = electronOf(page);
   if (electron === undefined) {

@@ -11,7 +11,7 @@ test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
 test.use({ where: 'a remote etcd' });
 
 test(
-  'after a restart the passphrase is asked for, and who puts that off is asked to log in',
+  'the app prompts for the passphrase after a restart, and for a login if that prompt is dismissed',
   { tag: [inFull.tag, ownApp.tag] },
   async ({ app, dataDir, target: { nodes } }, { project }) => {
     enableAuth((...args) => etcdctl(nodes, ...args));

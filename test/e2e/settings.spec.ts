@@ -19,7 +19,7 @@ async function runFromPalette(page: Page, query: string): Promise<void> {
 }
 
 test(
-  'settings are kept, and each does what it says',
+  'settings take effect and survive a restart',
   { tag: [inFull.tag, ownApp.tag] },
   async ({ page, app, dataDir }, testInfo) => {
     await page.keyboard.press('Control+,');
@@ -95,7 +95,7 @@ test('About shows the versions and the third-party licences', inFull, async ({ p
   await screenshots(page, 'about');
 });
 
-test('the page can be installed as an app', async ({ page }, testInfo) => {
+test('the web UI can be installed as a PWA', async ({ page }, testInfo) => {
   test.skip(testInfo.project.name.startsWith('electron'), 'It is one.');
   const devtools = await page.context().newCDPSession(page);
   const { data, errors } = await devtools.send('Page.getAppManifest');

@@ -54,7 +54,7 @@ async function inWindow(dataDir: string): Promise<Running> {
   let isUsed = false;
   return {
     async open() {
-      // Reload only now, after the cleanup, so that the page loads the reset settings.
+      // Reload only now, after the cleanup, so that the UI loads the reset settings.
       if (isUsed) await app.page.reload();
       isUsed = true;
       return app;

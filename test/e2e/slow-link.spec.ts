@@ -37,7 +37,7 @@ async function requestsPerMinute(
   return Math.round(requests * (MINUTE_MS / (performance.now() - startedAtMs)));
 }
 
-test.describe('over a slow link', () => {
+test.describe('a cluster behind a slow link', () => {
   test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
   const links: SlowLink[] = [];
   let members: TestMember[] = [];
@@ -58,7 +58,7 @@ test.describe('over a slow link', () => {
     await Promise.all(members.map((member) => member.dispose()));
   });
 
-  test('keys are there soon, large values come, and hidden views are silent', {
+  test('loads keys and large values, and receives few requests while the window is hidden', {
     tag: [inFull.tag, ownApp.tag],
   }, async ({ page }) => {
     await addRemote(page, links.map(({ url }) => url).join(','));

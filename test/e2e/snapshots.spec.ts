@@ -68,7 +68,7 @@ test('a dropped archive opens frozen and read-only, and can be closed', async ({
 });
 
 test(
-  'a truncated file is named as such, and its readable keys are offered',
+  'a truncated snapshot is reported as truncated, and its readable keys can be opened',
   inFull,
   async ({ page, target }) => {
     await putMany(target.client, 2_000, (i) => [`${KEY}/${i}`, 'x'.repeat(300)]);

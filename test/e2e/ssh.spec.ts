@@ -5,7 +5,7 @@ import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, healthy, ownApp, screenshots, test } from './fixtures.ts';
 
-test.describe('a cluster behind a host with SSH', { tag: [inFull.tag, ownApp.tag] }, () => {
+test.describe('a cluster behind an SSH host', { tag: [inFull.tag, ownApp.tag] }, () => {
   test.skip(!hasEtcd || !hasSshd, 'etcd or sshd is not there');
   let etcd: TestMember;
   let sshd: TestSshd;
@@ -19,7 +19,7 @@ test.describe('a cluster behind a host with SSH', { tag: [inFull.tag, ownApp.tag
     await Promise.all([etcd?.dispose(), sshd?.close()]);
   });
 
-  test('is reached after the questions of ssh', async ({ page }) => {
+  test('connects after the host key and passphrase prompts', async ({ page }) => {
     await page.getByTestId('add-cluster').click();
     await page.getByTestId('remote-connect').click();
     await page.getByTestId('connect-addresses').fill(etcd.address);

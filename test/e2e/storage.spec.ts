@@ -123,9 +123,9 @@ async function restore(page: Page, file: string): Promise<void> {
   await expect(page.getByTestId('key-row').filter({ hasText: '/config/deep/9' })).toHaveCount(1);
 }
 
-test.describe('the storage of a cluster', () => {
+test.describe('the Storage view', () => {
   test(
-    'space, comparison, snapshot, compaction to a time, restore',
+    'measures usage, compares hashes, saves a snapshot, compacts to a time and restores',
     ownApp,
     async ({ page, target: { nodes, client } }, info) => {
       test.skip(!has('etcdctl'), 'etcdctl was not found');
@@ -138,7 +138,7 @@ test.describe('the storage of a cluster', () => {
   );
 });
 
-test('storage: sizes against the quota, compact to a revision, defragment', {
+test('the Storage view compacts to a revision and defragments every member', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page, target: { nodes, client } }) => {
   test.skip(!has('etcdctl'), 'etcdctl was not found');
@@ -240,7 +240,7 @@ test('guides a full local cluster through NOSPACE recovery', inFull, async ({ pa
   client.close();
 });
 
-test('auto-compaction: set on a running cluster, node by node, and kept', {
+test('auto-compaction is applied to a running cluster node by node, and is saved', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page, dataDir }) => {
   await goTo(page, 'storage');
@@ -328,7 +328,7 @@ test.describe('a remote etcd that is full', inFull, () => {
   });
 });
 
-test.describe('a remote etcd whose members differ', inFull, () => {
+test.describe('a remote etcd whose members have different quotas', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');
   let etcd: TestCluster;
   test.beforeEach(async () => {
@@ -338,7 +338,7 @@ test.describe('a remote etcd whose members differ', inFull, () => {
   });
   test.afterEach(() => etcd.dispose());
 
-  test('follows the member with the smallest quota', async ({ page }) => {
+  test('shows the usage of the member with the smallest quota', async ({ page }) => {
     await addRemote(page, etcd.endpoints.join(','));
     await goTo(page, 'storage');
     await expect(page.getByTestId('storage-quota')).toContainText(/of 16(\.0)? MiB on m2/);

@@ -56,7 +56,7 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
   }
 });
 
-test('reads only the levels of ZooKeeper that are open', inFull, async ({ page }) => {
+test('reads only the expanded levels of a ZooKeeper tree', inFull, async ({ page }) => {
   test.skip(!hasZooKeeper, 'ZooKeeper is not installed');
   const server = await TestZooKeeper.start();
   try {

@@ -170,50 +170,57 @@ test(
 );
 
 test.describe('a user who can only read one prefix', inFull, () => {
-  test('is named, lands there and is offered no writes', ownApp, async ({ page }) => {
-    test.skip(!has('etcdctl'), 'etcdctl was not found');
-    const nodes = await endpoints(page);
-    for (const key of ['/admin/a', '/app/public/a']) etcdctl(nodes, 'put', key, '1');
-    await goTo(page, 'users');
-    await expect(page.getByTestId('current-user')).toHaveCount(0);
-    await page.getByTestId('users-secure').click();
-    await expect(page.getByRole('dialog')).toContainText('Secure dev?');
-    await page.keyboard.press('Escape');
+  test(
+    'is shown as the current user, starts at that prefix, and is offered no writes',
+    ownApp,
+    async ({ page }) => {
+      test.skip(!has('etcdctl'), 'etcdctl was not found');
+      const nodes = await endpoints(page);
+      for (const key of ['/admin/a', '/app/public/a']) etcdctl(nodes, 'put', key, '1');
+      await goTo(page, 'users');
+      await expect(page.getByTestId('current-user')).toHaveCount(0);
+      await page.getByTestId('users-secure').click();
+      await expect(page.getByRole('dialog')).toContainText('Secure dev?');
+      await page.keyboard.press('Escape');
 
-    const save = async () => {
+      const save = async () => {
+        await page.getByTestId('users-do').click();
+        await expect(page.getByTestId('users-dialog')).toBeHidden();
+      };
+      await page.getByTestId('user-new').click();
+      await page.getByTestId('user-name').fill('viewer');
+      await page.getByTestId('user-password').fill('word');
+      await page.getByTestId('user-adds-role').check();
       await page.getByTestId('users-do').click();
-      await expect(page.getByTestId('users-dialog')).toBeHidden();
-    };
-    await page.getByTestId('user-new').click();
-    await page.getByTestId('user-name').fill('viewer');
-    await page.getByTestId('user-password').fill('word');
-    await page.getByTestId('user-adds-role').check();
-    await page.getByTestId('users-do').click();
-    await expect(page.getByTestId('users-dialog')).toContainText('Enter a prefix');
-    await page.getByTestId('user-role-prefix').fill('/app/public/');
-    await expectAccessible(page, 'users-dialog');
-    await screenshots(page, 'users-new-with-role');
-    await save();
-    expect(etcdctl(nodes, 'role', 'get', 'viewer').stdout).toMatch(
-      /prefix \/app\/public\/\)\nKV Write:\n$/,
-    );
-    await page.getByTestId('access-switch').click();
-    await page.getByTestId('root-password').fill('secret');
-    await save();
-    await expect(page.getByTestId('current-user')).toHaveText('root');
+      await expect(page.getByTestId('users-dialog')).toContainText('Enter a prefix');
+      await page.getByTestId('user-role-prefix').fill('/app/public/');
+      await expectAccessible(page, 'users-dialog');
+      await screenshots(page, 'users-new-with-role');
+      await save();
+      expect(etcdctl(nodes, 'role', 'get', 'viewer').stdout).toMatch(
+        /prefix \/app\/public\/\)\nKV Write:\n$/,
+      );
+      await page.getByTestId('access-switch').click();
+      await page.getByTestId('root-password').fill('secret');
+      await save();
+      await expect(page.getByTestId('current-user')).toHaveText('root');
 
-    await page.getByTestId('users-login').click();
-    await page.getByTestId('login-name').fill('viewer');
-    await page.getByTestId('login-password').fill('word');
-    await page.getByTestId('login-password').press('Enter');
-    await expect(page.getByTestId('current-user')).toHaveText(/viewer\s+read only/);
-    await goTo(page, 'keys');
-    await page.getByTestId('key-row').filter({ hasText: '/app/public/a' }).click();
-    await expect(page.getByTestId('key-name')).toContainText('/app/public/a');
-    const writes = page.getByRole('button', { name: /^(New key|Edit|Delete\b)/, disabled: false });
-    await expect(writes).toHaveCount(0);
-    await screenshots(page, 'keys-restricted');
-    await goTo(page, 'leases');
-    await expect(page.getByTestId('leases-grant')).toHaveCount(0);
-  });
+      await page.getByTestId('users-login').click();
+      await page.getByTestId('login-name').fill('viewer');
+      await page.getByTestId('login-password').fill('word');
+      await page.getByTestId('login-password').press('Enter');
+      await expect(page.getByTestId('current-user')).toHaveText(/viewer\s+read only/);
+      await goTo(page, 'keys');
+      await page.getByTestId('key-row').filter({ hasText: '/app/public/a' }).click();
+      await expect(page.getByTestId('key-name')).toContainText('/app/public/a');
+      const writes = page.getByRole('button', {
+        name: /^(New key|Edit|Delete\b)/,
+        disabled: false,
+      });
+      await expect(writes).toHaveCount(0);
+      await screenshots(page, 'keys-restricted');
+      await goTo(page, 'leases');
+      await expect(page.getByTestId('leases-grant')).toHaveCount(0);
+    },
+  );
 });

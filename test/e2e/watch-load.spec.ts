@@ -99,7 +99,9 @@ const heap = async (page: Page): Promise<number> => {
 };
 
 test.describe(`${EVENTS_PER_SECOND} events a second for ${SECONDS} s`, () => {
-  test('are shown', { tag: [inFull.tag, ownApp.tag] }, async ({ page, target: { client } }) => {
+  test('are shown in order, with bounded memory and without freezing the UI', {
+    tag: [inFull.tag, ownApp.tag],
+  }, async ({ page, target: { client } }) => {
     test.setTimeout(120_000 + SECONDS * 3_000);
     await goTo(page, 'watch');
     await page.getByTestId('watch-key').fill('/load/');

@@ -47,8 +47,8 @@ const names = (pane: Locator) =>
     .getByTestId('watch-event')
     .evaluateAll((rows) => rows.map((row) => row.children[3]?.textContent));
 
-test.describe('watches', () => {
-  test('prefix, range and key side by side, each with its own events', async ({
+test.describe('the Watch view', () => {
+  test('shows prefix, range and key watches side by side, each with its own events', async ({
     page,
     target: { client },
   }) => {
@@ -85,7 +85,7 @@ test.describe('watches', () => {
   });
 
   test(
-    'a long list pauses and resumes with the same key',
+    'pauses a long list with Space, and resumes it with Space or Escape',
     inFull,
     async ({ page, target: { client } }) => {
       await goTo(page, 'watch');
@@ -114,7 +114,7 @@ test.describe('watches', () => {
     },
   );
 
-  test('pause, search, filter, detail with the change, export', async ({
+  test('pauses, searches, filters and exports events, and shows the diff of an event', async ({
     page,
     target: { client },
   }) => {
@@ -184,11 +184,14 @@ test.describe('watches', () => {
     },
   );
 
-  test('rules notify on the desktop', inFull, async ({ page, target: { client } }) => {
-    await goTo(page, 'watch');
-    // Stub Notification, because a headless browser never grants the permission. The script is a string because it uses
-    // the page's globals.
-    await page.evaluate(`{
+  test(
+    'shows a desktop notification when a rule matches',
+    inFull,
+    async ({ page, target: { client } }) => {
+      await goTo(page, 'watch');
+      // Stub Notification, because a headless browser never grants the permission. The script is a string because it uses
+      // browser globals.
+      await page.evaluate(`{
       const shown = [];
       const Real = Notification;
       window.Notification = class extends Real {
@@ -200,38 +203,39 @@ test.describe('watches', () => {
       };
       window.shown = shown;
     }`);
-    const pane = await openWatch(page, '/');
-    await page.keyboard.press('r');
-    const dialog = page.getByTestId('watch-rules');
-    await expectAccessible(page, 'watch-rules');
-    await dialog.getByTestId('rule-prefix').fill('/alarm/');
-    await dialog.getByTestId('rule-threshold').fill('3');
-    await dialog.getByTestId('rule-add').click();
-    await dialog.getByTestId('rule-prefix').fill('/gone/');
-    await dialog.getByTestId('rule-threshold').fill('1');
-    await dialog.getByRole('radio', { name: 'Delete' }).click();
-    await dialog.getByTestId('rule-add').click();
-    await expect(dialog.getByTestId('watch-rule')).toHaveCount(2);
-    await screenshots(page, 'watch-rules');
-    await page.keyboard.press('Escape');
-    // Rules also fire while another view is open.
-    await goTo(page, 'keys');
-    for (const key of ['/alarm/1', '/alarm/2', '/quiet', '/gone/1', '/alarm/3']) {
-      await client.put(key, 'x');
-    }
-    await client.delete('/gone/1');
-    const shown = () => page.evaluate<string[]>('window.shown');
-    await expect
-      .poll(shown)
-      .toEqual(['3 events within 10 s: PUT /alarm/3', '1 event matched a rule: DEL /gone/1']);
-    await goTo(page, 'watch');
-    await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
-    // Rules survive a reload, and watches resume where they stopped.
-    await page.reload();
-    await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
-    await page.getByTestId('watch-rules-open').click();
-    await expect(page.getByTestId('watch-rule')).toHaveCount(2);
-  });
+      const pane = await openWatch(page, '/');
+      await page.keyboard.press('r');
+      const dialog = page.getByTestId('watch-rules');
+      await expectAccessible(page, 'watch-rules');
+      await dialog.getByTestId('rule-prefix').fill('/alarm/');
+      await dialog.getByTestId('rule-threshold').fill('3');
+      await dialog.getByTestId('rule-add').click();
+      await dialog.getByTestId('rule-prefix').fill('/gone/');
+      await dialog.getByTestId('rule-threshold').fill('1');
+      await dialog.getByRole('radio', { name: 'Delete' }).click();
+      await dialog.getByTestId('rule-add').click();
+      await expect(dialog.getByTestId('watch-rule')).toHaveCount(2);
+      await screenshots(page, 'watch-rules');
+      await page.keyboard.press('Escape');
+      // Rules also fire while another view is open.
+      await goTo(page, 'keys');
+      for (const key of ['/alarm/1', '/alarm/2', '/quiet', '/gone/1', '/alarm/3']) {
+        await client.put(key, 'x');
+      }
+      await client.delete('/gone/1');
+      const shown = () => page.evaluate<string[]>('window.shown');
+      await expect
+        .poll(shown)
+        .toEqual(['3 events within 10 s: PUT /alarm/3', '1 event matched a rule: DEL /gone/1']);
+      await goTo(page, 'watch');
+      await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
+      // Rules survive a reload, and watches resume where they stopped.
+      await page.reload();
+      await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
+      await page.getByTestId('watch-rules-open').click();
+      await expect(page.getByTestId('watch-rule')).toHaveCount(2);
+    },
+  );
 });
 
 onEachKind('a watch on', () => {

@@ -37,7 +37,7 @@ async function useMenus(electron: ElectronApplication, page: Page): Promise<void
   await page.keyboard.press('Escape');
 }
 
-/** The test grants no permissions, so only the app decides what the page may do. */
+/** The test grants no permissions, so only the app decides what the renderer may do. */
 async function copyAndPaste(page: Page): Promise<void> {
   await goTo(page, 'overview');
   await page.getByTestId('node-n1').getByRole('button', { name: /^Copy/ }).click();
@@ -121,7 +121,7 @@ async function crash(electron: ElectronApplication, page: Page): Promise<void> {
           `document.querySelector('[data-testid=cluster-health]')?.dataset.health`,
         ),
       )
-      // The query fails until the page has reloaded.
+      // The query fails until the renderer has reloaded.
       .catch(() => 'crashed');
   await expect.poll(health).toBe('healthy');
 }
@@ -229,26 +229,23 @@ const asWindow = ({ electron }: RunningApp): ElectronApplication => {
   return electron;
 };
 
-test('the window works with the desktop', async ({ app, page }) => {
+test('the window supports menus, the clipboard and external links', async ({ app, page }) => {
   const electron = asWindow(app);
   await test.step('menus', () => useMenus(electron, page));
   await test.step('clipboard', () => copyAndPaste(page));
   await test.step('links', () => followLinks(electron, page));
 });
 
-test('the window does what a desktop’s user expects', { tag: [inFull.tag, ownApp.tag] }, async ({
-  app,
-  page,
-  dataDir,
-  target,
-}) => {
+test('the window handles zoom, a second launch, suspend, the tray, a renderer crash and quitting', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ app, page, dataDir, target }) => {
   const electron = asWindow(app);
-  await test.step('right click', () => clickRight(electron, page));
+  await test.step('context menu', () => clickRight(electron, page));
   await test.step('zoom', () => zoom(electron, page));
-  await test.step('second start', () => startAgain(electron, page, dataDir));
-  await test.step('sleep', () => sleep(electron, page, target.nodes[0] ?? ''));
-  await test.step('password', () => keepPassword(dataDir, target.nodes[0] ?? ''));
+  await test.step('second launch', () => startAgain(electron, page, dataDir));
+  await test.step('resume after suspend', () => sleep(electron, page, target.nodes[0] ?? ''));
+  await test.step('password in the keychain', () => keepPassword(dataDir, target.nodes[0] ?? ''));
   await test.step('tray', () => useTray(electron, page));
-  await test.step('crash of the page', () => crash(electron, page));
+  await test.step('renderer crash', () => crash(electron, page));
   await test.step('quit with nodes running', () => quit(electron, dataDir));
 });

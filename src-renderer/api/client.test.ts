@@ -36,7 +36,7 @@ function connected() {
   return { wire, client };
 }
 
-test('while nobody sees the page, only streams that lose or miss something are open', () => {
+test('closes the Raft stream while the window is hidden, and keeps the cluster list stream open', () => {
   const { wire, client } = connected();
   const states: unknown[] = [];
   const onItems = (items: unknown[]) => void states.push(...items);
@@ -57,8 +57,8 @@ test('while nobody sees the page, only streams that lose or miss something are o
   expect(states).toEqual(['new', 'new']);
 });
 
-describe('calls', () => {
-  it('sends the name and the input, and resolves with the output of its own id', async () => {
+describe('ContractClient.call', () => {
+  it('sends the name and the input, and matches each response to its call by ID', async () => {
     const { wire, client } = connected();
     const first = client.call('keys.count', { clusterId: 'c', key: Uint8Array.of(0) });
     const firstId = wire.last('call').id;
@@ -75,7 +75,7 @@ describe('calls', () => {
     await expect(second).resolves.toEqual([]);
   });
 
-  it('rejects with the code, the message and the hint that main gave', async () => {
+  it('rejects with the code, message and hint from the main process', async () => {
     const { wire, client } = connected();
     const call = client.call('clusters.start', { clusterId: 'c' });
     const error = {
@@ -101,7 +101,7 @@ describe('calls', () => {
     expect(errorText(new Error(message))).toBe(sentence);
   });
 
-  it('holds calls back until the first connection is there', async () => {
+  it('queues calls until the first connection opens', async () => {
     const wire = new Wire();
     const client = new ContractClient(wire.transport);
     const call = client.call('app.info', {});
@@ -111,7 +111,7 @@ describe('calls', () => {
     await expect(call).resolves.toEqual({ version: '1' });
   });
 
-  it('fails what is under way when the connection is lost, and what comes while it is gone', async () => {
+  it('rejects pending calls when the connection is lost, and new calls while it is down', async () => {
     const { wire, client } = connected();
     const call = client.call('clusters.list', {});
     wire.state('closed');
@@ -121,7 +121,7 @@ describe('calls', () => {
     expect(wire.sent).toHaveLength(1);
   });
 
-  it('tells main of a cancelled call, and ignores an answer that comes all the same', async () => {
+  it('sends a cancel frame for an aborted call, and ignores a late response', async () => {
     const { wire, client } = connected();
     const abort = new AbortController();
     const call = client.call('clusters.list', {}, { signal: abort.signal });
@@ -135,7 +135,7 @@ describe('calls', () => {
     expect(wire.sent.filter((frame) => frame.t === 'call')).toHaveLength(1);
   });
 
-  it('bounds the calls under way', async () => {
+  it('rejects calls beyond the limit of pending calls', async () => {
     const { client } = connected();
     const calls = Array.from({ length: MAX_PENDING_CALLS }, () => client.call('clusters.list', {}));
     await expect(client.call('clusters.list', {})).rejects.toMatchObject({ code: 'Unavailable' });
@@ -151,8 +151,8 @@ describe('calls', () => {
   });
 });
 
-describe('streams', () => {
-  it('delivers batches and grants credits back once they were consumed', async () => {
+describe('ContractClient streams', () => {
+  it('deliver batches and return credits once the batches are consumed', async () => {
     const { wire, client } = connected();
     const batches: unknown[][] = [];
     client.open(
@@ -167,7 +167,7 @@ describe('streams', () => {
     expect(batches).toHaveLength(STREAM_CREDITS / 2);
   });
 
-  it('grants nothing while a view still works on its batches', async () => {
+  it('return no credits while a view is still processing its batches', async () => {
     const { wire, client } = connected();
     let release = () => {};
     const busy = new Promise<void>((resolve) => {
@@ -183,7 +183,7 @@ describe('streams', () => {
     await expect.poll(granted).toBe(STREAM_CREDITS);
   });
 
-  it('ends once, with the error that main gave', () => {
+  it('call onEnd once, with the error from the main process', () => {
     const { wire, client } = connected();
     const onEnd = vi.fn();
     const stream = client.open('storage.follow', { clusterId: 'c' }, { onItems: () => {}, onEnd });
@@ -196,7 +196,7 @@ describe('streams', () => {
     expect(wire.sent.some((frame) => frame.t === 'close')).toBe(false);
   });
 
-  it('is silent after close, and tells main', () => {
+  it('send a close frame and deliver no more items after close', () => {
     const { wire, client } = connected();
     const onItems = vi.fn();
     const stream = client.open('clusters.follow', {}, { onItems });
@@ -207,7 +207,7 @@ describe('streams', () => {
     expect(wire.last('close')).toEqual({ t: 'close', id });
   });
 
-  it('opens streams of states anew after a reconnect, under another id', () => {
+  it('that follow state are reopened with a new ID after a reconnect', () => {
     const { wire, client } = connected();
     const onItems = vi.fn();
     const onInterrupted = vi.fn();
@@ -228,7 +228,7 @@ describe('streams', () => {
     expect(onEnd).not.toHaveBeenCalled();
   });
 
-  it('ends watches when the connection is lost, and refuses new ones until it is back', async () => {
+  it('end watches when the connection is lost, and reject new ones while it is down', async () => {
     const { wire, client } = connected();
     const onEnd = vi.fn();
     const input = { clusterId: 'c', key: Uint8Array.of(1) };
@@ -243,7 +243,7 @@ describe('streams', () => {
     expect(wire.sent.filter((frame) => frame.t === 'open')).toHaveLength(1);
   });
 
-  it('does not stall a stream whose view threw', async () => {
+  it('keep returning credits after onItems throws', async () => {
     const { wire, client } = connected();
     vi.stubGlobal('reportError', vi.fn());
     let batches = 0;
@@ -265,7 +265,7 @@ describe('streams', () => {
     vi.unstubAllGlobals();
   });
 
-  it('tells its state to whoever asks, until they unsubscribe', () => {
+  it('report connection states to a listener until it unsubscribes', () => {
     const wire = new Wire();
     const client = new ContractClient(wire.transport);
     const states: string[] = [];

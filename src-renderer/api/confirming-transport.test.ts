@@ -42,7 +42,7 @@ function guarded(ask: PromptForName | null) {
 const node = { clusterId: 'prod', node: 'n1' };
 
 describe('a request to a guarded cluster', () => {
-  it('is sent again with the name that was typed in', async () => {
+  it('is sent again with the cluster name that the user typed', async () => {
     const ask = vi.fn(async () => 'prod');
     const { client, sent, refuse, answer } = guarded(ask);
     const killed = client.call('nodes.kill', node);
@@ -55,7 +55,7 @@ describe('a request to a guarded cluster', () => {
     await expect(killed).resolves.toEqual({});
   });
 
-  it('is not made if the answer is no, and the next one asks again', async () => {
+  it('is cancelled if the user declines, and the next request prompts again', async () => {
     const ask = vi.fn(async () => null);
     const { client, sent, refuse } = guarded(ask);
     for (const times of [1, 2]) {
@@ -67,7 +67,7 @@ describe('a request to a guarded cluster', () => {
     }
   });
 
-  it('fails with the reason if the name is wrong, or if there is nobody to ask', async () => {
+  it('fails with Unconfirmed if the name is wrong or no prompt is registered', async () => {
     const { client, refuse, sent } = guarded(async () => 'prdo');
     const killed = client.call('nodes.kill', node);
     refuse();
@@ -80,7 +80,7 @@ describe('a request to a guarded cluster', () => {
     await expect(call).rejects.toMatchObject(refusal);
   });
 
-  it('asks once for an action of several calls, and anew for the next action', async () => {
+  it('prompts once for calls in quick succession, and again after a pause', async () => {
     const ask = vi.fn(async () => 'prod');
     const { client, refuse, answer, pass, sent } = guarded(ask);
     for (const [index, waitMs] of [0, 100, 2_000].entries()) {
@@ -94,7 +94,7 @@ describe('a request to a guarded cluster', () => {
     expect(ask).toHaveBeenCalledTimes(2);
   });
 
-  it('may be a stream: its items come once it was confirmed', async () => {
+  it('that opens a stream delivers items after confirmation', async () => {
     const { client, refuse, sent, frame } = guarded(async () => 'prod');
     const onItems = vi.fn();
     const onEnd = vi.fn();
@@ -106,7 +106,7 @@ describe('a request to a guarded cluster', () => {
     expect(onItems).toHaveBeenCalledWith([1]);
   });
 
-  it('is not sent any more if it was cancelled or lost while the user was asked', async () => {
+  it('is not resent if it was cancelled or disconnected during the prompt', async () => {
     let say: (name: string) => void = () => {};
     const ask = () => new Promise<string>((resolve) => (say = resolve));
     for (const end of ['cancel', 'lose'] as const) {

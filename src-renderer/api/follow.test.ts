@@ -20,7 +20,7 @@ function openings() {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test('opens a stream anew after it ended, and no more once it is closed', () => {
+test('follow reopens a stream after it ends, until it is closed', () => {
   const { client, opened, closed } = openings();
   const ends: (string | undefined)[] = [];
   const stream = follow(
@@ -42,7 +42,7 @@ test('opens a stream anew after it ended, and no more once it is closed', () => 
   expect(closed()).toBe(1);
 });
 
-test('stays closed after an end that is final', () => {
+test('follow does not reopen a stream after a final error', () => {
   const { client, opened } = openings();
   const isFinal = (error: ContractCallError | null) => error?.code === 'NotFound';
   follow(client, 'clusters.follow', {}, { onItems: () => {}, isFinal });
@@ -51,7 +51,7 @@ test('stays closed after an end that is final', () => {
   expect(opened).toHaveLength(1);
 });
 
-test('shows the newest state of a batch, and nothing for an empty one', () => {
+test('followNewest reports only the newest state of a batch, and ignores an empty batch', () => {
   const { client, opened } = openings();
   const shown: unknown[] = [];
   followNewest(client, 'clusters.follow', {}, { onState: (state) => void shown.push(state) });

@@ -43,7 +43,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 describe('WebSocketTransport', () => {
-  it('carries frames as MessagePack, bytes as Uint8Array and without undefined', () => {
+  it('encodes frames as MessagePack, keeps bytes as Uint8Array and omits undefined fields', () => {
     const { transport, socket, frames } = setup();
     socket().onopen?.();
     const input = { key: Uint8Array.of(0, 255), limit: undefined };
@@ -61,14 +61,14 @@ describe('WebSocketTransport', () => {
     expect(frames).toEqual([{ t: 'result', id: 1, output: { value: Uint8Array.of(7) } }]);
   });
 
-  it('ignores what is no binary message', () => {
+  it('ignores text messages', () => {
     const { socket, frames } = setup();
     socket().onopen?.();
     socket().onmessage?.({ data: 'hello' });
     expect(frames).toEqual([]);
   });
 
-  it('connects again with growing waits, and with short ones after it was open', () => {
+  it('reconnects with exponential backoff, which a successful connection resets', () => {
     const { sockets, socket, states } = setup();
     socket().onclose?.();
     vi.advanceTimersByTime(FIRST_RETRY_MS);
@@ -91,7 +91,7 @@ describe('WebSocketTransport', () => {
     expect(states.slice(-3)).toEqual(['open', 'closed', 'connecting']);
   });
 
-  it('tries at once when asked, and never after it was disposed', () => {
+  it('reconnects immediately on retryNow, and never after dispose', () => {
     const { transport, sockets, socket } = setup();
     socket().onclose?.();
     transport.retryNow();
@@ -103,14 +103,14 @@ describe('WebSocketTransport', () => {
     expect(sockets).toHaveLength(2);
   });
 
-  it('refuses to send while it is not connected', () => {
+  it('throws on send while it is not connected', () => {
     const { transport } = setup();
     expect(() => transport.send({ t: 'cancel', id: 1 })).toThrow('not connected');
   });
 });
 
 describe('socketUrl', () => {
-  it('is the host of the page, without its token', () => {
+  it('uses the host of the page URL and drops the token', () => {
     expect(socketUrl('http://127.0.0.1:8080/?token=x#/c/a')).toBe('ws://127.0.0.1:8080/ws');
     expect(socketUrl('https://box.example/')).toBe('wss://box.example/ws');
   });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { FakeClient, summary } from '../testing/fake-client.ts';
 import { AppState } from './app-state.svelte.ts';
 
-test('a dialog is about the cluster that it was opened for, wherever the page goes', () => {
+test('a dialog stays bound to the cluster that it was opened for after navigation', () => {
   const fake = new FakeClient();
   const storage = { getItem: () => null, setItem: () => {} };
   const host = {

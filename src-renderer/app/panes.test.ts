@@ -35,8 +35,8 @@ function openWindow(list: ClusterSummary[]) {
 const dev = summary({ id: 'dev', name: 'dev' });
 const prod = summary({ id: 'prod', name: 'prod' });
 
-describe('clusters side by side', () => {
-  it('go their own ways', () => {
+describe('side-by-side panes', () => {
+  it('navigate independently of the main view', () => {
     const { app, host } = openWindow([dev, prod]);
     app.panes.open('prod');
     const [pane] = app.panes.list;
@@ -51,7 +51,7 @@ describe('clusters side by side', () => {
     expect(pane?.route.view).toBe('keys');
   });
 
-  it('are there again after a reload, but not in another window', () => {
+  it('are restored after a reload, but not in another window', () => {
     const { app } = openWindow([dev, prod]);
     app.panes.open('prod', 'storage');
     app.panes.list[0]?.navigate('leases');
@@ -61,7 +61,7 @@ describe('clusters side by side', () => {
     expect(openWindow([dev, prod]).app.panes.list).toEqual([]);
   });
 
-  it('are closed with their cluster', () => {
+  it('close when their cluster is removed', () => {
     const { app, fake } = openWindow([dev, prod]);
     app.panes.open('prod');
     app.panes.open('dev');
@@ -71,7 +71,7 @@ describe('clusters side by side', () => {
     expect(openWindow([dev, prod]).app.panes.list).toHaveLength(1);
   });
 
-  it('are few, and nothing that was stored can break the window', () => {
+  it('are limited in number, and ignore malformed stored state', () => {
     const { app } = openWindow([dev, prod]);
     for (let i = 0; i < MAX_PANES + 1; i++) app.panes.open('prod');
     expect(app.panes.list).toHaveLength(MAX_PANES);

@@ -5,7 +5,7 @@ import { sectionsOf, viewOf } from './sections.ts';
 const members = summary();
 const onDatabase = summary({ kind: 'remote', store: 'database' });
 
-test('nodes on a database have a view of it, and none of Raft', () => {
+test('a database-backed cluster has a Database view, and no Raft or Logs view', () => {
   expect(sectionsOf(members)).toEqual([
     ...['overview', 'keys', 'diff', 'watch', 'clients', 'leases', 'storage', 'raft', 'users'],
     ...['logs', 'notes'],
@@ -16,7 +16,7 @@ test('nodes on a database have a view of it, and none of Raft', () => {
   ]);
 });
 
-test('a view that a cluster lacks leads to what it has in its place', () => {
+test('a view that a cluster lacks is replaced by its equivalent or by the overview', () => {
   const shown = (['raft', 'logs', 'keys'] as const).map((view) => viewOf(onDatabase, view));
   expect(shown).toEqual(['database', 'overview', 'keys']);
   expect(viewOf(members, 'database')).toBe('raft');

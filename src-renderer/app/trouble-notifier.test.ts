@@ -5,8 +5,8 @@ import { TroubleNotifier, troubleIn } from './trouble-notifier.ts';
 
 const dev = summary({ id: 'dev' });
 
-describe('trouble', () => {
-  it('is a quorum that is lost, and each crash once', () => {
+describe('troubleIn', () => {
+  it('reports a lost quorum and each crash once', () => {
     const lost: ClusterSummary = { ...dev, health: 'noQuorum', upCount: 1 };
     const crashed: ClusterSummary = { ...dev, lastCrash: { node: 'n2', atMs: 5 } };
     expect(troubleIn([dev], [lost])).toEqual([{ kind: 'quorum', cluster: lost, node: '' }]);
@@ -16,7 +16,7 @@ describe('trouble', () => {
     expect(troubleIn([crashed], [{ ...dev, lastCrash: { node: 'n2', atMs: 9 } }])).toHaveLength(1);
   });
 
-  it('is a new critical finding, but not a warning or the result of the first checks', () => {
+  it('reports a new critical finding, but not a warning or the result of the first checks', () => {
     const title = { text: 'Data diverged', ref: { id: 'test.title' } };
     const found = (severity: 'critical' | 'warning'): ClusterSummary => ({
       ...dev,
@@ -31,13 +31,13 @@ describe('trouble', () => {
     expect(troubleIn([dev], [{ ...found('critical'), health: 'noQuorum' }])).toHaveLength(1);
   });
 
-  it('is not what was so when the page came, nor a cluster that was stopped', () => {
+  it('ignores the initial state and a cluster that was stopped', () => {
     expect(troubleIn([], [{ ...dev, health: 'noQuorum' }])).toEqual([]);
     expect(troubleIn([dev], [{ ...dev, health: 'stopped', upCount: 0 }])).toEqual([]);
   });
 });
 
-describe('the notifier', () => {
+describe('TroubleNotifier', () => {
   afterEach(() => vi.unstubAllGlobals());
 
   function setUp(permission: NotificationPermission) {
@@ -58,7 +58,7 @@ describe('the notifier', () => {
     return { notifier, shown, clicked };
   }
 
-  it('tells what is new where it is switched on, and a click leads there', () => {
+  it('notifies once about a new problem, and reports the cluster when the notification is clicked', () => {
     const { notifier, shown, clicked } = setUp('granted');
     notifier.update([dev], true);
     notifier.update([{ ...dev, health: 'noQuorum' }], true);
@@ -68,7 +68,7 @@ describe('the notifier', () => {
     expect(clicked).toEqual(['dev']);
   });
 
-  it('is silent where it is off or not allowed, and does not catch up later', () => {
+  it('shows nothing while disabled or denied, and does not notify later about missed problems', () => {
     const { notifier, shown } = setUp('granted');
     notifier.update([dev], false);
     notifier.update([{ ...dev, health: 'noQuorum' }], false);

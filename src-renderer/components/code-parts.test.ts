@@ -6,7 +6,7 @@ const words = (code: string) =>
     .filter(({ isWord }) => isWord)
     .map(({ text }) => text);
 
-test('a command breaks between words, and in a flag after = and between items', () => {
+test('a command can wrap between words, after the = of a flag, and between list items', () => {
   expect(words('etcdctl --endpoints=127.0.0.1:2379,b:1 watch --prefix a=b,c')).toEqual([
     'etcdctl',
     '--endpoints=',
@@ -21,7 +21,7 @@ test('a command breaks between words, and in a flag after = and between items', 
   ]);
 });
 
-test('nothing is lost or added, whatever it is', () => {
+test('the parts of any command add up to the original text, and are few', () => {
   for (const code of [
     '',
     ' ',

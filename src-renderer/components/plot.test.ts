@@ -11,7 +11,7 @@ describe('ticks', () => {
     [180, [0, 100, 200]],
   ])('up to %d', (max, list) => expect(ticks(max)).toEqual(list));
 
-  it('of sizes are round in binary units', () => {
+  it('use binary units for sizes', () => {
     const mib = 1_024 ** 2;
     expect(ticks(3.4 * mib, 1024)).toEqual([0, 2 * mib, 4 * mib]);
     expect(ticks(2 * 1_024 ** 3, 1024)).toEqual([0, 1_024 ** 3, 2 * 1_024 ** 3]);
@@ -21,7 +21,7 @@ describe('ticks', () => {
 describe('linePath', () => {
   const domain = { fromX: 0, toX: 10, maxY: 100 };
 
-  it('leaves a gap where nothing was measured, and dots a point by itself', () => {
+  it('leaves a gap for a missing value, and draws an isolated point as a dot', () => {
     const points = [
       { x: 0, y: 0 },
       { x: 5, y: 100 },
@@ -31,10 +31,10 @@ describe('linePath', () => {
     expect(linePath(points, domain, 100, 50)).toBe('M0.0 50.0L50.0 0.0M100.0 25.0h0');
   });
 
-  it('marks a point by itself', () => {
+  it('draws only the isolated points when given lonePoints', () => {
     const points = [3, null, 4, 5, null, 6].map((y, x) => ({ x, y }));
     expect(linePath(lonePoints(points), domain, 100, 50)).toBe('M0.0 48.5h0M50.0 47.0h0');
   });
 
-  it('draws nothing of nothing', () => expect(linePath([], domain, 100, 50)).toBe(''));
+  it('returns an empty path for no points', () => expect(linePath([], domain, 100, 50)).toBe(''));
 });

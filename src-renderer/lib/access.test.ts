@@ -49,7 +49,7 @@ test.each(SPAN_CASES)('the Keys and Users views agree on $title', ({ permissions
   expect(coverOf(prefix, granted)).toBe({ all: 'read', part: 'part_read', none: 'none' }[readable]);
 });
 
-test('readable places list prefixes first, without nested ones', () => {
+test('readable ranges list prefixes first, and omit nested prefixes', () => {
   const { readable } = accessWith(
     ['read', 'one', '/a'],
     ['both', 'prefix', '/b/c/'],

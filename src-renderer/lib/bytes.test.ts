@@ -39,7 +39,7 @@ describe('displayBytes', () => {
     expect(displayBytes(bytes)).toBe(shown);
   });
 
-  it('is what to type for them, whatever the bytes', () => {
+  it('round-trips arbitrary bytes through typedBytes', () => {
     let seed = 1;
     const random = () => {
       seed = (seed * 1_103_515_245 + 12_345) % 2_147_483_648;
@@ -65,23 +65,23 @@ describe('displayShort', () => {
   });
 });
 
-describe('what is typed', () => {
+describe('typedBytes', () => {
   it.each([
     ['SHOP\\tom\\new\\', utf8Encode('SHOP\\tom\\new\\')],
     ['a\\xFF\\x4', Uint8Array.of(0x61, 0xff, 0x5c, 0x78, 0x34)],
-  ])('%s stands for itself, but for bytes', (text, bytes) => {
+  ])('decodes only complete hex escapes in %s', (text, bytes) => {
     expect(typedBytes(text)).toEqual(bytes);
   });
 });
 
 describe('hex and base64', () => {
-  it('go there and back', () => {
+  it('round-trip all byte values', () => {
     const bytes = Uint8Array.from({ length: 20_000 }, (_, i) => i % 256);
     expect(fromHex(toHex(bytes))).toEqual(bytes);
     expect(fromBase64(toBase64(bytes))).toEqual(bytes);
   });
 
-  it('refuse what they are not', () => {
+  it('decode invalid input to null', () => {
     expect(fromHex('abc')).toBeNull();
     expect(fromHex('zz')).toBeNull();
     expect(fromHex('ab cd\n01')).toEqual(Uint8Array.of(0xab, 0xcd, 1));
@@ -89,8 +89,8 @@ describe('hex and base64', () => {
   });
 });
 
-describe('order', () => {
-  it('is that of bytes, a prefix first', () => {
+describe('key order', () => {
+  it('is bytewise, with a prefix before its extensions', () => {
     expect(compareBytes(utf8Encode('a'), utf8Encode('b'))).toBeLessThan(0);
     expect(compareBytes(utf8Encode('a'), utf8Encode('ab'))).toBeLessThan(0);
     expect(compareBytes(Uint8Array.of(0xff), Uint8Array.of(0x7f))).toBeGreaterThan(0);
@@ -98,7 +98,7 @@ describe('order', () => {
     expect(equalBytes(utf8Encode('x'), utf8Encode('xy'))).toBe(false);
   });
 
-  it('ends a prefix as etcd does', () => {
+  it('gives a prefix the same range end as etcd', () => {
     expect(prefixRangeEnd(utf8Encode('/a'))).toEqual(utf8Encode('/b'));
     expect(prefixRangeEnd(Uint8Array.of(0x61, 0xff))).toEqual(Uint8Array.of(0x62));
     expect(prefixRangeEnd(Uint8Array.of(0xff, 0xff))).toEqual(Uint8Array.of(0));
@@ -107,7 +107,7 @@ describe('order', () => {
 });
 
 describe('isPlainText', () => {
-  it('allows line breaks and tabs, no other control', () => {
+  it('accepts line breaks and tabs, but not NUL or invalid UTF-8', () => {
     expect(isPlainText(utf8Encode('a\n\tb\r\n'))).toBe(true);
     expect(isPlainText(Uint8Array.of(0x61, 0))).toBe(false);
     expect(isPlainText(Uint8Array.of(0xff))).toBe(false);

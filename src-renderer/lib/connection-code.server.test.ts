@@ -24,7 +24,7 @@ describe('connection settings', () => {
     expect(connectionText('python', plain).notes).toEqual(['oneEndpoint']);
   });
 
-  it('say what a client cannot be told, and what is to be saved first', () => {
+  it('note unsupported TLS options and pasted certificates that must be saved first', () => {
     const ca = { kind: 'kept' } as const;
     const server = { serverName: 'etcd.example', skipVerify: true };
     const tls = { ca, cert: null, key: null, ...server };
@@ -41,7 +41,7 @@ describe('connection settings', () => {
   });
 });
 
-describe.skipIf(!has('gofmt'))('the program in Go', () => {
+describe.skipIf(!has('gofmt'))('the Go snippet', () => {
   const file = (path: string) => ({ kind: 'file' as const, path });
   const files = { ca: file('/ca'), cert: file('/cert'), key: file('/key') };
   const tls = { ...files, serverName: null, skipVerify: false };
@@ -52,13 +52,13 @@ describe.skipIf(!has('gofmt'))('the program in Go', () => {
     { endpoints },
     { endpoints, tls },
     { endpoints, tls: { ...tls, serverName: 'etcd', skipVerify: true }, user: 'root' },
-  ])('is as gofmt has it', (facts) => {
+  ])('is formatted as gofmt formats it', (facts) => {
     const text = copied('go', facts);
     expect(execFileSync(programPath('gofmt'), { input: text, encoding: 'utf8' })).toBe(text);
   });
 });
 
-describe.skipIf(!hasEtcd || !hasOpenssl)('what was copied', () => {
+describe.skipIf(!hasEtcd || !hasOpenssl)('a copied connection snippet', () => {
   let etcd: SecureEtcd;
   let facts: Reach;
   const env = { ...process.env, ETCDCTL_API: '3', ETCD_PASSWORD: 'secret' };

@@ -14,17 +14,17 @@ it.each([
   ['a\nb\x1b[1m', 'a[\\n]b[\\x1b][1m'],
   ['a\u202eb\\x1b', 'a[\\xe2\\x80\\xae]b\\x1b'],
   ['', ''],
-])('%j is copied as it was', (text, look) => {
+])('%j is shown with its invisible characters marked, and copied unchanged', (text, look) => {
   const parts = exactParts(displayBytes(utf8Encode(text)));
   expect(looks(parts)).toBe(look);
   expect(copied(parts)).toBe(text);
 });
 
-it('bytes that are no text are copied as they are shown', () => {
+it('invalid UTF-8 is copied as the displayed escape', () => {
   expect(copied(exactParts(displayBytes(Uint8Array.of(0x61, 0xff))))).toBe('a\\xff');
 });
 
-it('a cut goes around what is marked, and makes no end of a blank in the middle', () => {
+it('slicing does not split an escape, or mark an inner space as trailing', () => {
   const shown = displayBytes(utf8Encode('my key\nx'));
   expect(looks(exactParts(shown, 0, 3))).toBe('my ');
   expect(looks(exactParts(shown, 3))).toBe('key[\\n]x');
@@ -32,7 +32,7 @@ it('a cut goes around what is marked, and makes no end of a blank in the middle'
   expect(looks(exactParts(shown, 7))).toBe('x');
 });
 
-it('a text of several lines keeps its layout', () => {
+it('multi-line text keeps its indentation and line breaks', () => {
   const text = '{\n  "a":  "\u200b\\n",\t1 \n}';
   expect(looks(exactLines(text))).toBe('{\n  "a":  "[\\xe2\\x80\\x8b]\\n",\t1[·]\n}');
   expect(copied(exactLines(text))).toBe(text);

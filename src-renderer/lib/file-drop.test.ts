@@ -12,7 +12,7 @@ function drag(type: string) {
   return event as Drag & { dataTransfer: { dropEffect: string } };
 }
 
-it('a file goes where it is taken, and does not replace the page elsewhere', () => {
+it('a dragged file is accepted by a drop target, and does not navigate the window elsewhere', () => {
   const taken = drag('Files');
   acceptFiles(taken);
   refuseFiles(taken);

@@ -4,7 +4,7 @@ import { summary } from '../testing/fake-client.ts';
 import { clusterTone, monograms, quorumOf, statusDetails, statusText } from './health.ts';
 import { I18n } from './i18n/i18n.svelte.ts';
 
-it('stands for a cluster with two letters', () => {
+it('abbreviates a cluster name to a monogram of at most two characters', () => {
   expect(monograms(['dev', 'prod-eu', 'raft lab', 'x', '集群一'])).toEqual([
     'De',
     'Pe',
@@ -15,7 +15,7 @@ it('stands for a cluster with two letters', () => {
   expect(monograms(['10.0.0.11', '127.0.0.1-2391', 'localhost-2379'])).toEqual(['11', '91', '79']);
 });
 
-it('gives no two clusters the same letters, as long as their names have others', () => {
+it('gives clusters distinct monograms if their names differ', () => {
   expect(monograms(['dev', 'demo', 'prod-eu', 'prod-east', 'a', 'a'])).toEqual([
     ...['De', 'Dm', 'Pe', 'Pa', 'A', 'A'],
   ]);
@@ -24,7 +24,7 @@ it('gives no two clusters the same letters, as long as their names have others',
   expect(monograms(local)).toEqual(['79', '22', '32']);
 });
 
-it('needs a majority', () => {
+it('computes the quorum as a majority of the voters', () => {
   expect([1, 2, 3, 4, 5, 7].map(quorumOf)).toEqual([1, 2, 2, 3, 3, 4]);
 });
 

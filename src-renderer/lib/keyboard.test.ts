@@ -30,7 +30,7 @@ function withShortcut(keys: string, isMac = false, when?: () => boolean) {
 }
 
 describe('Shortcuts', () => {
-  it('mod is Ctrl, on a Mac Cmd', () => {
+  it('maps mod to Ctrl, or to Cmd on macOS', () => {
     const pc = withShortcut('mod+k');
     expect(pc.shortcuts.handle(press('k', { ctrlKey: true }))).toBe(true);
     expect(pc.shortcuts.handle(press('k', { metaKey: true }))).toBe(false);
@@ -40,7 +40,7 @@ describe('Shortcuts', () => {
     expect(mac.shortcuts.handle(press('k', { ctrlKey: true }))).toBe(false);
   });
 
-  it('takes a sign with or without Shift, a letter only as it is written', () => {
+  it('ignores Shift for symbols, but not for letters and named keys', () => {
     const sign = withShortcut('/');
     expect(sign.shortcuts.handle(press('/', { shiftKey: true }))).toBe(true);
     const letter = withShortcut('n');
@@ -51,13 +51,13 @@ describe('Shortcuts', () => {
     expect(named.shortcuts.handle(press('F6', { shiftKey: true }))).toBe(true);
   });
 
-  it('leaves handled events alone', () => {
+  it('ignores events whose default was prevented', () => {
     const { shortcuts, run } = withShortcut('n');
     shortcuts.handle(press('n', { defaultPrevented: true }));
     expect(run).not.toHaveBeenCalled();
   });
 
-  it('the newest wins, and gives way when it is disposed', () => {
+  it('runs the newest binding of a key, and the older one after it is disposed', () => {
     const { shortcuts, run } = withShortcut('n');
     const newer = vi.fn();
     const text = () => '';
@@ -68,7 +68,7 @@ describe('Shortcuts', () => {
     expect([newer.mock.calls.length, run.mock.calls.length]).toEqual([1, 1]);
   });
 
-  it('applies only when it says so', () => {
+  it('is inactive and unlisted while its condition is false', () => {
     let on = false;
     const { shortcuts, run } = withShortcut('n', false, () => on);
     shortcuts.handle(press('n'));
@@ -79,7 +79,7 @@ describe('Shortcuts', () => {
     expect(shortcuts.list()).toHaveLength(1);
   });
 
-  it('does what keys stand for without anybody pressing them', () => {
+  it('runs a binding programmatically, without a key event', () => {
     const { shortcuts, run, dispose } = withShortcut('/');
     expect(shortcuts.run('/')).toBe(true);
     expect(run).toHaveBeenCalledOnce();
@@ -87,7 +87,7 @@ describe('Shortcuts', () => {
     expect(shortcuts.run('/')).toBe(false);
   });
 
-  it('is bounded', () => {
+  it('throws if too many bindings are registered', () => {
     const shortcuts = new Shortcuts(false);
     const text = () => '';
     const one = { keys: 'n', label: text, group: text, run: () => {} };
@@ -95,7 +95,7 @@ describe('Shortcuts', () => {
     expect(() => shortcuts.register(one)).toThrow('too many');
   });
 
-  it('is displayed as the platform writes it', () => {
+  it('formats keys in the notation of the platform', () => {
     expect(displayKeys('mod+k', false)).toBe('Ctrl K');
     expect(displayKeys('mod+k', true)).toBe('⌘K');
     expect(displayKeys('space', false)).toBe('Space');

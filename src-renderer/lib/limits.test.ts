@@ -10,7 +10,7 @@ import * as leases from '../../src-main/contract/leases/leases.ts';
 import * as notes from '../../src-main/contract/notes/notes.ts';
 import * as limits from './limits.ts';
 
-it('has the contract’s own limits', () => {
+it('the limits in the renderer equal those of the contract', () => {
   expect(limits.MAX_KEY_BYTES).toBe(MAX_KEY_BYTES);
   expect(limits.MAX_IMPORT_CHUNK_BYTES).toBe(transfer.MAX_IMPORT_CHUNK_BYTES);
   expect(limits.MAX_OPERATIONS_KEPT).toBe(operations.MAX_OPERATIONS_KEPT);

@@ -25,7 +25,7 @@ function applied(a: readonly string[], b: readonly string[]): string[] {
 }
 
 describe('diffLines', () => {
-  it('finds the fewest changes', () => {
+  it('returns minimal hunks for replacements, insertions and deletions', () => {
     expect(diffLines(lines('abcabba'), lines('cbabac'))).not.toEqual([]);
     expect(diffLines(lines('abcdef'), lines('abXdef'))).toEqual([
       { aFrom: 2, aTo: 3, bFrom: 2, bTo: 3 },
@@ -38,7 +38,7 @@ describe('diffLines', () => {
     ]);
   });
 
-  it('leads from the one text to the other, whatever they are', () => {
+  it('returns hunks that turn one random text into the other', () => {
     const next = numbers(7);
     for (let round = 0; round < 400; round++) {
       const a = Array.from({ length: next(12) }, () => 'abc'[next(3)] ?? '');
@@ -47,7 +47,7 @@ describe('diffLines', () => {
     }
   });
 
-  it('gives up on texts that have nothing in common, and says so in one piece', () => {
+  it('returns a single hunk if the texts differ by more than the edit limit', () => {
     const a = Array.from({ length: MAX_EDITS }, (_, i) => `a${i}`);
     const b = Array.from({ length: MAX_EDITS }, (_, i) => `b${i}`);
     expect(diffLines(a, b)).toEqual([{ aFrom: 0, aTo: MAX_EDITS, bFrom: 0, bTo: MAX_EDITS }]);
@@ -70,32 +70,32 @@ describe('diffRows', () => {
     ]);
   });
 
-  it('tells what changed within a line', () => {
+  it('finds the changed part of a line', () => {
     expect(changedPart('"a": 100,', '"a": 50,')).toEqual({ from: 5, to: 7 });
     expect(changedPart('aa', 'aaa')).toEqual({ from: 2, to: 2 });
   });
 });
 
-describe('as an event of a watch shows it', () => {
+describe('the diff of a watch event', () => {
   const rowsOf = (before: string, after: string, context?: number) => {
     const a = splitLines(before);
     const b = splitLines(after);
     return diffRows(a, b, diffLines(a, b), context);
   };
 
-  it('pairs what stayed and numbers each side by its own text', () => {
+  it('numbers removed lines by the old text and added lines by the new text', () => {
     const rows = rowsOf('a\nb\nc', 'a\nx\nc\nd', 100);
     expect(
       rows.map((row) => (row.sign === '…' ? '…' : `${row.sign}${row.line} ${row.text}`)),
     ).toEqual([' 1 a', '-2 b', '+2 x', ' 3 c', '+4 d']);
   });
 
-  it('finds a move in the middle as one removal and one addition', () => {
+  it('shows a moved line as one removal and one addition', () => {
     const { hunks } = compareLines(splitLines('1\n2\n3\n4'), splitLines('2\n3\n1\n4'));
     expect(countChanged(hunks)).toEqual({ removed: 1, added: 1 });
   });
 
-  it('does not try to pair texts that are too long', () => {
+  it('gives up on long texts with too many differences', () => {
     const before = Array.from({ length: 1_500 }, (_, i) => `a${i}`);
     const after = Array.from({ length: 1_500 }, (_, i) => `b${i}`);
     const { hunks, gaveUp } = compareLines(before, after);
@@ -104,7 +104,7 @@ describe('as an event of a watch shows it', () => {
     expect(compareLines(before, before.with(0, 'x')).gaveUp).toBe(false);
   });
 
-  it('leaves out what is far from a change and marks the gaps', () => {
+  it('omits lines far from a change and marks the gaps', () => {
     const before = Array.from({ length: 20 }, (_, i) => `${i}`);
     const after = before.with(10, 'ten');
     const rows = rowsOf(before.join('\n'), after.join('\n'), 1);

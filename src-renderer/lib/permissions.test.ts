@@ -42,13 +42,13 @@ const table: UserTable = {
 
 describe('permissions', () => {
   it.each(['one', 'prefix', 'from', 'range', 'all'] as const)(
-    'of the kind "%s" are known again',
+    'of the kind "%s" are classified as that kind again',
     (reach) => {
       expect(rangeKindOf(one('read', reach, '/a', '/k'))).toBe(reach);
     },
   );
 
-  it('say who may do what with a key, and by which role', () => {
+  it('determine which users can access a key, and through which role', () => {
     const may = (key: string) =>
       usersWithAccess(utf8Encode(key), table).map(({ user, right, by }) => [user, right, by?.role]);
     expect(may('/config/limits')).toEqual([
@@ -63,12 +63,12 @@ describe('permissions', () => {
     expect(may('/nobody')).toEqual([['root', 'all', undefined]]);
   });
 
-  it('say who may change anything', () => {
+  it('determine which users can write any key', () => {
     const writers = table.users.filter(({ name }) => canWrite(name, table));
     expect(writers.map(({ name }) => name)).toEqual(['billing', 'ops', 'root']);
   });
 
-  it('say where a user may begin to read', () => {
+  it('determine the prefixes and keys that a user can read', () => {
     const begins = (name: string) =>
       readableBy(name, table).map(({ key, isPrefix }) => [utf8Decode(key), isPrefix]);
     expect(begins('billing')).toEqual([
@@ -79,7 +79,7 @@ describe('permissions', () => {
     expect(begins('root')).toEqual([]);
   });
 
-  it('are still allowed by others that reach further', () => {
+  it('are implied by permissions with a wider range', () => {
     const now = [one('read', 'from', '/config/'), one('write', 'prefix', '/config/a')];
     expect(allow(now, one('read', 'prefix', '/config/shared/'))).toBe(true);
     expect(allow(now, one('both', 'one', '/config/a/1'))).toBe(true);
@@ -87,7 +87,7 @@ describe('permissions', () => {
     expect(allow(now, one('read', 'one', '/billing'))).toBe(false);
   });
 
-  it('cover folders wholly, in part or not at all', () => {
+  it('cover a folder completely, partially or not at all', () => {
     const granted = grantedTo('billing', table);
     const cover = (prefix: string) => coverOf(utf8Encode(prefix), granted);
     expect(

@@ -4,7 +4,7 @@ import { MAX_TOASTS, TOAST_MS, Toasts } from './toasts.svelte.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it('a done one goes by itself, a failed one stays until it is closed', () => {
+it('a success toast closes automatically, and a failure toast stays until it is closed', () => {
   const toasts = new Toasts();
   toasts.failed('Not saved');
   toasts.done('Saved');
@@ -15,7 +15,7 @@ it('a done one goes by itself, a failed one stays until it is closed', () => {
   expect(toasts.current).toBeNull();
 });
 
-it('keeps few failures, the newest', () => {
+it('the number of failure toasts is limited', () => {
   const toasts = new Toasts();
   for (let i = 0; i < 2 * MAX_TOASTS; i++) toasts.failed(String(i));
   let count = 0;

@@ -8,7 +8,7 @@ function windowOf(count: number, maxHeightPx?: number) {
 }
 
 describe('VirtualWindow', () => {
-  it('draws what is seen and a few rows more', () => {
+  it('renders the visible rows plus the overscan', () => {
     const window = windowOf(1_000);
     window.onScroll(2_600);
     expect(window.range).toEqual({ from: 100 - OVERSCAN_ROWS, to: 121 + OVERSCAN_ROWS });
@@ -16,7 +16,7 @@ describe('VirtualWindow', () => {
     expect(window.heightPx).toBe(26_000);
   });
 
-  it('has nothing to draw without rows', () => {
+  it('has an empty range if there are no rows', () => {
     expect(windowOf(0).range).toEqual({ from: 0, to: 0 });
     expect(windowOf(0).reveal(0)).toBe(0);
   });
@@ -30,7 +30,7 @@ describe('VirtualWindow', () => {
     expect(window.isAtEnd).toBe(true);
   });
 
-  it('stays at the end when its place gets smaller, but leaves the beginning where it is', () => {
+  it('stays at the end when the viewport shrinks, unless it is also at the start', () => {
     const window = windowOf(1_000_000);
     window.reveal(999_999);
     window.resize(1_000_000, 26, 480);
@@ -41,15 +41,15 @@ describe('VirtualWindow', () => {
     expect(short.virtualTop).toBe(0);
   });
 
-  describe('a list that is taller than a browser allows', () => {
+  describe('with a list taller than the browser allows', () => {
     // 1,000,000 rows of 26 px need 26 million px, but the element is limited to 1 million.
     const tall = () => windowOf(1_000_000, 1_000_000);
 
-    it('never makes a taller element', () => {
+    it('limits the height of the element', () => {
       expect(tall().heightPx).toBe(1_000_000);
     });
 
-    it('reaches every row by key, drawn inside of the element', () => {
+    it('reveals any row inside the viewport and the element', () => {
       const window = tall();
       for (const index of [0, 1, 38_461, 38_462, 500_000, 999_998, 999_999]) {
         const top = window.reveal(index);
@@ -63,7 +63,7 @@ describe('VirtualWindow', () => {
       }
     });
 
-    it('moves pixel by pixel in small steps', () => {
+    it('scrolls pixel for pixel in small steps', () => {
       const window = tall();
       window.onScroll(400_000);
       const before = window.virtualTop;
@@ -71,7 +71,7 @@ describe('VirtualWindow', () => {
       expect(window.virtualTop - before).toBe(100);
     });
 
-    it('jumps in proportion when the bar is dragged, and both ends are the ends', () => {
+    it('jumps proportionally when the scrollbar is dragged, and reaches both ends', () => {
       const window = tall();
       window.onScroll((1_000_000 - 520) / 2);
       expect(window.virtualTop / (26_000_000 - 520)).toBeCloseTo(0.5, 3);
@@ -82,7 +82,7 @@ describe('VirtualWindow', () => {
       expect(window.virtualTop).toBe(0);
     });
 
-    it('stays at its place when rows arrive', () => {
+    it('keeps its position when rows are added', () => {
       const window = tall();
       window.reveal(500_000);
       const before = window.virtualTop;
@@ -91,7 +91,7 @@ describe('VirtualWindow', () => {
     });
   });
 
-  it('comes back into range when rows go away', () => {
+  it('clamps its scroll position when rows are removed', () => {
     const window = windowOf(1_000);
     window.reveal(999);
     window.resize(10, 26, 520);

@@ -34,12 +34,12 @@ describe('routes', () => {
       '#/c/dev/watch?key=%2Fa+b%3F&prefix=1',
       { kind: 'cluster', clusterId: 'dev', view: 'watch', params: { key: '/a b?', prefix: '1' } },
     ],
-  ] as const)('%s', (hash, route) => {
+  ] as const)('parse and format %s', (hash, route) => {
     expect(parseRoute(hash)).toEqual(route);
     expect(formatRoute(parseRoute(hash))).toBe(hash);
   });
 
-  it('an unknown view is the overview, anything else is home', () => {
+  it('fall back to the overview for an unknown view, and to home for an invalid hash', () => {
     expect(parseRoute('#/c/dev/nope')).toMatchObject({ view: 'overview' });
     expect(parseRoute('#/c/dev/members')).toMatchObject({ clusterId: 'dev', view: 'overview' });
     expect(parseRoute('#/c/dev')).toMatchObject({ view: 'overview' });
@@ -49,7 +49,7 @@ describe('routes', () => {
 });
 
 describe('Router', () => {
-  it('follows the address, and remembers the last cluster and view without its parameters', () => {
+  it('follows the URL hash, and remembers the last cluster and view without its parameters', () => {
     const host = new Host();
     const memory = new Memory();
     const router = new Router(host, memory);

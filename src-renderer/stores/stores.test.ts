@@ -21,7 +21,7 @@ class Memory {
 }
 
 describe('ClustersStore', () => {
-  it('has the newest list, local and remote apart, and follows again after an error', () => {
+  it('holds the newest list split into local and remote, and reopens its stream after an error', () => {
     const fake = new FakeClient();
     const store = new ClustersStore(fake.client);
     expect(store.loaded).toBe(false);
@@ -62,7 +62,7 @@ describe('OverviewStore', () => {
     expect(fake.streams.every((stream) => stream.closed)).toBe(true);
   });
 
-  it('counts keys at once, and then only after a new revision and not too often', async () => {
+  it('counts keys immediately, then only after a new revision and throttled', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
     store.follow('c1');
@@ -82,7 +82,7 @@ describe('OverviewStore', () => {
     store.dispose();
   });
 
-  it('forgets what another user counted', async () => {
+  it('discards the counts when the user changes', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
     store.follow('c1');
@@ -102,7 +102,7 @@ describe('OverviewStore', () => {
     store.dispose();
   });
 
-  it('counts very many keys for a fiftieth of the time, and counts again after a reset', async () => {
+  it('spends at most 2% of the time on slow counts, and counts again after the revision decreases', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
     store.follow('c1');
@@ -123,7 +123,7 @@ describe('OverviewStore', () => {
     store.dispose();
   });
 
-  it('does not count while there is no leader, and keeps no count of another cluster', async () => {
+  it('does not count without a leader, and discards a late count of the previous cluster', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
     store.follow('c1');
@@ -141,7 +141,7 @@ describe('OverviewStore', () => {
     store.dispose();
   });
 
-  it('goes on after a failed count', async () => {
+  it('counts again after a failed count', async () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
     store.follow('c1');
@@ -156,7 +156,7 @@ describe('OverviewStore', () => {
     store.dispose();
   });
 
-  it('opens its stream again after an error, but not for a cluster that is gone', () => {
+  it('reopens its stream after an error, but not for a removed cluster', () => {
     const fake = new FakeClient();
     const store = new OverviewStore(fake.client);
     store.follow('c1');
@@ -175,7 +175,7 @@ describe('SettingsStore', () => {
     ...({ theme: 'dark', language: 'zh', density: 'comfortable' } as const),
   };
 
-  it('starts with the copy of last time, whatever is in it', () => {
+  it('starts with the cached settings, or with the defaults if they are malformed', () => {
     const memory = new Memory();
     memory.setItem('raftdeck.settings', JSON.stringify(dark));
     expect(new SettingsStore(new FakeClient().client, memory).current).toEqual(dark);
@@ -185,7 +185,7 @@ describe('SettingsStore', () => {
     expect(new SettingsStore(new FakeClient().client, memory).current.theme).toBe('system');
   });
 
-  it('shows a change at once and takes it back if main refuses it', async () => {
+  it('applies a change immediately, and rolls it back if the main process rejects it', async () => {
     const fake = new FakeClient();
     const memory = new Memory();
     const store = new SettingsStore(fake.client, memory);
@@ -203,7 +203,7 @@ describe('SettingsStore', () => {
 });
 
 describe('ConnectionStore', () => {
-  it('knows since when main is gone', () => {
+  it('records when the connection to the main process was first lost', () => {
     let report: (state: 'connecting' | 'open' | 'closed') => void = () => {};
     const client = {
       onState: (listener: typeof report) => {
@@ -225,7 +225,7 @@ describe('ConnectionStore', () => {
     expect(store.lostSinceMs).toBeNull();
   });
 
-  it('says when main is there but hangs, and when it answers again', async () => {
+  it('detects an unresponsive main process, and its recovery', async () => {
     const fake = new FakeClient();
     let nowMs = 0;
     const store = new ConnectionStore(fake.client, () => nowMs);
@@ -246,7 +246,7 @@ describe('ConnectionStore', () => {
     expect(fake.calls).toHaveLength(2);
   });
 
-  it('asks for no sign of life while others come', () => {
+  it('sends no liveness probe while other frames arrive', () => {
     const fake = new FakeClient();
     const store = new ConnectionStore(fake.client, () => 0);
     for (let second = 0; second < 10; second++) {

@@ -5,8 +5,8 @@ import { freeName, LocalForm, nameProblem } from './add-cluster.svelte.ts';
 
 const others = [summary({ name: 'dev' }), summary({ name: 'dev-2' })];
 
-describe('names', () => {
-  it('are there, short and free', () => {
+describe('cluster names', () => {
+  it('must be non-empty, short and unused, and freeName suggests an unused one', () => {
     expect(nameProblem('  ', [])).toBe('errName');
     expect(nameProblem('x'.repeat(65), [])).toBe('errNameLong');
     expect(nameProblem(' dev ', others)).toBe('errNameTaken');
@@ -17,7 +17,7 @@ describe('names', () => {
 });
 
 describe('LocalForm', () => {
-  it('creates what was asked for', async () => {
+  it('creates a cluster with the entered name, node count and port', async () => {
     const fake = new FakeClient();
     const form = new LocalForm(fake.client, ' lab ');
     form.nodes = '5';
@@ -34,7 +34,7 @@ describe('LocalForm', () => {
     expect(form.busy).toBe(false);
   });
 
-  it('asks for nothing while something is wrong, and says what main refused', async () => {
+  it('sends nothing while a field is invalid, and shows an error from the main process', async () => {
     const fake = new FakeClient();
     const form = new LocalForm(fake.client, 'dev');
     expect(await form.submit(others)).toBeNull();

@@ -9,8 +9,8 @@ function opened() {
   return { fake, options };
 }
 
-describe('the options of a local cluster', () => {
-  it('ask for nothing special, and need no flag, as they are', () => {
+describe('LocalOptions', () => {
+  it('produces no input and no flags by default', () => {
     const { fake, options } = opened();
     expect(options.input()).toEqual({});
     expect(options.flags()).toEqual([]);
@@ -18,7 +18,7 @@ describe('the options of a local cluster', () => {
     expect(fake.calls).toEqual([]);
   });
 
-  it('say the same to main and to the shell', () => {
+  it('produces matching call input and command-line flags', () => {
     const { options } = opened();
     options.engine = 'path';
     options.path = "/opt/it's/etcd";
@@ -46,7 +46,7 @@ describe('the options of a local cluster', () => {
     ]);
   });
 
-  it('have some that only bundled nodes know', () => {
+  it('offers strict capability and the v2 API for the bundled engine', () => {
     const { options } = opened();
     options.strict = true;
     options.v2Api = true;
@@ -56,7 +56,7 @@ describe('the options of a local cluster', () => {
     expect(options.flags()).not.toContain('--enable-v2');
   });
 
-  it('name a database, and its password to main alone', () => {
+  it('sends the database password to the main process, but omits it from the flags', () => {
     const { options } = opened();
     options.quota = 'much';
     options.keep = 'thrown';
@@ -71,7 +71,7 @@ describe('the options of a local cluster', () => {
     expect(options.flags()).toEqual(['--database-url', 'postgres://me@db:5432/keys']);
   });
 
-  it('look for etcd once, when they are first seen', async () => {
+  it('searches for an etcd binary only when the options are first expanded', async () => {
     const { fake, options } = opened();
     const shown = options.toggle();
     fake.lastCall('engines.look').resolve({ path: '/usr/bin/etcd', version: '3.6.0' });
@@ -84,7 +84,7 @@ describe('the options of a local cluster', () => {
     expect(fake.calls).toHaveLength(1);
   });
 
-  it('say why a binary cannot be used', async () => {
+  it('reports why a binary cannot be used', async () => {
     const { fake, options } = opened();
     options.engine = 'path';
     expect(options.pathProblem).toBe('errEnginePath');
@@ -96,13 +96,13 @@ describe('the options of a local cluster', () => {
     expect(options.checked).toBeNull();
   });
 
-  it.each(['0', '1025', '-1', 'two', '1e3'])('refuse a quota of %s', (quota) => {
+  it.each(['0', '1025', '-1', 'two', '1e3'])('rejects a quota of %s', (quota) => {
     const { options } = opened();
     options.quota = quota;
     expect([options.quotaProblem, options.isInvalid]).toEqual(['errQuota', true]);
   });
 
-  it('refuse a retention that is none', () => {
+  it('rejects an invalid compaction retention', () => {
     const { options } = opened();
     options.compaction = 'periodic';
     options.keepTime = '1 hour';

@@ -5,7 +5,7 @@ import { movedOrder, railGroups } from './rail-groups.ts';
 const cluster = (name: string, kind: 'local' | 'remote', group: string | null = null) =>
   summary({ id: name, name, kind, group });
 
-it('local clusters come first, then remote ones, then groups by name', () => {
+it('the rail lists local clusters, then remote clusters, then groups by name', () => {
   const list = [
     cluster('dev', 'local'),
     cluster('b', 'local', 'prod'),
@@ -23,7 +23,7 @@ it('local clusters come first, then remote ones, then groups by name', () => {
   expect(railGroups([])).toEqual([]);
 });
 
-it('a cluster moves past its neighbour in the rail, and not out of its group', () => {
+it('a moved cluster swaps with its neighbour in the rail, but never leaves its group', () => {
   const list = [
     cluster('a', 'local'),
     cluster('far', 'remote'),

@@ -225,7 +225,7 @@ describe('metrics addresses', () => {
   });
 });
 
-describe('a paste', () => {
+describe('pasting into the connection form', () => {
   const first =
     'ssh jump etcdctl --endpoints=a:1 --user=ann:pw --cacert=/ca --cert=/c --key=/k --insecure-skip-tls-verify --command-timeout=9s';
   const sent = (...texts: string[]) => {
@@ -241,7 +241,7 @@ describe('a paste', () => {
     'etcdctl --endpoints=b:2 --user=bob',
     'etcdctl --endpoints=b:2 --user=ann:$PASSWORD',
     'etcdctl --endpoints=b:2 --cert=/both.pem',
-  ])('keeps nothing of an earlier one: %s', (second) => {
+  ])('keeps nothing from an earlier paste: %s', (second) => {
     expect(sent(first, second)).toEqual(sent(second));
   });
 
@@ -283,7 +283,7 @@ describe('a unix socket', () => {
     expect(made.fields.input().endpoints).toEqual(endpoints);
   });
 
-  it('follows the transport, and gives the connection its name', () => {
+  it('changes its scheme with the transport, and provides the suggested name', () => {
     const made = new ConnectForm(new FakeClient().client, () => []);
     made.fields.setAddresses('unixs:///run/kine.sock unix:2379');
     expect([made.fields.transport, made.suggestedName]).toEqual(['tls', 'kine']);

@@ -3,7 +3,7 @@ import { readPasted } from './paste.ts';
 
 const three = ['https://10.20.4.11:2379', 'https://10.20.4.12:2379', 'https://10.20.4.13:2379'];
 
-describe('a pasted text', () => {
+describe('readPasted', () => {
   it.each([
     ['etcd-1', ['etcd-1']],
     ['a:2379, HTTP://b:2379/\nc', ['a:2379', 'HTTP://b:2379/', 'c']],
@@ -25,11 +25,11 @@ describe('a pasted text', () => {
       ['http://a:2379', 'http://b:2379'],
     ],
     ['', []],
-  ])('%j has the addresses %j', (text, addresses) => {
+  ])('parses %j into the addresses %j', (text, addresses) => {
     expect(readPasted(text)).toEqual({ addresses });
   });
 
-  it('may be certificates with the key of the last one', () => {
+  it('splits PEM blocks into CA, client certificate and key', () => {
     const pem = (label: string, body: string) =>
       `-----BEGIN ${label}-----\n${body}\n-----END ${label}-----`;
     const [ca, cert] = [pem('CERTIFICATE', 'a'), pem('CERTIFICATE', 'b')];
@@ -57,12 +57,12 @@ describe('a pasted text', () => {
     ],
     ['ETCDCTL_CACERT="PEM"\nETCDCTL_ENDPOINTS=a:1', { addresses: ['a:1'] }],
     ['CERT:\nPEM\nhttps://a:1', { addresses: ['https://a:1'] }],
-  ])('may have a certificate beside the rest: %j', (text, found) => {
+  ])('finds a CA certificate next to other settings: %j', (text, found) => {
     const ca = '-----BEGIN CERTIFICATE-----\na\n-----END CERTIFICATE-----';
     expect(readPasted(text.replace('PEM', ca))).toEqual({ ...found, ca });
   });
 
-  it('may be an etcdctl command, broken into lines', () => {
+  it('parses an etcdctl command that spans several lines', () => {
     const command = `ETCDCTL_API=3 etcdctl --endpoints=https://10.20.4.11:2379,
 https://10.20.4.12:2379,https://10.20.4.13:2379 \\
   --user=ops:"a b" --cacert '/etc/my ca.crt' --cert=/c.crt --key /c.key --command-timeout=1m5s get /config --prefix`;
@@ -95,11 +95,11 @@ https://10.20.4.12:2379,https://10.20.4.13:2379 \\
       'a pod',
       'env:\n- name: ETCDCTL_ENDPOINTS\n  value: a:1,b:2\n- name: ETCDCTL_CACERT\n  value: /ca.crt\n- name: ETCDCTL_USER\n  value: me',
     ],
-  ])('may be variables as %s has them', (_, text) => {
+  ])('parses environment variables in the syntax of %s', (_, text) => {
     expect(readPasted(text)).toEqual({ addresses: ['a:1', 'b:2'], ca: '/ca.crt', user: 'me' });
   });
 
-  it('may be the flags of an API server, in YAML or JSON', () => {
+  it('parses kube-apiserver flags in YAML or JSON', () => {
     const found = {
       addresses: ['https://127.0.0.1:2379'],
       ca: '/pki/etcd/ca.crt',
@@ -120,13 +120,13 @@ https://10.20.4.12:2379,https://10.20.4.13:2379 \\
   });
 
   it.each(['etcd-1:99999', 'https://etcd.shop:0/', 'etcdctl --endpoints=[fd00::1]:237900'])(
-    'may have a port that there cannot be: %s',
+    'reports a port that is out of range: %s',
     (text) => {
       expect(readPasted(text)).toMatchObject({ addresses: [], wrongPort: expect.any(String) });
     },
   );
 
-  it('may name its own variables, and a user in an address', () => {
+  it('expands variables that the text defines, and reads credentials from a URL', () => {
     const text =
       'HOST_1=10.0.0.1\nENDPOINTS=$HOST_1:2379,b:2379\netcdctl --endpoints=$ENDPOINTS member list';
     expect(readPasted(text).addresses).toEqual(['10.0.0.1:2379', 'b:2379']);

@@ -25,9 +25,9 @@ const items = [
 const labels = (query: string) => search(items, query).map((result) => result.item.label);
 
 describe('search', () => {
-  it('shows everything for nothing', () => expect(labels('')).toHaveLength(5));
+  it('lists all items for an empty query', () => expect(labels('')).toHaveLength(5));
 
-  it('finds what takes something away by its words only, also after it was run', () => {
+  it('lists a destructive action only if the query matches it, even if it was run recently', () => {
     const kill = { ...item('actions', 'Kill n1'), danger: true };
     const list = withRecents([kill, ...items], [kill.id]);
     for (const query of ['', '>', '> ']) {
@@ -36,7 +36,7 @@ describe('search', () => {
     expect(search(list, 'kill')[0]?.item).toMatchObject({ label: 'Kill n1' });
   });
 
-  it('puts what was run last before all others, once', () => {
+  it('lists recently run items first, without duplicates', () => {
     const recents = ['app-Theme: Dark', 'gone', 'actions-Start n1'];
     const list = search(withRecents(items, recents), '');
     expect(list.map(({ item: { label, group } }) => `${group} ${label}`)).toEqual([
@@ -48,18 +48,18 @@ describe('search', () => {
     ]);
   });
 
-  it('puts the start of a label before the start of a word before the rest', () => {
+  it('ranks matches at the start of a label first', () => {
     expect(labels('sta')).toEqual(['Start n1', 'Restart n3', 'Switch to staging']);
     expect(labels('st')).toEqual(['Start n1', 'Restart n3', 'Go to Storage', 'Switch to staging']);
   });
 
-  it('offers keys after commands of that name, which Enter would run', () => {
+  it('lists key searches after matching commands, so that Enter runs the command', () => {
     const withKey = [item('keys', 'Show keys that start with sto'), ...items];
     const list = search(withKey, 'sto').map((result) => result.item.label);
     expect(list).toEqual(['Go to Storage', 'Show keys that start with sto']);
   });
 
-  it('finds a view by what is done there, before settings of that name', () => {
+  it('ranks a view whose description matches above a matching setting', () => {
     const storage = {
       ...item('views', 'Go to Storage'),
       detail: 'compact, restore',
@@ -69,19 +69,19 @@ describe('search', () => {
     expect(search(list, 'compact')[0]?.item).toBe(storage);
   });
 
-  it('wants every word, in any order', () => {
+  it('requires every word, in any order', () => {
     expect(labels('n1 start')).toEqual(['Start n1']);
     expect(labels('start nope')).toEqual([]);
   });
 
-  it('is narrowed by the first character', () => {
+  it('restricts the scope if the query starts with @, > or /', () => {
     expect(labels('@')).toEqual(['Switch to staging']);
     expect(labels('>dark')).toEqual(['Theme: Dark']);
     expect(labels('/x')).toEqual([]);
     expect(scopeOf('/a')).toEqual({ scope: 'keys', text: '/a' });
   });
 
-  it('marks what matched, without overlaps', () => {
+  it('returns the matched ranges without overlaps', () => {
     expect(matchWords('Start n1', 'n1 sta')).toEqual([
       [0, 3],
       [6, 8],
@@ -94,7 +94,7 @@ describe('KeySearch', () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
-  it('asks once after a pause, and drops what is no longer wanted', async () => {
+  it('debounces requests and aborts a superseded one', async () => {
     const fake = new FakeClient();
     const keys = new KeySearch(fake.client);
     keys.request('c1', '/a');
@@ -115,7 +115,7 @@ describe('KeySearch', () => {
     expect(keys.keys).toEqual([]);
   });
 
-  it('looks behind a slash for what no key starts with', async () => {
+  it('retries with a leading slash if no key has the prefix', async () => {
     const fake = new FakeClient();
     const keys = new KeySearch(fake.client);
     keys.request('c1', 'users');
@@ -130,7 +130,7 @@ describe('KeySearch', () => {
     expect(keys.prefix).toBeNull();
   });
 
-  it('says why there are none', async () => {
+  it('reports the error if the listing fails', async () => {
     const fake = new FakeClient();
     const keys = new KeySearch(fake.client);
     keys.request('c1', '/a');

@@ -10,14 +10,14 @@ function memory() {
   };
 }
 
-test('the newest comes first, each once, a few in all, and never a key', () => {
+test('recent items are listed newest first, deduplicated and limited, and exclude keys', () => {
   const store = memory();
   for (const id of ['a', 'b', 'a', 'key-/secret', 'c', 'd', 'e', 'f']) addRecent(store, id);
   expect(loadRecents(store)).toEqual(['f', 'e', 'd', 'c', 'a']);
   expect(loadRecents(store)).toHaveLength(MAX_RECENTS);
 });
 
-test('what is not ours is no list', () => {
+test('malformed recent items in storage are ignored', () => {
   const store = memory();
   for (const text of ['{', '{}', '7']) {
     store.values.set('raftdeck.palette', text);

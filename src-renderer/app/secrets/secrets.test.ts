@@ -20,7 +20,7 @@ function openWindow(): AppState {
   return new AppState(new FakeClient().client, host, null);
 }
 
-it('asks for the passphrase first, and for a login only once that is settled', () => {
+it('prompts for a login only after the secrets are unlocked', () => {
   const app = openWindow();
   expect(app.canPromptForLogin).toBe(false);
   app.secrets = locked;
@@ -33,7 +33,7 @@ it('asks for the passphrase first, and for a login only once that is settled', (
   expect(app.canPromptForLogin).toBe(true);
 });
 
-it('asks for a login where the passphrase is put off, or only the desktop app has the keys', () => {
+it('prompts for a login if the passphrase prompt was dismissed or the secrets are in the keychain', () => {
   const app = openWindow();
   app.secrets = locked;
   app.areSecretsDismissed = true;

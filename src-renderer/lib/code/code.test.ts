@@ -11,8 +11,8 @@ const HEAD = 'etcdctl --endpoints=127.0.0.1:2379,https://b:2379';
 
 const inBash = (action: KeyAction, endpoints: string[]) => toEtcdctl(action, { endpoints })('bash');
 
-describe('as etcdctl', () => {
-  it('says reads, writes and deletions', () => {
+describe('toEtcdctl', () => {
+  it('generates get, put, del and watch commands', () => {
     expect(inBash({ kind: 'get', key, revision: 5 }, ENDPOINTS)).toBe(
       `${HEAD} get --rev=5 /config/a`,
     );
@@ -27,14 +27,14 @@ describe('as etcdctl', () => {
     );
   });
 
-  it('says what depends on a revision as a transaction', () => {
+  it('generates a transaction for a write that is conditional on a revision', () => {
     expect(inBash(putIf(key, utf8Encode('a\n"b"'), 7, { ignoreLease: true }), ENDPOINTS)).toBe(
       `printf '%s\\n' 'mod("/config/a") = "7"' '' 'put --ignore-lease "/config/a" "a\\n\\"b\\""' '' '' | ${HEAD} txn`,
     );
     expect(inBash(deleteIf(key, 7), ENDPOINTS)).toContain('del "/config/a"');
   });
 
-  it('goes through standard input where an argument cannot hold the bytes', () => {
+  it('uses standard input for bytes that an argument cannot hold', () => {
     const value = Uint8Array.of(0, 255, 10);
     expect(inBash({ kind: 'put', key, value }, ENDPOINTS)).toBe(
       `printf '%s\\n' '' 'put "/config/a" "\\x00\\xff\\n"' '' '' | ${HEAD} txn`,
@@ -47,7 +47,7 @@ describe('as etcdctl', () => {
   });
 });
 
-it('reads what is marked, whatever bytes its names have', () => {
+it('readsInShell generates one read per marked range or key, also for names with a zero byte', () => {
   const zero = Uint8Array.of(0x61, 0);
   const ranges = [{ prefix: key }, { prefix: zero, rangeEnd: utf8Encode('b') }];
   const reads = readsInShell({ kind: 'several', ranges, keys: [key] }, { endpoints: ENDPOINTS });
@@ -58,8 +58,8 @@ it('reads what is marked, whatever bytes its names have', () => {
   ]);
 });
 
-describe('as TypeScript', () => {
-  it('is a program of its own', () => {
+describe('toTypeScript', () => {
+  it('generates a standalone program', () => {
     expect(toTypeScript({ kind: 'get', key }, { endpoints: ['127.0.0.1:2379'] })).toBe(
       [
         "import { Etcd3 } from 'etcd3';",
@@ -81,7 +81,7 @@ describe('as TypeScript', () => {
     expect(text).toContain(`.value('it\\'s "so"\\n\\\\')`);
   });
 
-  it('gives leases in decimals, as etcd3 takes them', () => {
+  it('converts lease IDs to decimal, as the etcd3 package expects', () => {
     const text = toTypeScript({ kind: 'put', key, value: key, lease: '1f' }, { endpoints: [] });
     expect(text).toContain(".lease('31')");
   });

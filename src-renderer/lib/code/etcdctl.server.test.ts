@@ -9,7 +9,7 @@ import { utf8Encode as bytes } from '../bytes.ts';
 import type { KeyAction } from './actions.ts';
 import { toEtcdctl } from './etcdctl.ts';
 
-describe.skipIf(!hasEtcd)('etcdctl', () => {
+describe.skipIf(!hasEtcd)('a copied etcdctl command', () => {
   let etcd: TestMember;
   const env = { ...process.env, ETCDCTL_API: '3' };
   const command = (action: KeyAction) => {
@@ -44,7 +44,7 @@ describe.skipIf(!hasEtcd)('etcdctl', () => {
   });
   afterAll(() => etcd?.dispose());
 
-  it('reads a key with a zero byte as it was', () => {
+  it('reads a key that contains a zero byte at a past revision', () => {
     const key = bytes('past\0\n"key"');
     put(key, bytes('old'));
     const json = execFileSync('etcdctl', ['--endpoints', etcd.clientUrl, '-w', 'json', 'get', 'z']);
@@ -72,7 +72,7 @@ describe.skipIf(!hasEtcd)('etcdctl', () => {
     });
   });
 
-  it('reads ranges from and to any key', () => {
+  it('reads ranges whose start or end contains a zero byte', () => {
     const read = (key: string, rangeEnd: Uint8Array) =>
       String(
         execFileSync('bash', ['-c', command({ kind: 'get', key: bytes(key), rangeEnd })], { env }),

@@ -48,7 +48,7 @@ function partsOf(scope: BulkScope | null): { ranges: string[]; keys: string[] } 
   return { ranges: ranges.map(rangeText).sort(), keys: keys.map(toHex).sort() };
 }
 
-it('says every scope and every name exactly', async () => {
+it('a copied move command preserves random scopes and key names through bash and the CLI parser', async () => {
   const random = seededRandom(11);
   const ODD = utf8Encode('-\\"%!\n \'ü$`\0/a');
   const some = (least = 0) =>
@@ -78,7 +78,7 @@ it('says every scope and every name exactly', async () => {
   }
 });
 
-it('is one short line where nothing is odd', () => {
+it('copied delete, undo, export and import commands contain only the necessary flags', () => {
   const lines: [ShellText, string][] = [
     [
       changeCommand(place, folder, { kind: 'delete' }),
@@ -100,7 +100,7 @@ it('is one short line where nothing is odd', () => {
   for (const [line, text] of lines) expect(line('bash')).toBe(`raftdeck keys ${text}`);
 });
 
-it('names a remote cluster as people do, and a data folder that no command finds', async () => {
+it('a copied command uses the display name of a remote cluster, and a non-default data folder', async () => {
   const far = { cluster: { id: 'r-1', kind: 'remote' as const, name: 'My prod' }, dataDir: '/d 1' };
   const off: BulkAction = { kind: 'lease', lease: null };
   const { operands, flags } = await read(changeCommand(far, folder, off));

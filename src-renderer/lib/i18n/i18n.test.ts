@@ -28,7 +28,7 @@ describe.each(catalogues)('the catalogue %s', (_, english, chinese) => {
     expect(Object.keys(chinese).sort()).toEqual(Object.keys(english).sort());
   });
 
-  it('asks for no parameter in Chinese that English does not give', () => {
+  it('uses no parameter in Chinese that the English message lacks', () => {
     for (const [key, message] of Object.entries(chinese)) {
       const given = [...names(english[key] as Message), '{n}'];
       for (const name of names(message)) expect(given, key).toContain(name);
@@ -47,23 +47,23 @@ describe.each(catalogues)('the catalogue %s', (_, english, chinese) => {
 });
 
 describe('fill', () => {
-  it('puts parameters in, numbers with separators and strings as they are', () => {
+  it('substitutes parameters, with thousands separators for numbers only', () => {
     expect(fill('{a} of {b}', { a: 12_345, b: '2379' })).toBe('12,345 of 2379');
   });
 
-  it('chooses by n', () => {
+  it('chooses the plural form by n', () => {
     const keys = { one: '{n} key', other: '{n} keys' };
     expect(fill(keys, { n: 1 })).toBe('1 key');
     expect(fill(keys, { n: 0 })).toBe('0 keys');
   });
 
-  it('shows a parameter that is missing rather than nothing', () => {
+  it('keeps the placeholder of a missing parameter', () => {
     expect(fill('{a}', {})).toBe('{a}');
   });
 });
 
 describe('I18n', () => {
-  it('speaks the language of now', () => {
+  it('translates into the current language', () => {
     const i18n = new I18n('en');
     expect(i18n.t('nav.keys')).toBe('Keys');
     i18n.language = 'zh';
@@ -72,7 +72,7 @@ describe('I18n', () => {
     expect(w('a', { n: 1_000, b: 'x' })).toBe('x: 1,000');
   });
 
-  it('takes the system’s language where none was chosen', () => {
+  it('uses the system language unless a language is selected', () => {
     expect(resolveLanguage('system', ['zh-CN', 'en'])).toBe('zh');
     expect(resolveLanguage('system', ['de', 'zh'])).toBe('en');
     expect(resolveLanguage('system', [])).toBe('en');

@@ -20,7 +20,7 @@ describe('messages of the main process', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('carry the ids of nested messages, and leave braces in values alone', () => {
+  it('carry the IDs of nested messages, and do not expand braces in values', () => {
     const message = defineMessages('test', {
       inner: { en: 'key {key} is missing', zh: '键 {key} 不存在' },
       outer: { en: 'step {n} failed: {cause}', zh: '第 {n} 步失败：{cause}' },

@@ -42,7 +42,7 @@ for (const [path, module] of Object.entries(catalogues)) {
   for (const [name, words] of Object.entries(module)) all.push([name, folder, words.en]);
 }
 
-it.each(all)('every word of %s is used', (_, folder, words) => {
+it.each(all)('every message of %s is used', (_, folder, words) => {
   const isUsed = usedBelow(folder);
   expect(Object.keys(words).filter((word) => !isUsed(word))).toEqual([]);
 });

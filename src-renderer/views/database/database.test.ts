@@ -10,21 +10,21 @@ const sample = (atS: number, of: DatabaseSample['work']): DatabaseSample => ({
   ...{ atMs: atS * 1_000, forMs: 2_000, work: of },
 });
 
-describe('the figures', () => {
+describe('database rates', () => {
   const samples = [
     sample(10, { n1: work(1_000, 1_000, 1_000) }),
     sample(40, { n1: work(4, 8, 12), n2: work(0, 0, 0) }),
     sample(42, { n1: work(6, 12, 18), n2: work(10, 30, 10) }),
   ];
 
-  it('are those of the last seconds, of all or of one', () => {
+  it('cover the most recent samples, for all nodes or for one', () => {
     expect(ratesNow(samples, null)).toEqual({
       ...{ commitsPerS: 5, changes: 2.5, commitMs: 2, waitMs: 1 },
     });
     expect(ratesNow(samples, 'n1')).toMatchObject({ commitsPerS: 2.5, changes: 2, commitMs: 3 });
   });
 
-  it('have no mean without commits, and none of what nobody told', () => {
+  it('have no mean latency without commits, and no value for a node without samples', () => {
     const idle = sample(40, { n2: work(0, 0, 0) });
     expect(rate('commitsPerS', 'n2')(idle, undefined)).toBe(0);
     expect(rate('commitMs', 'n2')(idle, undefined)).toBeNull();
@@ -33,7 +33,7 @@ describe('the figures', () => {
   });
 });
 
-it('tells that a vacuum is late only of tables for which it matters', () => {
+it('reports a lagging vacuum only for tables with many dead rows, both absolutely and relatively', () => {
   const table = (name: string, rows: number, deadRows: number) => ({
     ...{ name, rows, deadRows, bytes: 1 },
   });

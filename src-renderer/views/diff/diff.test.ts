@@ -22,7 +22,7 @@ describe('the start of Changes', () => {
     expect(start('10m', 0)).toEqual({ ...sample(20, 5_200), caveat: null });
   });
 
-  it('falls back to the retained history, and says why', () => {
+  it('falls back to the retained history, and gives the reason', () => {
     expect(start('10m', 5_250)).toEqual({ revision: 5_250, atMs: null, caveat: 'compacted' });
     expect(start('7', 5_250)).toMatchObject({ revision: 5_250, caveat: 'compacted' });
     expect(start('1h', 5_050)).toMatchObject({ revision: 5_050, caveat: 'compacted' });
@@ -46,7 +46,7 @@ describe('the start of Changes', () => {
   });
 });
 
-it('keeps the last visit while the user comes and goes', () => {
+it('keeps the previous visit until the user has been away for a while', () => {
   const items = new Map<string, string>();
   const storage = {
     getItem: (key: string) => items.get(key) ?? null,
@@ -58,7 +58,7 @@ it('keeps the last visit while the user comes and goes', () => {
   expect(previous).toEqual([sample(0, 1), sample(0, 1), sample(2, 3)]);
 });
 
-it('opens a snapshot on what is gone from the cluster that it was taken of', () => {
+it('compares a snapshot with its source cluster by default, showing keys only in the snapshot', () => {
   const snapshot = summary({
     id: 'file',
     kind: 'snapshot',

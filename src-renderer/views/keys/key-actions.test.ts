@@ -21,7 +21,7 @@ function row(key: string, lease: string | null = null): KeyRow {
 }
 
 describe('a delete', () => {
-  test('of one key demands that it is as it was shown', async () => {
+  test('of one key is conditional on the displayed revision', async () => {
     const fake = new FakeClient();
     fake.answer('keys.delete', () => ({ deleted: 1, revision: 41 }));
     const plan = new DeletePlan(fake.client, 'c1', row('a'));
@@ -30,7 +30,7 @@ describe('a delete', () => {
     expect(fake.calls).toMatchObject([{ name: 'keys.delete', input }]);
   });
 
-  test('that fails says so and may be tried again', async () => {
+  test('that fails reports the error and can be retried', async () => {
     const fake = new FakeClient();
     const failure = new Error('no leader');
     fake.answer('keys.delete', () => Promise.reject(failure));
@@ -44,7 +44,7 @@ describe('a delete', () => {
 });
 
 describe('a new key', () => {
-  test('is refused before it is sent where it cannot be right', async () => {
+  test('is not sent while its name, value or lease is invalid', async () => {
     const fake = new FakeClient();
     fake.answer('keys.put', () => ({ revision: 1 }));
     const form = new CreateForm(fake.client, 'c1');
@@ -71,7 +71,7 @@ describe('a new key', () => {
     expect(fake.lastCall('keys.put').input).toEqual({ clusterId: 'c1', ...input });
   });
 
-  test('does not write over one that exists, and names it', async () => {
+  test('does not overwrite an existing key, and reports that key', async () => {
     const conflict = new ContractCallError('Conflict', 'exists');
     let failure: Error = conflict;
     const fake = new FakeClient();
@@ -84,7 +84,7 @@ describe('a new key', () => {
     expect([form.existing, form.error, form.saving]).toEqual([null, failure, false]);
   });
 
-  test('that exists already can be put on the lease, with the value that it has', async () => {
+  test('that already exists can be attached to the lease with its current value', async () => {
     const fake = new FakeClient();
     const answers = [
       () => Promise.reject(new ContractCallError('Conflict', 'exists')),
@@ -106,7 +106,7 @@ describe('a new key', () => {
   });
 });
 
-test('the key that is looked at: the newest opened wins, and a key may be gone', async () => {
+test('OpenKey ignores a late response for an earlier key, and detects a deleted key', async () => {
   const { client, calls } = new FakeClient();
   const open = new OpenKey(client, 'c1');
   const first = open.open(utf8('a'));

@@ -77,7 +77,7 @@ test('typing searches once, after a pause', async () => {
   expect(bench.searches.filter((text) => text !== '')).toEqual(['abc']);
 });
 
-test('a row that is clicked in the pause after typing is opened, although the list becomes another', async () => {
+test('a row clicked during the search debounce is opened, although the list is then replaced', async () => {
   const bench = new Bench();
   await bench.browser.start('');
   bench.browser.type('k1');
@@ -103,7 +103,7 @@ test('the rows of the previous text cannot be opened while the new ones load', a
   expect([browser.results.count, bench.reads, browser.cursor]).toEqual([0, [], -1]);
 });
 
-test('moving reads only the row it stops at, and stays within the list', async () => {
+test('moving the cursor reads only the row where it stops, and stays within the list', async () => {
   const bench = new Bench();
   await bench.browser.start('');
   for (let i = 0; i < 10; i++) bench.browser.moveTo(i);
@@ -116,7 +116,7 @@ test('moving reads only the row it stops at, and stays within the list', async (
   expect(bench.reads.at(-1)).toBe('k0');
 });
 
-test('the last row is shown once all are counted, unless the cursor has left', async () => {
+test('the cursor jumps to the last row when the count arrives, unless it has moved away', async () => {
   for (const hasLeft of [false, true]) {
     const bench = new Bench();
     const { browser } = bench;
@@ -136,7 +136,7 @@ test('the last row is shown once all are counted, unless the cursor has left', a
   }
 });
 
-test('marks are bounded, and go when they are out of sight', async () => {
+test('marks are limited in number, and cleared when the search changes', async () => {
   const bench = new Bench();
   await bench.browser.start('');
   bench.browser.pages.show(0, 1_999);
@@ -161,7 +161,7 @@ test('marks are bounded, and go when they are out of sight', async () => {
   expect(bench.browser.marked.size).toBe(0);
 });
 
-test('a key is taken out of a marked folder, which is marked in part then', async () => {
+test('unmarking a key in a marked folder leaves the folder partially marked', async () => {
   const bench = new Bench();
   const { browser } = bench;
   const [folder, row, other] = [utf8('k1'), bench.row(12), bench.row(2)];
@@ -185,7 +185,7 @@ test('a key is taken out of a marked folder, which is marked in part then', asyn
   expect(browser.markedCount).toBe(0);
 });
 
-test('a save reads list and key again and keeps the place', async () => {
+test('saving reloads the list and the key, and keeps the cursor', async () => {
   const bench = new Bench();
   await bench.browser.start('');
   bench.browser.moveTo(3, true);
@@ -219,7 +219,7 @@ test('a row that is not loaded yet is opened when it arrives', async () => {
   expect(bench.reads).toEqual(['k1800', 'k5']);
 });
 
-test('after a delete the row in its place is opened; a key deleted elsewhere stays in view', async () => {
+test('after a delete the row at the cursor is opened, but a key deleted elsewhere stays open', async () => {
   const bench = new Bench();
   await bench.browser.start('');
   bench.browser.moveTo(7, true);
@@ -250,7 +250,7 @@ test('an edit of one key stays while another is open', async () => {
   expect(bench.browser.editor.of(utf8('k3'))?.text).toBe('edited');
 });
 
-test('one key that may be read by itself is listed, though not all that begin with it', async () => {
+test('a single readable key is listed even if its prefix is not readable', async () => {
   const fake = new FakeClient();
   const key = utf8('/one');
   const row = new Bench().row(0);

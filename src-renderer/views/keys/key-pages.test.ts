@@ -73,7 +73,7 @@ const keyAt = (pages: KeyPages, index: number) => {
   return row === undefined ? undefined : decode(row.key);
 };
 
-test('loads what is in view and one page more, at one revision', async () => {
+test('loads the visible rows and one more page, at one revision', async () => {
   const store = new Store(10_000);
   const pages = pagesOf(store);
   await pages.open(of('k'));
@@ -87,7 +87,7 @@ test('loads what is in view and one page more, at one revision', async () => {
   expect(store.requests.slice(1).every((request) => request.revision === 100)).toBe(true);
 });
 
-test('goes to the last of a million keys at once, and keeps a bounded number of rows', async () => {
+test('jumps to the last of a million keys in a few requests, and limits the cached pages', async () => {
   const store = new Store(1_000_000);
   const pages = pagesOf(store);
   await pages.open(of('k'));
@@ -109,7 +109,7 @@ test('goes to the last of a million keys at once, and keeps a bounded number of 
   expect(cached).toBeLessThanOrEqual(MAX_CACHED_PAGES);
 });
 
-test('fills its pages when the server cuts them short', async () => {
+test('fills its pages if the server truncates its responses', async () => {
   const store = new Store(1_234);
   store.cut = 130;
   const pages = pagesOf(store);
@@ -122,7 +122,7 @@ test('fills its pages when the server cuts them short', async () => {
   expect(pages.count).toBe(1_234);
 });
 
-test('a new prefix cancels the old one, whose late answer is not taken', async () => {
+test('a new prefix cancels the previous request and ignores its late response', async () => {
   const fake = new FakeClient();
   const pages = pagesOf(new Store(10), fake);
   const first = pages.open(of('old'));
@@ -133,7 +133,7 @@ test('a new prefix cancels the old one, whose late answer is not taken', async (
   expect(pages.count).toBe(10);
 });
 
-test('a refresh keeps the rows until the new ones are there', async () => {
+test('a refresh keeps the rows until the new ones arrive', async () => {
   const store = new Store(10);
   const pages = pagesOf(store);
   await pages.open(of('k'));
@@ -147,7 +147,7 @@ test('a refresh keeps the rows until the new ones are there', async () => {
   expect(keyAt(pages, 11)).toBe(name(11));
 });
 
-test('a failure keeps the rows, stops asking, and goes on when told to', async () => {
+test('a failure keeps the rows and stops requests until retry is called', async () => {
   const store = new Store(2_000);
   const pages = pagesOf(store);
   await pages.open(of('k'));
@@ -165,7 +165,7 @@ test('a failure keeps the rows, stops asking, and goes on when told to', async (
   expect(keyAt(pages, 1_600)).toBe(name(1_600));
 });
 
-test('a refresh that failed is taken up at the newest revision', async () => {
+test('a failed refresh is retried at the newest revision', async () => {
   const store = new Store(10);
   const pages = pagesOf(store);
   await pages.open(of('k'));
@@ -182,7 +182,7 @@ test('a refresh that failed is taken up at the newest revision', async () => {
   expect([pages.problem, pages.revision, pages.count]).toEqual([null, 200, 11]);
 });
 
-test('a listing of the present that a compaction overtakes is begun anew, but not for ever', async () => {
+test('a listing interrupted by a compaction is restarted a limited number of times', async () => {
   const store = new Store(120);
   const fake = new FakeClient();
   const pages = pagesOf(store, fake);
@@ -206,7 +206,7 @@ test('a listing of the present that a compaction overtakes is begun anew, but no
   expect([pages.problem, compactions]).toEqual([compacted, 6]);
 });
 
-test('shows the first rows before the others of their page are there', async () => {
+test('shows the first rows before the rest of their page arrives', async () => {
   const store = new Store(2_000);
   let goOn = () => {};
   const fake = new FakeClient();
@@ -232,13 +232,13 @@ test('shows the first rows before the others of their page are there', async () 
   expect(store.requests.at(-1)).toMatchObject({ limit: PAGE_ROWS });
 });
 
-test('no keys at all', async () => {
+test('an empty store loads with a count of zero', async () => {
   const pages = pagesOf(new Store(0));
   await pages.open(EVERY_KEY);
   expect([pages.loaded, pages.count, pages.loading]).toEqual([true, 0, false]);
 });
 
-test('shows the first rows while the others are counted, then all of them', async () => {
+test('shows the first rows while the count is pending, then updates the count', async () => {
   const store = new Store(2_000);
   store.countsLater = true;
   let finish = () => {};

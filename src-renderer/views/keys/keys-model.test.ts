@@ -55,7 +55,7 @@ test.each([
   [{ health: 'unreachable' }, 'gone', 'unreachable'],
   [{ readOnly: true }, null, 'readOnly'],
   [{}, null, null],
-] as const)('of a cluster that is %j is told: %s; writes are refused: %s', (cluster, ...told) => {
+] as const)('a cluster with %j has the outage %s and the write refusal %s', (cluster, ...told) => {
   const { model } = setup(cluster);
   expect([model.outage, model.refusal]).toEqual(told);
   model.create();
@@ -67,7 +67,7 @@ test.each([
   expect(model.dialog?.kind).toBe('export');
 });
 
-test('one key is deleted by itself, several with what they share', async () => {
+test('deleting one key opens the delete dialog, and several open the bulk dialog with their folder', async () => {
   const { model } = setup();
   await model.go({});
   const [first, second] = [row('/a/1').key, row('/a/2').key];
@@ -77,7 +77,7 @@ test('one key is deleted by itself, several with what they share', async () => {
   expect(model.dialog).toMatchObject({ kind: 'bulk', model: { kind: 'delete', from: '/a/' } });
 });
 
-test('the past, the deleted keys and a transaction take turns', async () => {
+test('the past revision, trash and transaction modes replace each other', async () => {
   const { model, listed } = setup();
   await model.go({});
   model.openPast();
@@ -94,7 +94,7 @@ test('the past, the deleted keys and a transaction take turns', async () => {
   expect([model.past, model.browser.past]).toEqual([null, null]);
 });
 
-test('a list that found no leader is read from one member as soon as the quorum counts as lost', async () => {
+test('a list that failed with NoLeader is reloaded as soon as the quorum is reported lost', async () => {
   const { fake, model, listed } = setup();
   await model.go({});
   model.follow(null);
@@ -108,7 +108,7 @@ test('a list that found no leader is read from one member as soon as the quorum 
   expect(listed()).toHaveLength(asked + 1);
 });
 
-test('a list is read again when the cluster is back, and after what may pass by itself', async () => {
+test('a list is reloaded when the cluster recovers and after a transient error', async () => {
   const { fake, model, listed } = setup();
   await model.go({});
   model.follow(null);
@@ -130,7 +130,7 @@ test('a list is read again when the cluster is back, and after what may pass by 
   }
 });
 
-test('a key that could not be read at once is read again as well', async () => {
+test('an open key that failed to load is retried', async () => {
   const { fake, model } = setup();
   await model.go({});
   expect(model.retryLater()).toBeUndefined();

@@ -11,12 +11,12 @@ test('readings in whole seconds do not make the countdown jump', () => {
   expect(end).toBe(60_000);
 });
 
-test('a renewal and a shortened lease are taken over at once', () => {
+test('a renewed or shortened TTL updates the estimate immediately', () => {
   expect(estimateEnd(10_000, 60, 5_000)).toBe(65_000);
   expect(estimateEnd(60_000, 5, 5_000)).toBe(10_000);
 });
 
-test('what is left never goes below zero or above the whole', () => {
+test('the remaining time is never negative, and its share never exceeds 1', () => {
   expect(remainingMs(1_000, 5_000)).toBe(0);
   expect(remainingShare(70_000, 60)).toBe(1);
   expect(remainingShare(30_000, 60)).toBe(0.5);

@@ -11,7 +11,7 @@ async function lookUp(call: () => Promise<unknown>): Promise<KeyLookup> {
   return lookup;
 }
 
-test('names each lease by the first key that was found, and says if there are more', async () => {
+test('a key lookup maps each lease to its first matching key, and reports truncation', async () => {
   const row = (key: string, lease: string | null) => ({ key: utf8Encode(key), lease });
   const rows = [row('/a1', null), row('/a2', '7'), row('/a3', '7')];
   const { found, isCut } = await lookUp(async () => ({ rows, next: utf8Encode('/a3') }));
@@ -19,7 +19,7 @@ test('names each lease by the first key that was found, and says if there are mo
   expect(isCut).toBe(true);
 });
 
-test('ends where the keys cannot be read', async () => {
+test('a key lookup finishes with no results if the keys cannot be read', async () => {
   const { found, isCut } = await lookUp(() => Promise.reject(new Error('permission denied')));
   expect([found.size, isCut]).toEqual([0, false]);
 });

@@ -25,8 +25,8 @@ function table(rows: LeaseRow[], nowMs = 0): LeaseTable {
 
 const shown = (of: LeaseTable) => of.visible.map((item) => item.row.id);
 
-describe('the table', () => {
-  test('wants only the leases on the screen read where they are many, until it needs the others', () => {
+describe('LeaseTable', () => {
+  test('reads only the visible leases of a large list, unless the sort or filter needs all', () => {
     const many = Array.from({ length: MANY_LEASES + 1 }, (_, i) => (i + 1).toString(16));
     const leases = new LeaseTable();
     expect([leases.sort, leases.read]).toEqual(['ttl', 'seen']);
@@ -40,7 +40,7 @@ describe('the table', () => {
     expect(leases.read).toBe('all');
   });
 
-  test('sorts by time left, id and keys, both ways', () => {
+  test('sorts by remaining time, ID or key count, and reverses the order', () => {
     const leases = table([
       row('ff', 30, { keyCount: 1 }),
       row('100', 10, { keyCount: 5 }),
@@ -100,7 +100,7 @@ describe('the table', () => {
     expect(leftAt(60_500)).toEqual([30_500]);
   });
 
-  test('a lease that ended fades, then goes, with its mark', () => {
+  test('fades out an expired lease, then removes it and its mark', () => {
     const leases = table([row('a', 1), row('b', 50)]);
     leases.toggle('a');
     leases.toggle('b');
@@ -113,14 +113,14 @@ describe('the table', () => {
     expect(shown(leases)).toEqual(['b']);
   });
 
-  test('a row that only fell off a cut list does not fade', () => {
+  test('removes a row without fading if it only dropped off a truncated list', () => {
     const leases = table([row('a', 500), row('b', 50)]);
     leases.take(whole([row('b', 49)], 9_000), 1_000);
     expect(shown(leases)).toEqual(['b']);
     expect(leases.total).toBe(9_000);
   });
 
-  test('marks all that are shown, and unmarks them', () => {
+  test('marks and unmarks all displayed rows', () => {
     const leases = table([row('a1', 5), row('a2', 6), row('b', 7)]);
     leases.query = 'a';
     leases.toggleAll();
@@ -129,7 +129,7 @@ describe('the table', () => {
     expect(leases.marked.size).toBe(0);
   });
 
-  test('ten thousand leases are sorted in reasonable time', () => {
+  test('sorts ten thousand leases by TTL', () => {
     const rows = Array.from({ length: 10_000 }, (_, i) => row((i + 1).toString(16), i % 977));
     const leases = table(rows);
     expect(leases.visible).toHaveLength(10_000);
@@ -137,8 +137,8 @@ describe('the table', () => {
   });
 });
 
-describe('a list that arrives in parts', () => {
-  test('shows ids at once, below those that are read', () => {
+describe('an incrementally loaded lease list', () => {
+  test('shows unread IDs immediately, below the leases that have been read', () => {
     const leases = new LeaseTable();
     const added = 'a b c';
     leases.take(change({ reset: true, added, rows: [row('b', 5)], total: 3 }), 0);
@@ -151,7 +151,7 @@ describe('a list that arrives in parts', () => {
     expect(shown(leases)).toEqual(['b']);
   });
 
-  test('a lease that is removed fades, and one of its id that comes back does not', () => {
+  test('fades out a removed lease, but keeps one that is granted again with the same ID', () => {
     const leases = table([row('a', 50), row('b', 60)]);
     leases.take(change({ removed: ['a', 'b'], total: 0 }), 1_000);
     expect([leases.livingCount, shown(leases)]).toEqual([0, ['a', 'b']]);
@@ -160,13 +160,13 @@ describe('a list that arrives in parts', () => {
     expect(shown(leases)).toEqual(['b']);
   });
 
-  test('a row of a lease that is not listed is not taken', () => {
+  test('ignores a row for a lease that is not listed', () => {
     const leases = table([row('a', 50)]);
     leases.take(change({ rows: [row('z', 1)], total: 1 }), 1_000);
     expect(shown(leases)).toEqual(['a']);
   });
 
-  test('a change that brings nothing new leaves the list as it is', () => {
+  test('keeps the same items after an empty change', () => {
     const leases = table([row('a', 50)]);
     const before = leases.items;
     leases.take(change({ total: 1 }), 1_000);
@@ -177,7 +177,7 @@ describe('a list that arrives in parts', () => {
 });
 
 describe('the grant form', () => {
-  test('checks TTL and id as the cluster would', () => {
+  test('validates the TTL and the lease ID', () => {
     const form = new GrantForm();
     expect(form.isValid).toBe(true);
     const ttls: [string, string | null][] = [

@@ -34,7 +34,7 @@ async function settle(): Promise<void> {
   for (let i = 0; i < 10; i++) await Promise.resolve();
 }
 
-test('keeps what it has when the stream ends, and opens it again', () => {
+test('keeps its leases when the stream fails, and reopens the stream', () => {
   const { fake, model } = following();
   fake.lastStream('leases.follow').push(list(row('a')));
   expect([model.table.total, model.readAtMs, model.problem]).toEqual([1, 1_000, null]);
@@ -49,7 +49,7 @@ test('keeps what it has when the stream ends, and opens it again', () => {
   expect(fake.lastStream('leases.follow').closed).toBe(true);
 });
 
-test('does not open again once it is disposed of', () => {
+test('does not reopen the stream after dispose', () => {
   const { fake, model } = following();
   fake.lastStream('leases.follow').end(null);
   model.dispose();
@@ -96,7 +96,7 @@ test('marks a lease as busy while an action runs, also when that fails', async (
   expect(model.busy.size).toBe(0);
 });
 
-test('renews several, each whatever happens to the others', async () => {
+test('renews all selected leases even if one renewal fails', async () => {
   const { fake, model } = following();
   const all = model.renewAll(['a', 'b', 'c']);
   const [first, ...others] = fake.calls;
@@ -116,7 +116,7 @@ test('grants with and without an id', async () => {
   expect(fake.lastCall('leases.grant').input).toEqual({ clusterId: 'c1', ttl: 60, id: 'ff' });
 });
 
-test('has what is shown read, over and over, and nothing else', async () => {
+test('polls only the visible leases, one request at a time, until disposed', async () => {
   const { fake, model } = following();
   fake.lastStream('leases.follow').push(list(row('a'), row('b'), row('c')));
   model.show(0, 3);
@@ -138,7 +138,7 @@ test('has what is shown read, over and over, and nothing else', async () => {
   expect(fake.calls).toHaveLength(2);
 });
 
-test('searches all leases for those without keys, until it is through or stopped', () => {
+test('scans for leases without keys until the scan finishes, fails or is stopped', () => {
   const { fake, model } = following();
   model.check.start();
   model.check.start();

@@ -25,7 +25,7 @@ class Leases implements RevokePort {
   }
 }
 
-test('tells every key that will go, and leaves out leases that are gone', async () => {
+test('counts all keys that a revoke would delete, and skips expired leases', async () => {
   const leases = new Leases();
   leases.living.set('a', 3).set('b', 20);
   const plan = new RevokePlan(['a', 'b', 'c'], leases);
@@ -38,7 +38,7 @@ test('tells every key that will go, and leaves out leases that are gone', async 
   expect(leases.revoked).toEqual([['a', 'b']]);
 });
 
-test('a lease that ends between check and revoke does not save the others', async () => {
+test('the other leases are still revoked if one expires after the check', async () => {
   const leases = new Leases();
   leases.living.set('a', 1).set('b', 1);
   const plan = new RevokePlan(['a', 'b'], leases);
@@ -48,7 +48,7 @@ test('a lease that ends between check and revoke does not save the others', asyn
   expect(leases.revoked).toEqual([['b']]);
 });
 
-test('a failure is shown and may be tried again', async () => {
+test('a failed check can be retried, and a failed revoke is reported', async () => {
   const leases = new Leases();
   leases.living.set('a', 1);
   const plan = new RevokePlan(['a'], leases);
@@ -62,7 +62,7 @@ test('a failure is shown and may be tried again', async () => {
   expect([plan.phase, plan.ranOnce]).toEqual(['failed', true]);
 });
 
-test('nothing is left to revoke', async () => {
+test('revokes nothing if every lease has expired', async () => {
   const plan = new RevokePlan(['a'], new Leases());
   await plan.check();
   expect([plan.ids.length, plan.goneCount]).toEqual([0, 1]);

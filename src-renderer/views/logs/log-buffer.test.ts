@@ -25,7 +25,7 @@ describe('LogBuffer', () => {
     expect(order(buffer)).toBe('a1 b1 a2 a3 b2');
   });
 
-  it('keeps a node’s own order for lines without a time and for a clock that went back', () => {
+  it('keeps the order of a node if a line has no time or the clock goes backwards', () => {
     const buffer = new LogBuffer();
     buffer.take([line('a', 1, 10), line('a', 2, null), line('a', 3, 5), line('b', 1, 7)]);
     expect(order(buffer)).toBe('b1 a1 a2 a3');
@@ -49,7 +49,7 @@ describe('LogBuffer', () => {
     expect([buffer.total, buffer.warnings, buffer.errors]).toEqual([3, 1, 1]);
   });
 
-  it('holds back while paused, and shows what was held', () => {
+  it('holds lines while paused, and shows them on resume', () => {
     const buffer = new LogBuffer();
     buffer.take([line('a', 1, 1)]);
     buffer.pause(99);
@@ -61,7 +61,7 @@ describe('LogBuffer', () => {
     expect(buffer.heldCount).toBe(0);
   });
 
-  it('is bounded, held or not, and says what it let go', () => {
+  it('limits displayed and held lines, and counts the dropped ones', () => {
     const buffer = new LogBuffer();
     const many = (from: number, count: number) =>
       Array.from({ length: count }, (_, i) => line('a', from + i, from + i));
@@ -74,7 +74,7 @@ describe('LogBuffer', () => {
     expect([buffer.heldCount, buffer.heldDropped]).toEqual([MAX_HELD, 7]);
   });
 
-  it('begins where all nodes have lines, tells how many are older, and takes them', () => {
+  it('starts where all nodes have lines, and counts and loads older lines', () => {
     const buffer = new LogBuffer();
     // The chatty node's tail is truncated. The quiet node's tail starts at its first line.
     buffer.take([line('quiet', 1, 10), line('chatty', 801, 20), line('quiet', 2, 30)]);
@@ -95,7 +95,7 @@ describe('LogBuffer', () => {
     expect([order(buffer), buffer.older]).toEqual(['chatty802', 0]);
   });
 
-  it('is copied as the log’s own JSON', () => {
+  it('formats a line as text fields and as JSON', () => {
     const one = line('n1', 1, 0, { fields: { node: 'n1', urls: ['a'], term: 2 } });
     expect(fieldsText(one)).toBe('urls=["a"] term=2');
     expect(JSON.parse(lineJson(one))).toMatchObject({ time: '1970-01-01T00:00:00.000Z', term: 2 });
@@ -103,7 +103,7 @@ describe('LogBuffer', () => {
 });
 
 describe('LogStream', () => {
-  it('starts again from the tail after the stream broke', () => {
+  it('reloads the tail after the stream fails', () => {
     vi.useFakeTimers();
     const fake = new FakeClient();
     const buffer = new LogBuffer();

@@ -24,7 +24,7 @@ function begun() {
 }
 
 describe('ExperimentRun', () => {
-  it('pairs what was sent with what came back, in the order in which it was sent', () => {
+  it('pairs requests with their responses, in request order', () => {
     const { stream, run } = begun();
     expect([run.state, stream.input]).toEqual([
       'running',
@@ -66,8 +66,8 @@ describe('ExperimentRun', () => {
   });
 });
 
-describe('ExperimentDesk', () => {
-  it('runs one of a kind at a time, and a new one after that', () => {
+describe('ExperimentRunner', () => {
+  it('does not start an experiment that is already running, but can run it again later', () => {
     const { fake, runner, stream, run } = begun();
     runner.start(CAS);
     expect(fake.streams.filter(({ name }) => name === 'notes.try')).toHaveLength(1);
@@ -80,7 +80,7 @@ describe('ExperimentDesk', () => {
     expect(fake.streams.every(({ closed }) => closed)).toBe(true);
   });
 
-  it('offers local clusters that take writes, the current one first', () => {
+  it('offers only writable local clusters, and prefers the current one', () => {
     const { fake, runner } = begun();
     const follow = fake.lastStream('clusters.follow');
     expect(runner.cluster?.id).toBe('c1');

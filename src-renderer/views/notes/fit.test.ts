@@ -94,18 +94,18 @@ describe('advise', () => {
     [`${SOFT} sites.far clients.http`, 'etcd', null, 'copied', 'clients.jvm'],
     [`${SOFT} sites.apart clients.other`, 'etcd', 'zookeeper', 'copied', 'sites.far'],
     [`${STATE} changes.no takeover.yes sites.apart`, 'etcd', 'zookeeper', 'takeover', 'sites.far'],
-  ])('%s: %s, then %s', (options, pick, runnerUp, reason, change) => {
+  ])('for %s recommends %s, with the runner-up %s', (options, pick, runnerUp, reason, change) => {
     const found = advise(answered(options));
     expect(found).toMatchObject({ pick, runnerUp });
     expect(found?.reasons[0]).toBe(reason);
     expect(found?.change?.option).toBe(change);
   });
 
-  it('says nothing before it knows what the store is for', () => {
+  it('gives no recommendation before the use case is known', () => {
     expect([advise({}), advise({ needs: 'needs.no' })]).toEqual([null, null]);
   });
 
-  it('asks no more once an answer has settled it', () => {
+  it('skips the remaining questions once a choice decides the result', () => {
     expect(relevantQuestions({})).toEqual(QUESTIONS);
     expect(relevantQuestions({ needs: 'needs.yes', job: 'job.state' })).toEqual(['needs']);
     expect(relevantQuestions(answered(`${STATE} changes.yes`))).toEqual([
@@ -115,7 +115,7 @@ describe('advise', () => {
     ]);
   });
 
-  it('gives reasons that belong to what was answered, and three where it chose a store', () => {
+  it('gives only reasons that match the choices, and three when it recommends a store', () => {
     expect(
       paths.filter((answers) => relevantQuestions(answers).every((one) => answers[one])),
     ).toHaveLength(53);
@@ -132,7 +132,7 @@ describe('advise', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('names no store, first or second, that a row of the table speaks against', () => {
+  it('never picks a store or runner-up that the comparison table rules out', () => {
     for (const [option, system, key, words] of AGAINST) {
       expect(rows.get(key)?.[system].en, key).toContain(words);
       const wrong = paths.filter((answers) => {
@@ -143,7 +143,7 @@ describe('advise', () => {
     }
   });
 
-  it('names a change that is one', () => {
+  it('suggests only changes that lead to a different recommendation', () => {
     const wrong = paths.filter((answers) => {
       const { pick, runnerUp, change } = advise(answers) ?? {};
       const changed = change && advise({ ...answers, [change.question]: change.option });
@@ -155,7 +155,7 @@ describe('advise', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('links each reason to a row that there is', () => {
+  it('links each reason to an existing row', () => {
     expect(Object.values(REASONS).filter((key) => !rows.has(key))).toEqual([]);
   });
 });

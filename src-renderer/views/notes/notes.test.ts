@@ -50,7 +50,7 @@ async function loaded(topics: NoteTopic[] = ownTopics) {
 }
 
 describe('NotesModel', () => {
-  it('shows every row of every topic, and the first as open', async () => {
+  it('shows every row of every topic, and opens the first by default', async () => {
     const { model, keys } = await loaded();
     expect(keys()).toEqual(['consensus/who', 'consensus/how', 'limits/size']);
     expect([model.total, model.isFiltered]).toEqual([3, false]);
@@ -61,7 +61,7 @@ describe('NotesModel', () => {
     expect(model.open(model.shown('en'))?.key).toBe('consensus/who');
   });
 
-  it('finds all words of a query, in the language of now or in English', async () => {
+  it('matches all words of a query, in the current language or in English', async () => {
     const { model, keys } = await loaded();
     model.query = ' JUTE maxbuffer ';
     expect([keys(), keys('zh')]).toEqual([['limits/size'], ['limits/size']]);
@@ -89,7 +89,7 @@ describe('NotesModel', () => {
     ['kubernetes', 'choosing/kubernetes', 'kubernetes'],
     ['backup', 'operations/backup', '备份'],
     ['service mesh', 'discovery/mesh', '服务网格'],
-  ])('finds “%s” at %s, although the row may say it otherwise', async (en, key, zh) => {
+  ])('finds “%s” in the row %s, in both languages', async (en, key, zh) => {
     const { model, keys } = await loaded(shippedTopics());
     model.query = en;
     expect(keys()).toContain(key);
@@ -97,7 +97,7 @@ describe('NotesModel', () => {
     expect(keys('zh')).toContain(key);
   });
 
-  it('looks for words in the system that is shown alone', async () => {
+  it('searches only the text of the selected system', async () => {
     const { model, keys } = await loaded();
     model.query = 'jute';
     model.system = 'etcd';
@@ -106,7 +106,7 @@ describe('NotesModel', () => {
     expect(keys()).toEqual(['limits/size']);
   });
 
-  it('filters by topic and by notes of one’s own', async () => {
+  it('filters by topic and by personal notes', async () => {
     const { model, own, keys } = await loaded();
     model.topicId = 'limits';
     expect(keys()).toEqual(['limits/size']);
@@ -122,7 +122,7 @@ describe('NotesModel', () => {
     expect([keys().length, model.isFiltered]).toEqual([3, false]);
   });
 
-  it('walks rows and stops at either end', async () => {
+  it('steps through the rows and stops at either end', async () => {
     const { model } = await loaded();
     const shown = model.shown('en');
     expect(model.step(shown, 1)?.key).toBe('consensus/how');
@@ -132,7 +132,7 @@ describe('NotesModel', () => {
     expect(model.step([], 1)).toBeNull();
   });
 
-  it('says why they cannot be read', async () => {
+  it('reports the error if the notes cannot be loaded', async () => {
     const fake = new FakeClient();
     const model = new NotesModel(fake.client, new OwnNotesModel(fake.client));
     const done = model.load();

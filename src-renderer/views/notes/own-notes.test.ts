@@ -21,7 +21,7 @@ describe('OwnNotesModel', () => {
   };
   const settled = () => vi.advanceTimersByTimeAsync(0);
 
-  it('has what was kept', async () => {
+  it('loads the saved notes', async () => {
     const { own } = await begun([
       { topicId: 'watch', rowId: 'missed', text: 'kept', updatedAtMs: 1 },
     ]);
@@ -29,7 +29,7 @@ describe('OwnNotesModel', () => {
     expect(own.textOf('watch/other')).toBe('');
   });
 
-  it('saves once, a moment after the last key', async () => {
+  it('saves once, shortly after the last keystroke', async () => {
     const { fake, own, saves } = await begun();
     own.write(KEY, 'a');
     vi.advanceTimersByTime(SAVE_AFTER_MS - 1);
@@ -46,7 +46,7 @@ describe('OwnNotesModel', () => {
     expect([own.stateOf(KEY), own.textOf(KEY)]).toEqual(['saved', 'ab']);
   });
 
-  it('keeps what is written while it is saved, and saves it too', async () => {
+  it('keeps text typed during a save, and saves it afterwards', async () => {
     const { fake, own, saves } = await begun();
     own.write(KEY, 'a');
     void own.save(KEY);
@@ -61,7 +61,7 @@ describe('OwnNotesModel', () => {
     expect([own.textOf(KEY), own.stateOf(KEY)]).toEqual(['ab', 'saved']);
   });
 
-  it('loses nothing when it cannot be saved, and tries again', async () => {
+  it('keeps the text if a save fails, and can retry', async () => {
     const { fake, own } = await begun();
     own.write(KEY, 'a');
     void own.save(KEY);
@@ -75,7 +75,7 @@ describe('OwnNotesModel', () => {
     expect(own.stateOf(KEY)).toBe('saved');
   });
 
-  it('does not send what is too long', async () => {
+  it('does not send a note that is too long', async () => {
     const { own, saves } = await begun();
     own.write(KEY, 'x'.repeat(MAX_OWN_NOTE_CHARS + 1));
     vi.advanceTimersByTime(SAVE_AFTER_MS * 2);
@@ -86,7 +86,7 @@ describe('OwnNotesModel', () => {
     expect(saves()).toHaveLength(1);
   });
 
-  it('saves what waits when the view goes away', async () => {
+  it('saves pending notes on flush', async () => {
     const { own, saves } = await begun();
     own.write(KEY, 'a');
     own.write('watch/other', 'b');
@@ -96,7 +96,7 @@ describe('OwnNotesModel', () => {
     expect(saves()).toHaveLength(2);
   });
 
-  it('says why they cannot be read', async () => {
+  it('reports the error if the notes cannot be loaded', async () => {
     const fake = new FakeClient();
     const own = new OwnNotesModel(fake.client);
     const done = own.load();

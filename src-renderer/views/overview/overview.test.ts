@@ -11,7 +11,7 @@ import { Activity } from './plots/activity.svelte.ts';
 const w = new I18n('en').messages(overviewMessages);
 const leader = node('n1', { role: 'leader' });
 
-describe('events', () => {
+describe('eventText', () => {
   const event = (kind: ClusterEvent['kind'], detail: ClusterEvent['detail']): ClusterEvent => ({
     id: 1,
     atMs: 0,
@@ -21,7 +21,7 @@ describe('events', () => {
     detail,
   });
 
-  it('are worded here', () => {
+  it('builds the text from the event details, and uses the supplied text for unknown kinds', () => {
     expect(eventText(event('leader', { term: 8, noLeaderMs: 391 }), w, 'en')).toBe(
       'Became leader in term 8, after 391 ms without a leader',
     );
@@ -40,19 +40,19 @@ describe('events', () => {
   });
 });
 
-it('marks a node that is clearly behind, not one that is read a moment earlier', () => {
+it('marks a node as lagging only from the lag threshold on', () => {
   const at = (appliedIndex: number) => node('n2', { appliedIndex });
   const o = (n: ReturnType<typeof at>) => overview([node('n1', { commitIndex: 1_000 }), n]);
   expect(isLagging(at(1_000 - LAG_ENTRIES), o(at(1_000 - LAG_ENTRIES)))).toBe(true);
   expect(isLagging(at(1_001 - LAG_ENTRIES), o(at(1_001 - LAG_ENTRIES)))).toBe(false);
 });
 
-it('shortens addresses of this machine only', () => {
+it('shortens only loopback addresses to their port', () => {
   expect(shortAddress('http://127.0.0.1:2379')).toBe(':2379');
   expect(shortAddress('https://10.0.0.1:2379')).toBe('10.0.0.1:2379');
 });
 
-describe('the service', () => {
+describe('availabilityOf', () => {
   const event = (id: number, atMs: number, kind: ClusterEvent['kind'], noLeaderMs?: number) => ({
     ...{ id, atMs, node: 'n1', kind, text: '' },
     detail: noLeaderMs === undefined ? {} : { noLeaderMs },
@@ -65,7 +65,7 @@ describe('the service', () => {
       }),
     );
 
-  it('breaks while there is no leader, also now, but not before there was the first', () => {
+  it('reports past and current leaderless periods, but not the time before the first leader', () => {
     const events = [
       event(1, 1_000, 'started'),
       event(2, 4_000, 'leader', 3_000),
@@ -83,7 +83,7 @@ describe('the service', () => {
     expect(lost.outages.at(-1)).toEqual({ fromMs: 58_000, toMs: 60_000, isMeasured: true });
   });
 
-  it('does not call it a break when the cluster was stopped', () => {
+  it('does not report a stopped cluster as an outage', () => {
     const events = [
       event(1, 1_000, 'leader'),
       event(2, 20_000, 'stopped'),
@@ -97,7 +97,7 @@ describe('the service', () => {
     ]);
   });
 
-  it('breaks while all nodes are restarted, for as long as the event tells', () => {
+  it('reports an outage during a full restart, with the duration from the event', () => {
     const events = [
       event(1, 1_000, 'leader'),
       event(2, 20_000, 'stopped'),
@@ -112,7 +112,7 @@ describe('the service', () => {
     });
   });
 
-  it('breaks at a change of leader that nobody saw, for as long as it may have taken', () => {
+  it('reports the longest possible outage for an unobserved leader change', () => {
     const changed = { ...event(2, 30_000, 'leader'), detail: { withinMs: 900 } };
     expect(at(60_000, [event(1, 1_000, 'leader'), changed])).toMatchObject({
       served: [
@@ -123,14 +123,14 @@ describe('the service', () => {
     });
   });
 
-  it('does not measure a break during which the cluster was not observed', () => {
+  it('marks an outage as unmeasured if the cluster was not observed', () => {
     const late = { ...event(2, 50_000, 'leader'), detail: { electedWithinMs: 40_000 } };
     expect(at(60_000, [event(1, 1_000, 'leader'), late]).outages).toEqual([
       { fromMs: 10_000, toMs: 50_000, isMeasured: false },
     ]);
   });
 
-  it('shows as much as is known, within bounds', () => {
+  it('spans the known history, between a minimum and a maximum', () => {
     expect(at(5_000, [event(1, 4_000, 'leader')]).spanMs).toBe(MIN_SPAN_MS);
     expect(at(200_000, [event(1, 20_000, 'leader')]).spanMs).toBe(180_000);
     const long = at(3 * MAX_SPAN_MS, [event(1, 0, 'leader')]);
@@ -138,7 +138,7 @@ describe('the service', () => {
   });
 });
 
-it('asks only for what is new of the activity, one question at a time', async () => {
+it('Activity requests only new samples, one request at a time', async () => {
   const fake = new FakeClient();
   const activity = new Activity(fake.client, 'c1');
   const sample = (atMs: number) => ({

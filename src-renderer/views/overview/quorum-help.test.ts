@@ -70,7 +70,7 @@ describe('a remote cluster', () => {
   const unreachable = summary({ kind: 'remote', health: 'unreachable' });
   const nodes = [far('m1'), silent('m2'), silent('m3')];
 
-  it('is told to start its stopped members after a lost quorum, and nothing destructive', () => {
+  it('is advised to start its stopped members after a lost quorum, and nothing destructive', () => {
     const steps = recoverySteps(remote, lost(nodes), w);
     expect(steps).toMatchObject([
       { title: expect.stringMatching(/^Start the stopped members/), start: [] },
@@ -79,7 +79,7 @@ describe('a remote cluster', () => {
   });
 
   it.each(['slow-disk', 'member-stalled'] as const)(
-    'is not told to start members because of %s',
+    'is not advised to start members because of %s',
     (id) => {
       expect(recoverySteps(remote, lost(nodes, [finding(id, 'm1')]), w)).toEqual([]);
       const both = finding('no-quorum', null, { symptoms: [finding(id, 'm1')] });
@@ -87,12 +87,12 @@ describe('a remote cluster', () => {
     },
   );
 
-  it('is not told to start members that respond, or without a finding', () => {
+  it('is not advised to start members that respond, or without a finding', () => {
     expect(recoverySteps(remote, lost([far('m1'), far('m2')]), w)).toEqual([]);
     expect(recoverySteps(remote, lost(nodes, []), w)).toEqual([]);
   });
 
-  it('is told to log in if the members deny access', () => {
+  it('is advised to log in if the members deny access', () => {
     const o = overview([far('m1', { reach: 'refuses', error: 'denied' })]);
     expect(recoverySteps(unreachable, o, w)[0]?.title).toBe('Log in with valid credentials');
   });

@@ -120,8 +120,8 @@ describe('the state of a member', () => {
   });
 });
 
-describe('a plan', () => {
-  test('isolates a node at both ends of its links, and keeps what is wrong already', () => {
+describe('a fault plan', () => {
+  test('isolates a node at both ends of its links, and keeps existing faults', () => {
     const slow = { ...none, links: [{ ...link, peer: 'n1', delayMs: 5 }] };
     const members = [member('n1'), member('n2', { faults: slow }), member('n3', { faults: null })];
     const cut = { cutOutgoing: true, cutIncoming: true };
@@ -138,7 +138,7 @@ describe('a plan', () => {
     ]);
   });
 
-  test('cuts, slows, loses and breaks at one node', () => {
+  test('injects link and disk faults at one node', () => {
     const { members } = view();
     const of = (changes: Partial<FaultRequest>) => planOf(members, request(changes))[0];
     expect(of({ kind: 'cutOut' })?.links).toEqual([{ peer: 'n2', cutOutgoing: true }]);
@@ -150,7 +150,7 @@ describe('a plan', () => {
   });
 });
 
-test('a cut that both ends have is told once, everything else where it is', () => {
+test('lists a cut that both ends report once, and other faults per node', () => {
   const cut = { ...link, cutOutgoing: true, cutIncoming: true };
   const faults = (peer: string): FaultsView => ({ ...none, links: [{ ...cut, peer }] });
   const members = [
@@ -179,7 +179,7 @@ test('counts an isolated member as one fault, and a stopped one as none', () => 
   expect(faultTexts([member('n1'), n2, ...others], w)).toEqual(['n2–n1 link cut', 'n3 paused']);
 });
 
-test('one fault ends, and the others stay', () => {
+test('healing one fault keeps the others', () => {
   const cut = { ...link, cutOutgoing: true, cutIncoming: true };
   const slow = { syncDelayMs: 7, error: 'none' } as const;
   const members = [
@@ -214,7 +214,7 @@ describe('the timeline', () => {
     event(40_000, 'n1', { kind: 'started' }),
   ];
 
-  test('has a stretch for each role, and marks what happened', () => {
+  test('has a segment for each role, and marks crashes and snapshots', () => {
     const lanes = lanesOf(view({ events, atMs: 100_000 }), 100_000);
     expect(
       lanes[0]?.stretches.map(({ role, left, width }) => [role, left, +width.toFixed(2)]),
@@ -233,7 +233,7 @@ describe('the timeline', () => {
     expect(lanes[2]?.stretches).toMatchObject([{ role: 'follower', left: 0.4, width: 0.6 }]);
   });
 
-  test('does not go on with a leader that hangs: the others have lost it', () => {
+  test('ends the segment of a hung leader when the other members lose it', () => {
     const what = { term: 4, role: 'follower', index: 0, member: 'n1' } as const;
     const hung = view({
       ...{
@@ -252,7 +252,7 @@ describe('the timeline', () => {
     });
   });
 
-  test('a paused node is down, and what it was before once it goes on', () => {
+  test('shows a paused node as down, and in its previous role after it resumes', () => {
     const paused = [
       event(70_000, 'n1', { kind: 'role', role: 'follower' }),
       event(60_000, 'n1', { kind: 'resumed' }),
@@ -265,7 +265,7 @@ describe('the timeline', () => {
     ]);
   });
 
-  test('a leader that stops responding is still the leader afterwards, unless it was replaced', () => {
+  test('shows a leader that stopped responding as leader afterwards, unless it was replaced', () => {
     const rolesWith = (...between: RaftEventView[]) => {
       const silence = [
         event(60_000, 'n1', { kind: 'reachable' }),
@@ -281,7 +281,7 @@ describe('the timeline', () => {
     expect(rolesWith(replaced)).toEqual(['leader', 'unknown', 'follower']);
   });
 
-  test('a node that was stopped stays down, whatever it did on its way out', () => {
+  test('shows a stopped node as down despite role changes during its shutdown', () => {
     const stopped = [
       event(80_000, 'n1', { kind: 'started' }),
       event(60_100, 'n1', { kind: 'role', role: 'follower' }),
@@ -297,7 +297,7 @@ describe('the timeline', () => {
     ]);
   });
 
-  test('shows as much as there is to tell of, and leaves out what is older', () => {
+  test('spans the recorded events, and clips those before the span', () => {
     const now = view({ events, atMs: 100_000 });
     expect(spanOf(now, 'span10')).toBe(60_000);
     expect(spanOf(view({ atMs: 100_000 }), 'span10')).toBe(20_000);
@@ -310,7 +310,7 @@ describe('the timeline', () => {
   });
 });
 
-describe('consequences', () => {
+describe('the consequences of a fault', () => {
   test('differ for leader and follower, and warn of lost quorum', () => {
     expect(consequences(view(), request({}), w).join()).toContain(
       'n1 is the leader. The other 2 nodes elect',
@@ -325,13 +325,13 @@ describe('consequences', () => {
     ]);
   });
 
-  test('warn of elections where a link is slower than the timeout', () => {
+  test('warn of elections if the link delay exceeds the election timeout', () => {
     expect(consequences(view(), request({ kind: 'delay', amount: 200 }), w)).toHaveLength(1);
     expect(consequences(view(), request({ kind: 'delay', amount: 400 }), w)[1]).toContain('300 ms');
   });
 });
 
-test('a leader follows nobody, and loses nobody but its own lead', () => {
+test('event texts distinguish a node that gains or loses leadership from one that loses its leader', () => {
   const event = { id: '1', atMs: 0, node: 'n1', term: 4, role: 'leader', index: 0 } as const;
   expect(eventText({ ...event, kind: 'leaderKnown', member: 'n1' }, w, 'en')).toBe(
     'is leader in term 4',

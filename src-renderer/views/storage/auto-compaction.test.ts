@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { AutoCompaction } from '../../../src-main/contract/storage/storage.ts';
 import { AutoCompactionForm, flagsOf } from './auto-compaction.svelte.ts';
 
-it('begins with what is set, and knows what etcd takes', () => {
+it('the form starts with the current setting, and validates the retention', () => {
   const form = new AutoCompactionForm({ mode: 'revision', retention: '500' });
   expect(form.setting).toEqual({ mode: 'revision', retention: '500' });
   form.revision = '5 h';
@@ -19,7 +19,7 @@ it('begins with what is set, and knows what etcd takes', () => {
   expect(flagsOf(null)).toBe('--auto-compaction-mode=periodic --auto-compaction-retention=0');
 });
 
-it('keeps the error of a round that was refused, and sends nothing that is wrong', async () => {
+it('the form keeps the error of a failed update, and does not send an invalid setting', async () => {
   const sent: (AutoCompaction | null)[] = [];
   const form = new AutoCompactionForm(null);
   const refuse = async (setting: AutoCompaction | null) => {

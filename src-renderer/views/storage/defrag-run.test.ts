@@ -23,7 +23,7 @@ const voters = (...working: (boolean | null)[]): Voter[] =>
 const allWorking = async (): Promise<Voter[]> => voters(true, true, true);
 const states = (run: DefragRun) => run.items.map((item) => `${item.name} ${item.state}`);
 
-test('takes the leader last and one member at a time', async () => {
+test('defragments one member at a time, the leader last', async () => {
   const calls: string[] = [];
   let open = 0;
   const done: string[] = [];
@@ -45,7 +45,7 @@ test('takes the leader last and one member at a time', async () => {
   expect([run.running, run.finished]).toEqual([false, true]);
 });
 
-test('stops at a failure and takes it up again', async () => {
+test('stops at a failure, and resumes when started again', async () => {
   let broken = true;
   const run = new DefragRun(
     members,
@@ -63,7 +63,7 @@ test('stops at a failure and takes it up again', async () => {
   expect(states(run)).toEqual(['n2 done', 'n3 done', 'n1 done']);
 });
 
-test('a stop lets the running member finish and leaves the others', async () => {
+test('stopping lets the running member finish and skips the others', async () => {
   const run: DefragRun = new DefragRun(
     members,
     async () => {
@@ -76,7 +76,10 @@ test('a stop lets the running member finish and leaves the others', async () => 
   expect(states(run)).toEqual(['n2 done', 'n3 skipped', 'n1 skipped']);
 });
 
-/** Returns a run whose members make progress as `cluster.nodes` says, and the calls that it makes. */
+/**
+ * Returns a run whose members make progress according to `cluster.nodes`, and the calls that it
+ * makes.
+ */
 function guardedRun(cluster: { nodes: Voter[] }): { run: DefragRun; calls: string[] } {
   const calls: string[] = [];
   const defragment = async (node: string, insist: boolean) => {
@@ -87,7 +90,7 @@ function guardedRun(cluster: { nodes: Voter[] }): { run: DefragRun; calls: strin
   return { run: new DefragRun(members, defragment, async () => cluster.nodes), calls };
 }
 
-test('waits for consent if a member makes no progress, and insists only where it must', async () => {
+test('waits for consent if a member makes no progress, and forces only the members needed for quorum', async () => {
   const { run, calls } = guardedRun({ nodes: voters(true, false, true) });
   await run.check.run();
   expect(run.check.risk).toMatchObject({ needed: ['n3', 'n1'], failing: ['n2'] });

@@ -51,7 +51,7 @@ async function settle(): Promise<void> {
 
 const states = (model: StorageModel) => model.steps?.map((step) => step.state);
 
-test('the way out of NOSPACE, from the calls that are made', async () => {
+test('the NOSPACE recovery steps advance with compaction, defragmentation and disarming', async () => {
   const { fake, model } = following();
   expect(states(model)).toEqual(['done', 'next', 'later', 'later']);
   const compacting = model.compact(45, true);
@@ -92,7 +92,7 @@ test('the way out of NOSPACE, from the calls that are made', async () => {
   expect(states(model)).toEqual(['next', 'later', 'later', 'later']);
 });
 
-test('a compaction that fails does not count', async () => {
+test('a failed compaction does not complete its step', async () => {
   const { fake, model } = following();
   const compacting = model.compact(45, false);
   fake.lastCall('storage.compact').reject(new ContractCallError('NoLeader', 'no leader'));
@@ -100,7 +100,7 @@ test('a compaction that fails does not count', async () => {
   expect(states(model)?.[1]).toBe('next');
 });
 
-test('a disarm that fails says so and leaves the step open', async () => {
+test('a failed disarm reports its error', async () => {
   const { fake, model } = following();
   const disarming = model.disarm();
   const failure = new ContractCallError('NoLeader', 'no leader');
@@ -109,7 +109,7 @@ test('a disarm that fails says so and leaves the step open', async () => {
   expect([model.disarmError, model.disarming]).toEqual([failure, false]);
 });
 
-test('keeps the last reading when the stream ends, and opens it again', () => {
+test('keeps the last reading when the stream fails, and reopens the stream', () => {
   const { fake, model } = following();
   const failure = new ContractCallError('Unavailable', 'connection refused');
   fake.lastStream('storage.follow').end(failure);
@@ -123,7 +123,7 @@ test('keeps the last reading when the stream ends, and opens it again', () => {
   expect(fake.streams).toHaveLength(2);
 });
 
-test('the revisions of before end with the newest reading, which the record lacks', async () => {
+test('the revision timeline ends with the newest reading', async () => {
   const { fake, model } = following();
   const reading = model.readTimeline();
   fake.lastCall('storage.timeline').resolve([{ atMs: 500, revision: 22 }]);

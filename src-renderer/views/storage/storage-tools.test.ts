@@ -17,7 +17,7 @@ const samplesOf = (sizes: number[], stepMs = 10_000) =>
   }));
 
 describe('the forecast', () => {
-  test('draws a line through what was measured', () => {
+  test('extrapolates linear growth to the quota', () => {
     const sizes = Array.from({ length: 13 }, (_, i) => 1_000 + 100 * i);
     expect(forecast(samplesOf(sizes), 3_200)).toMatchObject({ kind: 'hits', overMs: 120_000 });
     const { inMs, bytesPerHour } = forecast(samplesOf(sizes), 3_200) as {
@@ -29,13 +29,13 @@ describe('the forecast', () => {
     expect(bytesPerHour).toBeCloseTo(36_000);
   });
 
-  test('says when it is too early, and for how long', () => {
+  test('reports the remaining wait if there are too few samples', () => {
     const growing = samplesOf([1, 2, 3]);
     expect(forecast(growing, 100)).toEqual({ kind: 'tooEarly', waitMs: 40_000 });
     expect(forecast([], 100)).toEqual({ kind: 'tooEarly', waitMs: 60_000 });
   });
 
-  test('says when nothing grows, or so little that it never matters', () => {
+  test('reports no growth for a flat, shrinking or negligibly growing size', () => {
     const flat = samplesOf(Array.from({ length: 20 }, () => 50));
     expect(forecast(flat, 100)).toEqual({ kind: 'notGrowing', overMs: 190_000 });
     const slow = samplesOf(Array.from({ length: 20 }, (_, i) => 1_000 + (i > 10 ? 1 : 0)));
@@ -44,7 +44,7 @@ describe('the forecast', () => {
     expect(forecast(shrinking, 2_000).kind).toBe('notGrowing');
   });
 
-  test('sees no growth while nothing is written, nor while free pages are written to', () => {
+  test('reports no growth while there are no writes, or while free pages are reused', () => {
     const grew = samplesOf(Array.from({ length: 20 }, (_, i) => 1_000 + 100 * Math.min(i, 10)));
     const idle = grew.map((sample, i) => ({ ...sample, revision: Math.min(i, 12) }));
     expect(forecast(grew, 10_000).kind).toBe('hits');
@@ -59,7 +59,7 @@ describe('the forecast', () => {
     expect(forecast(filling, 3_900)).toMatchObject({ kind: 'hits', inMs: expect.closeTo(100_000) });
   });
 
-  test('sees no growth between regular compactions, until the earlier peak is passed', () => {
+  test('reports no growth between regular compactions, until the earlier peak is exceeded', () => {
     const cycling = samplesOf(Array.from({ length: 50 }, () => 9_000)).map((sample, i) => ({
       ...sample,
       inUseBytes: 1_000 + 100 * (i < 20 ? i : i - 20),
@@ -68,7 +68,7 @@ describe('the forecast', () => {
     expect(forecast(cycling, 10_000).kind).toBe('hits');
   });
 
-  test('begins anew where the size fell, and knows a full member and one without quota', () => {
+  test('restarts after the size drops, and recognises a full member and a missing quota', () => {
     const fell = samplesOf([...Array.from({ length: 20 }, (_, i) => 1_000 + 100 * i), 500, 600]);
     expect(forecast(fell, 10_000).kind).toBe('tooEarly');
     expect(forecast(samplesOf([100]), 100)).toEqual({ kind: 'full' });
@@ -84,7 +84,7 @@ describe('compacting to a time', () => {
     { atMs: now, revision: 30 },
   ];
 
-  test('reads times ago and times of day', () => {
+  test('parses relative times and times of day', () => {
     expect(now - parseTime('90', now)).toBe(90 * 60_000);
     expect(now - parseTime(' 30 s', now)).toBe(30_000);
     expect(now - parseTime('2h', now)).toBe(7_200_000);
@@ -95,13 +95,13 @@ describe('compacting to a time', () => {
       expect(parseTime(text, now)).toBeNaN();
   });
 
-  test('takes the newest revision seen by then, and none from before anybody looked', () => {
+  test('picks the newest revision recorded by that time, and none before the first sample', () => {
     expect(revisionAt(timeline, now - 200_000)?.revision).toBe(20);
     expect(revisionAt(timeline, now - 300_000)?.revision).toBe(20);
     expect(revisionAt(timeline, now - 700_000)).toBeNull();
   });
 
-  test('becomes a plan', () => {
+  test('produces a plan, or a problem for an invalid or unrecorded time', () => {
     const form = new CompactForm(
       () => ({ revision: 30, compactRevision: 5 }),
       () => timeline,
@@ -146,7 +146,7 @@ describe('a snapshot', () => {
     expect(new Uint8Array(await blob.arrayBuffer())).toEqual(new Uint8Array([1, 2, 3, 4, 5]));
   });
 
-  test('is not saved if it is damaged, cut short or cancelled', () => {
+  test('is not saved if it is damaged, truncated or cancelled', () => {
     const damaged = setUp();
     damaged.stream.push({ kind: 'chunk', bytes: new Uint8Array([1]) });
     damaged.stream.push({ kind: 'done', totalBytes: 1, sha256: 'ab', isVerified: false });
@@ -164,7 +164,7 @@ describe('a snapshot', () => {
 });
 
 describe('restoring', () => {
-  test('wants a name and a whole path, and says why a file was refused', async () => {
+  test('requires a name and an absolute path, and reports why a file was rejected', async () => {
     const fake = new FakeClient();
     const form = new RestoreForm(fake.client, 'dev');
     expect(form).toMatchObject({ name: 'dev-restored', problem: 'restoreNoFile' });
@@ -187,7 +187,7 @@ describe('restoring', () => {
     expect(form.problem).toBe('restoreNoName');
   });
 
-  test('asks before it takes a file without a checksum, and for each file anew', async () => {
+  test('requires consent for a file without a checksum, separately for each file', async () => {
     const fake = new FakeClient();
     const form = new RestoreForm(fake.client, 'dev');
     form.file = '/tmp/db';

@@ -51,7 +51,7 @@ function view(part: Partial<StorageView>): StorageView {
 }
 
 describe('a compaction', () => {
-  test('to a revision loses what lies between the last one and it', () => {
+  test('to a revision discards the revisions since the last compaction', () => {
     expect(planCompaction({ by: 'revision', revision: 80 }, 100, 30)).toEqual({
       ok: true,
       revision: 80,
@@ -61,7 +61,7 @@ describe('a compaction', () => {
     });
   });
 
-  test('keeping N revisions keeps the current one among them', () => {
+  test('that keeps N revisions counts the current one among them', () => {
     expect(planCompaction({ by: 'keep', count: 1 }, 100, null)).toMatchObject({
       revision: 100,
       lostRevisions: 99,
@@ -71,7 +71,7 @@ describe('a compaction', () => {
     expect(planCompaction({ by: 'keep', count: 10 }, 100, 30)).toMatchObject({ revision: 91 });
   });
 
-  test('says what is wrong with a target', () => {
+  test('reports why a target revision is invalid', () => {
     const problem = (choice: Parameters<typeof planCompaction>[0]) => {
       const plan = planCompaction(choice, 100, 30);
       return plan.ok ? null : plan.problem;
@@ -84,7 +84,7 @@ describe('a compaction', () => {
     expect(problem({ by: 'revision', revision: 100 })).toBeNull();
   });
 
-  test('leaves it open how much can be read where nobody knows what was compacted', () => {
+  test('leaves the number of readable revisions unknown if the compact revision is unknown', () => {
     const readable = (compactRevision: number | null) =>
       readableRevisions({ revision: 100, compactRevision });
     expect([null, 0, 30].map(readable)).toEqual([null, 100, 71]);
@@ -102,7 +102,7 @@ describe('the gauges', () => {
     expect([levelOf(0.79), levelOf(0.8), levelOf(0.95)]).toEqual(['normal', 'warn', 'danger']);
   });
 
-  test('compare with the largest member where the quota is unknown', () => {
+  test('scale to the largest member if the quota is unknown', () => {
     const list = gauges(view({ members: [member('a', 50, 50, null), member('b', 100, 50, null)] }));
     expect(list.map((gauge) => gauge.inUseShare)).toEqual([0.5, 0.5]);
     expect(fullest(list)?.name).toBe('b');
@@ -123,7 +123,7 @@ describe('the gauges', () => {
   });
 });
 
-describe('the way out of NOSPACE', () => {
+describe('NOSPACE recovery', () => {
   const alarm = { memberId: 'id-a', name: 'a', type: 'NOSPACE' as const };
   const full = view({
     alarms: [alarm],
@@ -136,7 +136,7 @@ describe('the way out of NOSPACE', () => {
   const states = (compactedTo: number | null, defragmented: string[], of = full) =>
     recoverySteps(of, facts(compactedTo, defragmented))?.map((s) => s.state);
 
-  test('goes step by step', () => {
+  test('advances one step at a time', () => {
     expect(states(null, [])).toEqual(['done', 'next', 'later', 'later']);
     expect(states(90, [])).toEqual(['done', 'done', 'next', 'later']);
     expect(states(90, ['id-a'])).toEqual(['done', 'done', 'next', 'later']);
@@ -145,13 +145,13 @@ describe('the way out of NOSPACE', () => {
     expect(states(null, ['id-a', 'id-b'])).toEqual(['done', 'next', 'later', 'later']);
   });
 
-  test('takes a compaction made elsewhere, and ends with the alarm', () => {
+  test('recognises a compaction by another client, and ends when the alarm is cleared', () => {
     expect(states(null, [], { ...full, compactRevision: 100 })?.[1]).toBe('done');
     expect(states(null, [], { ...full, alarms: [] })).toBeUndefined();
     expect(overQuota(full)).toEqual(['a']);
   });
 
-  test('follows what others did: only the alarm is left of it', () => {
+  test('infers from the database sizes which steps other clients have completed', () => {
     const compacted = [member('a', 100, 8), member('b', 98, 8)];
     expect(states(null, [], { ...full, members: compacted, compactRevision: 70 })).toEqual([
       ...['done', 'done', 'next', 'later'],
@@ -164,7 +164,7 @@ describe('the way out of NOSPACE', () => {
     ]);
   });
 
-  test('counts members that cannot be reached, until the person says that it was done there', () => {
+  test('waits for unreachable members until the user confirms that they were defragmented', () => {
     const unreachable = [
       { name: 'c', error: 'not reached from here', why: 'unseen' as const },
       { name: 'd', error: 'it has not started yet', why: 'notStarted' as const },
@@ -203,7 +203,7 @@ describe('the way out of NOSPACE', () => {
     expect(remainingShare(freed)).toBeNull();
   });
 
-  test('has no command that would lift CORRUPT along with it', () => {
+  test('offers no disarm command if it would also clear a CORRUPT alarm', () => {
     const disarm = (of: StorageView) =>
       stepCommands(of, facts(null, []), { endpoints: ['http://a:1'] }, []).disarm?.('bash');
     expect(disarm(full)).toContain('alarm disarm');
@@ -212,19 +212,19 @@ describe('the way out of NOSPACE', () => {
   });
 });
 
-describe('members whose data is wrong', () => {
+describe('hash outliers', () => {
   const sum = (name: string, hash: number | null, compactRevision: number | null = 5) => ({
     ...{ name, role: 'follower' as const, clientUrl: '', hash, compactRevision, error: null },
   });
   const odd = (...members: MemberHash[]) => outliers({ revision: 9, members, verdict: 'differ' });
 
-  test('are those that differ from a majority of all voters', () => {
+  test('are the members that differ from a majority of all voters', () => {
     expect(odd(sum('a', 1), sum('b', 2), sum('c', 1))).toEqual(['b']);
     const learner = { ...sum('d', null, null), missing: 'learner' as const };
     expect(odd(sum('a', 1), sum('b', 1), sum('c', null, null), learner)).toEqual([]);
   });
 
-  test('are not known without one', () => {
+  test('are unknown if no majority agrees', () => {
     expect(odd(sum('a', 1), sum('b', 2))).toBeNull();
     expect(odd(sum('a', 1), sum('b', 2), sum('c', null, null))).toBeNull();
     expect(odd(sum('a', 1, 5), sum('b', 1, 6), sum('c', 2, 5))).toBeNull();
@@ -240,7 +240,7 @@ describe('the growth plot', () => {
     latencyMs: 1,
   });
 
-  test('breaks where nothing was read', () => {
+  test('has a gap where samples are missing', () => {
     const times = [0, 2_000, 4_000, 6_000, 60_000, 62_000];
     const list = points(
       times.map((atMs) => sample(atMs)),
@@ -251,7 +251,7 @@ describe('the growth plot', () => {
     ]);
   });
 
-  test('tells new revisions per second, but not across a break', () => {
+  test('computes revisions per second, but not across a gap', () => {
     const list = points(
       [sample(0, MIB, 10), sample(2_000, MIB, 30), sample(4_000, MIB, 30), sample(90_000, MIB, 99)],
       revisionsPerSecond,
@@ -259,7 +259,7 @@ describe('the growth plot', () => {
     expect(list.map((point) => point.y)).toEqual([null, 10, 0, null, null]);
   });
 
-  test('shows the quota once it is in sight', () => {
+  test('shows the quota only when the size approaches it', () => {
     const showsQuota = (bytes: number, quota: number | null = 100 * MIB) =>
       isQuotaVisible([sample(0, bytes)], quota);
     expect([showsQuota(MIB), showsQuota(30 * MIB), showsQuota(90 * MIB, null)]).toEqual([
@@ -271,7 +271,7 @@ describe('the growth plot', () => {
 });
 
 describe('the compaction form', () => {
-  test('begins with the choice that keeps most, and follows the store', async () => {
+  test('defaults to keeping recent revisions, and follows the current revision', async () => {
     let range: StoreRange = { revision: 5_000, compactRevision: null };
     const form = new CompactForm(() => range);
     expect([form.by, form.plan]).toMatchObject(['keep', { ok: true, revision: 4_001 }]);
@@ -282,7 +282,7 @@ describe('the compaction form', () => {
     expect(new CompactForm(() => ({ revision: 100, compactRevision: 10 })).by).toBe('revision');
   });
 
-  test('sends what it showed, once, and says when that failed', async () => {
+  test('sends the displayed revision once, and reports a failure', async () => {
     const form = new CompactForm(() => ({ revision: 100, compactRevision: 10 }));
     const sent: unknown[] = [];
     const failure = new Error('no leader');

@@ -6,7 +6,7 @@ import { KeyMap, READ_MS } from './key-map.svelte.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test('the picture of the folders follows the cluster, at most once in a while', async () => {
+test('the folder map follows revision changes, throttled', async () => {
   const fake = new FakeClient();
   let folders = ['/a/', '/b/'];
   let reads = 0;
@@ -40,7 +40,7 @@ test('the picture of the folders follows the cluster, at most once in a while', 
   map.dispose();
 });
 
-test('finds folders behind pages that are short, and says if there are more', async () => {
+test('finds folders across short pages, and reports truncation', async () => {
   const fake = new FakeClient();
   let count = 3;
   fake.answer('keys.level', ({ from }) => {

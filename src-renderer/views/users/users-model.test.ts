@@ -18,7 +18,7 @@ test.each([
   expect(model.needsLogin).toBe(isOffered);
 });
 
-test('the users are read again when the cluster is secured, and not asked for while it is stopped', async () => {
+test('users are reloaded when securing finishes, and not requested while the cluster is stopped', async () => {
   const fake = new FakeClient();
   const table = { me: null, isPartial: false, users: [], roles: [] };
   const model = new UsersModel(fake.client, 'c1');
@@ -53,7 +53,7 @@ test('the table is polled, also after an error, until the view closes', async ()
   expect(fake.calls).toHaveLength(3);
 });
 
-test('the app can go on as root where its certificate says so, and it is not', () => {
+test('switching to root is offered only with the certificates of the app and another or rejected user', () => {
   const certificates = { ca: 'ca.pem', client: 'client.pem', program: 'program.pem' };
   expect(canSwitchToRoot(summary({ certificates, user: 'mia' }))).toBe(true);
   expect(canSwitchToRoot(summary({ certificates, refusedUser: 'root' }))).toBe(true);

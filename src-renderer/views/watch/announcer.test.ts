@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Announcer } from './announcer.svelte.ts';
 
-test('a new state is said at once, new events every five seconds, and again if they are as many', () => {
+test('a state change is announced immediately, and new events every five seconds even if the count repeats', () => {
   const announcer = new Announcer(0, 'Live', 100);
   const said = (nowMs: number, state: string, events: number) => {
     announcer.tick(nowMs, state, events, (n) => `${n} new`);

@@ -12,7 +12,7 @@ function makeList() {
   return { list, frames };
 }
 
-test('a long search takes a slice of each frame, and what comes meanwhile is found too', () => {
+test('a long search is time-sliced across frames, and includes events that arrive meanwhile', () => {
   const { list, frames } = makeList();
   const names = Array.from({ length: 300 }, (_, i) => event(i + 1, { name: i % 3 ? 'x' : 'find' }));
   list.push([{ batch: batchOf(...names), from: 0 }]);

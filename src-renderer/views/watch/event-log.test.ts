@@ -9,7 +9,7 @@ function revisions(log: EventLog): (number | undefined)[] {
   return Array.from({ length: log.length }, (_, i) => log.at(i)?.modRevision);
 }
 
-describe('the log', () => {
+describe('EventLog', () => {
   test('keeps the newest events, across and within batches', () => {
     const log = new EventLog(3);
     log.push(batchOf(event(1), event(2)));
@@ -26,7 +26,7 @@ describe('the log', () => {
     expect(log.bySeq(4)).toBe(log.at(1));
   });
 
-  test('leaves out the beginning of a batch that was seen before', () => {
+  test('skips the already received start of a batch', () => {
     const log = new EventLog(4);
     log.push(batchOf(event(1), event(2)));
     log.push(batchOf(event(1), event(2), event(3), event(4)), 2);
@@ -50,7 +50,7 @@ describe('the log', () => {
     expect(log.bytes).toBe(batchOf(event(3)).byteLength + batchOf(event(4)).byteLength);
   });
 
-  test('goes on counting when it is cleared', () => {
+  test('continues its sequence numbers after it is cleared', () => {
     const log = new EventLog();
     log.push(batchOf(event(1), event(2)));
     log.clear();
@@ -59,7 +59,7 @@ describe('the log', () => {
     expect(log.at(0)).toMatchObject({ seq: 3, modRevision: 3 });
   });
 
-  test('agrees with a plain list, whatever comes', () => {
+  test('matches a plain array for varied batch sizes and offsets', () => {
     const log = new EventLog(50);
     let plain: number[] = [];
     let revision = 0;
@@ -74,8 +74,8 @@ describe('the log', () => {
   });
 });
 
-describe('the search in bytes', () => {
-  test('finds ASCII in either case and everything else as it is', () => {
+describe('ByteSearch', () => {
+  test('matches ASCII case-insensitively and other bytes exactly', () => {
     const isIn = (text: string, bytes: Uint8Array) => new ByteSearch(text).isIn(bytes);
     expect(isIn('Chec', utf8('/app/checkout'))).toBe(true);
     expect(isIn('chec', utf8('/app/CHECKOUT'))).toBe(true);
@@ -88,12 +88,12 @@ describe('the search in bytes', () => {
   });
 });
 
-describe('the filter', () => {
+describe('EventFilter', () => {
   const rows = (filter: EventFilter) =>
     Array.from({ length: filter.length }, (_, i) => filter.seqAt(i));
   const always = () => true;
 
-  test('follows a log, in key and value, and lets go of what went', () => {
+  test('matches keys and values, and drops events that the log evicted', () => {
     const log = new EventLog(3);
     const filter = new EventFilter('all', 'x');
     log.push(batchOf(event(1, { name: 'x' }), event(2, { value: utf8('ax') }), event(3)));
@@ -106,7 +106,7 @@ describe('the filter', () => {
     expect([filter.seqAt(-1), filter.seqAt(1)]).toEqual([0, 0]);
   });
 
-  test('goes on where the clock stopped it', () => {
+  test('resumes where its time slice ended', () => {
     const log = new EventLog();
     log.push(batchOf(...Array.from({ length: 1_000 }, (_, i) => event(i + 1))));
     const filter = new EventFilter('put', 'k1');

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { frameSchedule } from './frame-schedule.ts';
 
-test('a lone event is drawn with the next frame, a flood ten times a second', () => {
+test('a single event is drawn in the next frame, and later draws are throttled', () => {
   vi.useFakeTimers();
   vi.stubGlobal('requestAnimationFrame', (run: () => void) => setTimeout(run, 16));
   vi.stubGlobal('cancelAnimationFrame', (id: ReturnType<typeof setTimeout>) => clearTimeout(id));

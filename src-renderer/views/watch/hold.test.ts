@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Hold, MAX_HELD_EVENTS } from './hold.svelte.ts';
 import { batchOf, event } from './testing/bench.ts';
 
-test('a hold gives back what it took, and is full at its bound', () => {
+test('a hold returns its batches when it ends, and is full at its limit', () => {
   const hold = new Hold();
   hold.begin('reading', 5);
   const first = { batch: batchOf(event(1), event(2), event(3)), from: 1 };

@@ -20,7 +20,7 @@ function rule(prefix: string, change: Partial<NoticeRule> = {}): NoticeRule {
   return { prefix: utf8(prefix), type: 'any', threshold: 1, seconds: 1, ...change };
 }
 
-test('a rule notifies at once, then keeps silent and counts', () => {
+test('a rule notifies immediately, then only counts during the cooldown', () => {
   const desktop = new Desktop();
   let nowMs = 100_000;
   const rules = new NoticeRules(() => nowMs, desktop);
@@ -38,7 +38,7 @@ test('a rule notifies at once, then keeps silent and counts', () => {
   expect(rules.list[0]?.met).toBe(3);
 });
 
-test('a threshold is met by so many events within the span, not by as many in a longer time', () => {
+test('a threshold is met only by events within the time window', () => {
   const desktop = new Desktop();
   let nowMs = 100_000;
   const rules = new NoticeRules(() => nowMs, desktop);
@@ -53,7 +53,7 @@ test('a threshold is met by so many events within the span, not by as many in a 
   expect(desktop.shown).toHaveLength(1);
 });
 
-test('without leave nothing is shown, but counted; a rule that is off does neither', () => {
+test('without notification permission a rule only counts, and a disabled rule does nothing', () => {
   const desktop = new Desktop();
   desktop.leave = 'denied';
   const rules = new NoticeRules(() => 100_000, desktop);
@@ -68,7 +68,7 @@ test('without leave nothing is shown, but counted; a rule that is off does neith
   expect(rules.isAnyOn).toBe(false);
 });
 
-test('watches that overlap count an event once, and what was there before them not at all', () => {
+test('overlapping watches count an event once, and ignore historical events', () => {
   const bench = new Bench();
   const desktop = new Desktop();
   bench.nowMs = 100_000;

@@ -12,8 +12,8 @@ import {
 import { Bench, target, utf8 } from './testing/bench.ts';
 import { WatchForm } from './watch-form.svelte.ts';
 
-describe('the form', () => {
-  test('an empty prefix is every key, an empty key is refused', () => {
+describe('WatchForm', () => {
+  test('treats an empty prefix as all keys, and rejects an empty key', () => {
     const form = new WatchForm();
     expect(form.submit()).toEqual(target(''));
     form.scope = 'key';
@@ -25,7 +25,7 @@ describe('the form', () => {
     expect(form.submit()?.key).toEqual(utf8('SHOP\\tom'));
   });
 
-  test('a range ends after it begins, or nowhere', () => {
+  test('requires a range end to be after the start, or empty', () => {
     const form = new WatchForm();
     form.scope = 'range';
     form.key = 'b';
@@ -42,7 +42,7 @@ describe('the form', () => {
     expect(form.submit()?.rangeEnd).toEqual(new Uint8Array());
   });
 
-  test('a start revision is a whole number from 1', () => {
+  test('requires a start revision to be a positive integer', () => {
     const form = new WatchForm();
     form.from = 'revision';
     for (const text of ['', '0', '-1', '1.5', 'x']) {
@@ -63,8 +63,8 @@ class Memory implements Store {
   removeItem = (key: string) => void this.values.delete(key);
 }
 
-describe('the form for a rule', () => {
-  test('wants whole numbers within bounds; one event needs no span', () => {
+describe('RuleForm', () => {
+  test('requires integers within bounds, and ignores the time window for a threshold of 1', () => {
     const form = new RuleForm();
     form.seconds = 'x';
     expect(form.submit()).toEqual({ prefix: utf8(''), type: 'any', threshold: 1, seconds: 1 });
@@ -82,8 +82,8 @@ describe('the form for a rule', () => {
   });
 });
 
-describe('watches come back after a reload', () => {
-  test('from where they were', () => {
+describe('watch persistence', () => {
+  test('restores watches and their layout at the next revision', () => {
     const bench = new Bench();
     const before = bench.board();
     before.start(target('/a'));
@@ -107,7 +107,7 @@ describe('watches come back after a reload', () => {
     expect([after.sessions.length, after.activeId]).toEqual([3, 2]);
   });
 
-  test('also in another tab if the app was gone, but once', () => {
+  test('hands disconnected watches to one other tab only', () => {
     const bench = new Bench();
     const board = bench.board();
     board.start(target('/lost'));
@@ -123,7 +123,7 @@ describe('watches come back after a reload', () => {
     expect(takeWatches(other, lost, 'dev', 8)).toEqual(NO_WATCHES);
   });
 
-  test('and what is not ours is not taken', () => {
+  test('ignores malformed stored watches', () => {
     const store = new Memory();
     const none = { targets: [], shown: [], active: -1 };
     expect(loadWatches(store, 'dev', 8)).toEqual(none);
@@ -135,7 +135,7 @@ describe('watches come back after a reload', () => {
     expect(store.values.size).toBe(0);
   });
 
-  test('rules stay for good', () => {
+  test('saves rules per cluster, and ignores invalid ones', () => {
     const store = new Memory();
     const rule = { prefix: new Uint8Array([255]), type: 'put', threshold: 3, seconds: 9 } as const;
     saveRules(store, 'dev', [rule]);

@@ -20,7 +20,7 @@ async function rowsOf({ events }: { events: EventList }): Promise<LogEvent[]> {
 }
 
 describe('a watch', () => {
-  test('asks for a key, a prefix, a range and every key as the contract has it', () => {
+  test('requests the right key range for a key, a prefix, a range and an open-ended range', () => {
     const asked = (prefix: string, change: Partial<WatchTarget>) => {
       const bench = new Bench();
       bench.board().start(target(prefix, change));
@@ -36,7 +36,7 @@ describe('a watch', () => {
     expect(asked('a', { scope: 'range' })[1]).toEqual(Uint8Array.of(0));
   });
 
-  test('takes over what arrived once per frame, oldest first', () => {
+  test('applies received events once per frame, oldest first', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, events(11, 2_000), events(2_001, 5_000));
@@ -50,7 +50,7 @@ describe('a watch', () => {
     expect(session.node).toBe('n1');
   });
 
-  test('knows a time only of what was written while it looked', () => {
+  test('marks events written before it opened or while it was disconnected as past', () => {
     const bench = new Bench();
     const session = bench.session();
     // The watch opens at revision 10, and again at 20 after a disconnect.
@@ -96,7 +96,7 @@ describe('a watch', () => {
     expect(session.events.length).toBe(MAX_HELD_EVENTS + 2);
   });
 
-  test('stands still while an event is read, and remembers a pause over it', () => {
+  test('holds new events while an event is selected, and stays paused after the detail closes', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, events(11, 12));
@@ -114,7 +114,7 @@ describe('a watch', () => {
     expect(session.hold.reason).toBe('paused');
   });
 
-  test('stands still while someone reads older events', () => {
+  test('holds new events while the list is scrolled away from the end', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, events(11, 30));
@@ -131,7 +131,7 @@ describe('a watch', () => {
     expect([session.hold.reason, session.events.length]).toEqual([null, 30]);
   });
 
-  test('never shows what it showed before, nor anything out of order', () => {
+  test('drops duplicate and out-of-order events after a restart', () => {
     const bench = new Bench();
     const session = bench.session();
     // Only two of the three events of a revision arrive before the stream fails.
@@ -156,7 +156,7 @@ describe('a watch', () => {
     ]);
   });
 
-  test('narrows the list to a type and a text, and shows what comes if it matches', async () => {
+  test('filters existing and new events by type and text', async () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, batch(event(11, { name: 'a' }), event(12, { name: 'b', type: 'delete' })));
@@ -176,7 +176,7 @@ describe('a watch', () => {
     expect(session.events.length).toBe(4);
   });
 
-  test('reports a break, and offers the earliest revision after a compaction', async () => {
+  test('reports a reconnect, and resumes from the earliest revision after a compaction', async () => {
     const bench = new Bench();
     const session = bench.session(5);
     bench.send({ kind: 'reconnecting', nextRevision: 7, error: 'connection refused' });
@@ -197,7 +197,7 @@ describe('a watch', () => {
     ]);
   });
 
-  test('shows what comes after the store was restored to an older state', () => {
+  test('shows new events after the store is restored to an older revision', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, events(11, 20));
@@ -214,7 +214,7 @@ describe('a watch', () => {
     expect(bench.startRevision).toBe(7);
   });
 
-  test('stops, keeps the events, and starts again where it ended', () => {
+  test('restarts after the revision at which it was stopped, and reports a failure', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened);
@@ -228,7 +228,7 @@ describe('a watch', () => {
     expect(session.error).toBe('main is gone');
   });
 
-  test('goes on without a gap when the connection to main comes back', () => {
+  test('resumes without a gap when the connection to the main process returns', () => {
     const bench = new Bench();
     const board = bench.board();
     const session = board.start(target(''));
@@ -242,14 +242,14 @@ describe('a watch', () => {
     expect(session?.events.length).toBe(11);
   });
 
-  test('does not wait for a frame without bound', () => {
+  test('applies events without a frame once too many are waiting', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, events(11, 10 + MAX_WAITING_EVENTS));
     expect(session.events.length).toBe(MAX_WAITING_EVENTS);
   });
 
-  test('starts again from the asked revision if nothing came', () => {
+  test('restarts from the requested revision if no event arrived', () => {
     const bench = new Bench();
     const session = bench.session(1);
     session.stop();
@@ -257,7 +257,7 @@ describe('a watch', () => {
     expect(bench.startRevision).toBe(1);
   });
 
-  test('counts what it lets go, and forgets that when cleared', () => {
+  test('counts dropped events, and resets the count when cleared', () => {
     const bench = new Bench();
     const session = bench.session(0, new EventLog(3));
     bench.send(opened, events(11, 15));
@@ -277,7 +277,7 @@ describe('a watch', () => {
     expect(session.events.at(0)?.modRevision).toBe(16);
   });
 
-  test('tells the rate, which falls when nothing comes', () => {
+  test('reports the event rate, which falls to zero when idle', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, events(11, 110));
@@ -288,7 +288,7 @@ describe('a watch', () => {
     expect(session.rate.perSecond).toBe(0);
   });
 
-  test('catches up with the past, and with a store that runs ahead, before it is live', () => {
+  test('reports lag instead of a rate while it replays history or falls behind the store', () => {
     const bench = new Bench();
     const board = bench.board();
     const session = board.start(target('', { startRevision: 2 })) as WatchSession;
@@ -330,8 +330,8 @@ describe('a watch', () => {
   });
 });
 
-describe('the board', () => {
-  test('shows two side by side, more when asked, and no more than there is room for', () => {
+describe('the watch board', () => {
+  test('shows two watches side by side, and more on request up to the limit', () => {
     const bench = new Bench();
     const board = bench.board();
     for (const name of ['a', 'b', 'c', 'd', 'e']) board.start(target(name));
@@ -359,7 +359,7 @@ describe('the board', () => {
     expect(board.shownIds).toEqual([5]);
   });
 
-  test('pauses and resumes all at once', () => {
+  test('pauses and resumes all watches together', () => {
     const bench = new Bench();
     const board = bench.board();
     board.start(target('a'));
@@ -372,7 +372,7 @@ describe('the board', () => {
     expect(board.isAnyRunning).toBe(true);
   });
 
-  test('saves those that have lost the app, and what does not come back of them', () => {
+  test('saves disconnected watches with the number of events that will not be replayed', () => {
     const bench = new Bench();
     const board = bench.board();
     board.start(target('a'));
@@ -389,7 +389,7 @@ describe('the board', () => {
     expect([again.kept, again.sessions[0]?.events.dropped]).toEqual([1_000, 490]);
   });
 
-  test('refuses more watches than it may hold, and shows the neighbour of one that is closed', () => {
+  test('rejects watches beyond the limit, and activates another when one is closed', () => {
     const bench = new Bench();
     const board = bench.board();
     const every = target('');

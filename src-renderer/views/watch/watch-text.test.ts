@@ -4,7 +4,7 @@ import { barPath, gapPath, RATE_SECONDS, RateHistory } from './rate-history.svel
 import { event, target, utf8 } from './testing/bench.ts';
 import { covers, isEveryKey, targetEnd, targetText } from './watch-target.ts';
 
-test('an event is a line of JSON; bytes that are no text are base64 under another name', () => {
+test('an event is exported as a JSON line, with a binary value in valueBase64', () => {
   const lease = '7b';
   const put = event(12, { name: '/a\n', value: new Uint8Array([255, 0]), lease, receivedAtMs: 0 });
   expect(JSON.parse(jsonLine(put))).toEqual({
@@ -27,7 +27,7 @@ test('an event is a line of JSON; bytes that are no text are base64 under anothe
   });
 });
 
-test('an export is all of them in order, and lets the page breathe', async () => {
+test('an export contains all events in order, and yields to the UI between chunks', async () => {
   let breaths = 0;
   const list = Array.from({ length: 1_200 }, (_, i) => event(i + 1));
   const { blob, count } = await exportJsonLines(
@@ -42,7 +42,7 @@ test('an export is all of them in order, and lets the page breathe', async () =>
   expect(exportName('', 0)).toBe('watch-all-1970-01-01T00-00-00.jsonl');
 });
 
-test('a target says which keys are its own', () => {
+test('a watch target covers only its keys and event type, and has a label', () => {
   const prefix = target('/a/');
   const range = target('b', { scope: 'range', rangeEnd: utf8('d') });
   const key = target('/a', { scope: 'key', only: 'put' });
@@ -67,7 +67,7 @@ test('a target says which keys are its own', () => {
   ]);
 });
 
-test('the rate has a second per place, and gaps where nothing was listened to', () => {
+test('the rate history has one slot per second, with gaps while not watching', () => {
   const history = new RateHistory(10_000);
   history.tick(10_000, true);
   history.add(10_900, 3, false);

@@ -143,7 +143,7 @@ describe.each(SHELLS)('the variables that Raftdeck writes for %s', (shell) => {
   table([[lines.join('\n'), { user: 'ann', password }]]);
 });
 
-describe('a value that the text does not give', () =>
+describe('a value that cannot be determined from the text', () =>
   table([
     ...[
       `${CTL} --user ann:$PASSWORD`,
@@ -294,6 +294,6 @@ it.each([
   `A=x;${'A=$A$A;'.repeat(60)}etcdctl --key $A`,
   'a: &a\n  b: *a',
   `a: ${'['.repeat(200)}`,
-])('ends on text that expands itself or nests without end (%#)', (text) => {
+])('terminates on recursive expansion and deep nesting (%#)', (text) => {
   expect(readPasted(text).addresses).toEqual([]);
 });

@@ -55,8 +55,8 @@ function wrote(
   fake.streams.at(-1)?.end(error);
 }
 
-describe('an operation on many keys', () => {
-  it('runs as it was checked, and is put back', () => {
+describe('a bulk operation', () => {
+  it('runs at the checked revision, and can be cancelled and undone', () => {
     const { fake, model, asked } = setup('delete');
     model.run();
     expect(asked()).toEqual([]);
@@ -84,7 +84,7 @@ describe('an operation on many keys', () => {
     expect(fake.calls).toMatchObject([{ name: 'keys.bulkCancel', input: { clusterId, id: 'b1' } }]);
   });
 
-  it('is checked anew when the form changes', () => {
+  it('must be checked again after the form changes', () => {
     const { fake, model, asked } = setup('move');
     expect(model.problem).toBe('sameName');
     model.startCheck();
@@ -104,7 +104,7 @@ describe('an operation on many keys', () => {
     expect([model.phase, fake.streams[1]?.closed]).toEqual(['form', true]);
   });
 
-  it('takes a lease in hex, or none', () => {
+  it('accepts a hexadecimal lease ID, or no lease', () => {
     const { fake, model } = setup('lease');
     model.lease = 'xyz';
     expect(model.problem).toBe('leaseNotHex');
@@ -120,7 +120,7 @@ describe('an operation on many keys', () => {
     ]);
   });
 
-  it('says why it failed; what was refused before it began may be tried again', () => {
+  it('reports a failure, and can be retried if it was rejected before it started', () => {
     const { fake, model } = setup('delete');
     model.startCheck();
     const noLeader = new ContractCallError('NoLeader', 'no leader');
@@ -137,7 +137,7 @@ describe('an operation on many keys', () => {
   });
 });
 
-describe('an undoing', () => {
+describe('an undo', () => {
   const ran = () => {
     const { fake, model } = setup('delete');
     model.startCheck();
@@ -147,7 +147,7 @@ describe('an undoing', () => {
     return { fake, model };
   };
 
-  it('that ended early goes on with the same operation until nothing is left', () => {
+  it('that stopped early is resumed for the same operation until no keys remain', () => {
     const { fake, model } = ran();
     expect(model.undoAction).toBe('undo');
     model.undo();
@@ -163,14 +163,14 @@ describe('an undoing', () => {
     expect(fake.streams.slice(2)).toMatchObject([undoing, undoing, undoing]);
   });
 
-  it('goes on without the page when the connection to main breaks', () => {
+  it('is marked as lost and not offered again if its stream fails while it runs', () => {
     const { fake, model } = ran();
     model.undo();
     wrote(fake, { id: 'b2', changed: 4 }, BROKE);
     expect([model.isLost, model.undoAction]).toEqual([true, null]);
   });
 
-  it('that was refused before it began is offered again', () => {
+  it('that was rejected before it started is offered again', () => {
     const { fake, model } = ran();
     model.undo();
     fake.lastStream('keys.bulkUndo').end(new ContractCallError('Conflict', 'another one runs'));
@@ -178,8 +178,8 @@ describe('an undoing', () => {
   });
 });
 
-describe('the folder that keys share', () => {
-  it('ends with a separator', () => {
+describe('commonFolder', () => {
+  it('returns the common prefix up to its last separator', () => {
     const folder = (separator: string, ...keys: string[]) =>
       new TextDecoder().decode(commonFolder(keys.map(bytes), bytes(separator)));
     expect(folder('/', '/a/bc', '/a/bd')).toBe('/a/');

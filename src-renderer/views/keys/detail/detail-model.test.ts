@@ -22,7 +22,7 @@ function setup(kept: DraftStore['load'] = async () => [], stored = '{"a":1}') {
   return { fake, browser, model, open, written };
 }
 
-test('an edit that is asked for before the value has come begins with it', async () => {
+test('an edit requested while the value is loading starts when that value arrives', async () => {
   const { model, open } = setup();
   const opening = open('/a');
   expect(model.edit()).toBe('awaited');
@@ -38,7 +38,7 @@ test('an edit that is asked for before the value has come begins with it', async
   expect(model.isAwaited({ ...detail, key: utf8Encode('/c') })).toBe(false);
 });
 
-test('a save shows what it changes first, unless that is not wanted', async () => {
+test('saving shows a review of the changes first, unless reviews are disabled', async () => {
   const { fake, model, open } = setup();
   await open('/a');
   model.edit();
@@ -53,7 +53,7 @@ test('a save shows what it changes first, unless that is not wanted', async () =
   expect(await model.save()).toBe('saved');
 });
 
-test('a viewer is chosen for the folder, and a value that it cannot show is shown by its content', async () => {
+test('a chosen viewer applies to the folder, with content detection for values that it cannot show', async () => {
   const { model, open } = setup();
   await open('/a/1');
   expect([model.chosen, model.kind]).toEqual([null, 'json']);
@@ -86,7 +86,7 @@ test('the draft of a Secret is masked until revealed, and is removed from the st
   expect(written).toEqual([null]);
 });
 
-test('edits of the last page are taken up, if its database can be read', async () => {
+test('stored drafts are restored after a reload, and an unreadable draft store is ignored', async () => {
   const record = {
     key: utf8Encode('/a'),
     baseValue: utf8Encode('{"a":1}'),

@@ -16,16 +16,16 @@ import { linesOf, render } from './render.ts';
 
 const bytes = utf8Encode;
 
-describe('a merge of two edits', () => {
+describe('MergeModel', () => {
   const base = 'a\nb\nc\nd\ne';
   const model = () => new MergeModel(base, 'a\nB1\nc\nd\nE', 'A\nb\nc\nd2\ne');
 
-  it('takes by itself what only one side changed', () => {
+  it('merges one-sided changes automatically', () => {
     const merged = new MergeModel('a\nb\nc', 'a\nb\nC', 'A\nb\nc');
     expect(merged).toMatchObject({ text: 'A\nb\nC', conflicts: 0, open: 0 });
   });
 
-  it('waits for a decision on each conflict, and shows mine until then', () => {
+  it('shows my side of a conflict until it is resolved', () => {
     const merged = new MergeModel('x\nn=1\ny', 'x\nn=2\ny', 'x\nn=3\ny');
     expect(merged).toMatchObject({ text: 'x\nn=3\ny', conflicts: 1, open: 1 });
     merged.choose(0, 'theirs');
@@ -36,7 +36,7 @@ describe('a merge of two edits', () => {
     expect(merged.text).toBe('x\nn=1\ny');
   });
 
-  it('keeps the places of later decisions when an earlier one grows or shrinks', () => {
+  it('keeps later chunks aligned when an earlier choice changes length', () => {
     const merged = model();
     merged.decisions.forEach((decision, i) => {
       merged.choose(i, decision.chunk.kind === 'conflict' ? 'both' : 'base');
@@ -47,7 +47,7 @@ describe('a merge of two edits', () => {
     expect(merged.text).toBe('A\nb\nc\nd2\ne');
   });
 
-  it('can be edited by hand, and decided on after that', () => {
+  it('allows choosing a side after a manual edit', () => {
     const merged = new MergeModel('x\nn=1\ny', 'x\nn=2\ny', 'x\nn=3\ny');
     // "x" becomes "xx". The edit is before the conflict, which stays unresolved.
     merged.edit('xx\nn=3\ny', [{ from: 1, to: 1, insert: 'x' }]);
@@ -63,7 +63,7 @@ describe('a merge of two edits', () => {
     expect(again.text).toBe('x\nn=2\ny');
   });
 
-  it('may come to nothing and back', () => {
+  it('switches between sides that each delete a line', () => {
     const merged = new MergeModel('a', 'b', 'c');
     merged.choose(0, 'theirs');
     expect(merged.text).toBe('b');
@@ -76,7 +76,7 @@ describe('a merge of two edits', () => {
   });
 });
 
-describe('edits that are kept over a reload', () => {
+describe('persisted drafts', () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
@@ -106,7 +106,7 @@ describe('edits that are kept over a reload', () => {
     oneLine: false,
   });
 
-  it('are written after a pause, once, and removed when they are done', async () => {
+  it('are written once after a delay, and removed when the edit ends', async () => {
     const store = new Store();
     const keeper = new DraftPersister(store, journal(), 'c');
     // Nothing is written until the stored drafts have been loaded.
@@ -128,7 +128,7 @@ describe('edits that are kept over a reload', () => {
     expect(store.kept.size).toBe(0);
   });
 
-  it('outlive a page that goes away before its database has them', async () => {
+  it('survive in the journal if the tab closes before the database write finishes', async () => {
     const [store, texts] = [new Store(), new Texts()];
     const stuck: DraftStore = { load: store.load, write: () => new Promise(() => {}) };
     await store.write('c', new Map([['62', record('b', 'old')]]));
@@ -144,7 +144,7 @@ describe('edits that are kept over a reload', () => {
     expect(journal(texts).read().size).toBe(0);
   });
 
-  it('are those of their own tab, though another edits the same key', async () => {
+  it('are restored per tab if another tab edits the same key', async () => {
     const [store, all, tab] = [new Store(), new Texts(), new Texts()];
     const first = new DraftPersister(store, journal(all), 'c', journal(tab));
     const second = new DraftPersister(store, journal(all), 'c');
@@ -158,7 +158,7 @@ describe('edits that are kept over a reload', () => {
     expect(await reloaded.load()).toEqual([record('a', 'mine')]);
   });
 
-  it('stay where they are open, and are brought back when nobody has them open', async () => {
+  it('are not restored while another tab has them open', async () => {
     const store = new Store();
     await store.write('c', new Map([['61', record('a', 'open elsewhere')]]));
     const open = new Set(['61']);
@@ -174,7 +174,7 @@ describe('edits that are kept over a reload', () => {
     expect(await keeper().load()).toHaveLength(2);
   });
 
-  it('are taken from nobody else, and never too many', () => {
+  it('ignore malformed and oversized journal entries', () => {
     const texts = new Texts([['raftdeck.drafts.c', '{"61":{"key":"!"},"62":null,"63":7}']]);
     expect([...journal(texts).read()]).toEqual([['62', null]]);
     texts.set('raftdeck.drafts.c', '{');
@@ -184,7 +184,7 @@ describe('edits that are kept over a reload', () => {
     expect(() => new DraftJournal(null, 'c').write(new Map())).not.toThrow();
   });
 
-  it('are bounded, and it is said which are not kept', async () => {
+  it('are limited in size, and those that do not fit are reported', async () => {
     const store = new Store();
     const keeper = new DraftPersister(store, journal(), 'c');
     await keeper.load();
@@ -246,7 +246,7 @@ describe('the history of a key', () => {
   }
   const revisions = (history: KeyHistory) => history.entries.map((entry) => entry.revision);
 
-  it('shows the newest version against the one before', async () => {
+  it('compares the newest version with the previous one', async () => {
     const history = historyOf(new Store());
     await history.start('text');
     expect(revisions(history)).toEqual([9, 8]);
@@ -261,7 +261,7 @@ describe('the history of a key', () => {
     expect(history.comparison).toMatchObject({ from: null, added: 2, removed: 0 });
   });
 
-  it('goes on behind a deletion when asked, page by page', async () => {
+  it('loads versions before a deletion on request, page by page', async () => {
     const store = new Store();
     const history = historyOf(store);
     await history.start('text');
@@ -276,7 +276,7 @@ describe('the history of a key', () => {
     expect(history.end).toBe('nothing');
   });
 
-  it('compares any two, and a deletion with nothing', async () => {
+  it('compares with a pinned version, and treats a deletion as an empty value', async () => {
     const history = historyOf(new Store());
     await history.start('text');
     await history.searchBefore();
@@ -295,7 +295,7 @@ describe('the history of a key', () => {
     expect(history.pinned).toBeNull();
   });
 
-  it('of a key that is gone begins with its deletion', async () => {
+  it('starts with the deletion if the key no longer exists', async () => {
     const store = new Store();
     store.pages.set(undefined, { versions: [], end: 'absent', next: null });
     store.compactedAt = 2;
@@ -306,7 +306,7 @@ describe('the history of a key', () => {
     expect(history).toMatchObject({ end: 'compacted', compactedAt: 2 });
   });
 
-  it('says what failed, and tries again', async () => {
+  it('reports a load error, and can be retried', async () => {
     const store = new Store();
     const first = store.pages.get(undefined);
     store.pages.delete(undefined);
@@ -319,7 +319,7 @@ describe('the history of a key', () => {
     expect(revisions(history)).toEqual([9, 8]);
   });
 
-  it('shows what a restore would change, from the value of now', async () => {
+  it('previews a restore as a diff from the current value', async () => {
     const history = historyOf(new Store());
     await history.start('text');
     history.select(1);
@@ -336,7 +336,7 @@ describe('the history of a key', () => {
     );
   });
 
-  it('restores by a swap on the revision that was looked at', async () => {
+  it('restores with a compare-and-swap on the displayed revision', async () => {
     const store = new Store();
     const history = historyOf(store);
     await history.start('text');
@@ -347,8 +347,8 @@ describe('the history of a key', () => {
   });
 });
 
-describe('the time left on a lease', () => {
-  it('counts down between readings, which do not make it jump', async () => {
+describe('LeaseClock', () => {
+  it('counts down between readings, ignores rounding, and follows a renewal', async () => {
     let now = 100_000;
     let ttl = 41;
     const fake = new FakeClient();
@@ -369,7 +369,7 @@ describe('the time left on a lease', () => {
     expect(clock.secondsLeft(now)).toBe(0);
   });
 
-  it('knows when it has ended, and passes over a cluster that is away', async () => {
+  it('detects an expired lease, but ignores a failed request', async () => {
     const fake = new FakeClient();
     const clock = new LeaseClock(fake.client, 'c1', '1f', () => 0);
     clock.begin(5);
@@ -383,7 +383,7 @@ describe('the time left on a lease', () => {
   });
 });
 
-describe('languages', () => {
+describe('syntax support', () => {
   it.each([
     ['json', '{"a": 1}', null],
     ['json', '{"a": 1\n"b": 2}', 2],
@@ -394,15 +394,15 @@ describe('languages', () => {
     ['xml', '<a>\n<b></c>\n</a>', 2],
     ['xml', '<a>\n<b>', 2],
     ['text', '{', null],
-  ] as const)('%s %j: wrong in line %s', async (language, text, line) => {
+  ] as const)('checks %s %j: error line %s', async (language, text, line) => {
     expect((await check(language, text))?.line ?? null).toBe(line);
   });
 
-  it('says what is wrong without repeating the text', async () => {
+  it('reports a JSON error without quoting the input', async () => {
     expect((await check('json', '{"a": }'))?.message).toBe("Unexpected token '}'");
   });
 
-  it('formats what it says the same of', async () => {
+  it('formats YAML, XML and JSON without changing their content, and rejects invalid input', async () => {
     expect(await format('yaml', '# top\na:   1\nb:\n    - x\n    - 0x1f  # hex\n')).toBe(
       '# top\na: 1\nb:\n- x\n- 0x1f # hex\n',
     );
@@ -422,7 +422,7 @@ describe('rendering', () => {
     return new Uint8Array(await new Response(stream).arrayBuffer());
   }
 
-  it('takes layers off, and says which', async () => {
+  it('decompresses nested layers and lists them', async () => {
     const packed = await gzip(bytes('{"a":1}'));
     expect(await render(packed, 'unpacked')).toMatchObject({
       kind: 'text',
@@ -434,14 +434,14 @@ describe('rendering', () => {
     expect(twice).toMatchObject({ facts: [{ as: 'unpacked' }, { as: 'json' }] });
   });
 
-  it('refuses a bomb in its view', async () => {
+  it('reports a decompression bomb as too large', async () => {
     const bomb = await gzip(new Uint8Array(17 * 1024 * 1024));
     expect(await render(bomb, 'unpacked')).toMatchObject({ kind: 'problem', reason: 'tooLarge' });
     // A comparison shows the raw bytes.
     expect((await linesOf(bomb, 'unpacked'))[0]).toMatch(/^1f 8b/);
   });
 
-  it('compares in the view, or in one that fits', async () => {
+  it('produces diff lines in the chosen viewer, or in hex if the value does not fit it', async () => {
     expect(await linesOf(bytes('{"a":1}'), 'json')).toEqual(['{', '  "a": 1', '}']);
     expect(await linesOf(Uint8Array.of(255, 0), 'json')).toEqual(['ff 00']);
   });

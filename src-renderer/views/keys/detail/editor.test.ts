@@ -63,7 +63,7 @@ function begun(editor: Editor, of: KeyDetail): Draft {
 }
 
 describe('saving', () => {
-  test('swaps on the revision the edit began with, and ends the edit', async () => {
+  test('uses a compare-and-swap on the base revision, and closes the draft', async () => {
     const store = new Store(detail('a', 'one'));
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'one'));
@@ -74,7 +74,7 @@ describe('saving', () => {
     expect(editor.drafts).toEqual([]);
   });
 
-  test('another value with the same revision, as after a restore, is a conflict', async () => {
+  test('conflicts with a different value at the same revision, as after a restore', async () => {
     const store = new Store(detail('a', 'of another life'));
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'one'));
@@ -83,7 +83,7 @@ describe('saving', () => {
     expect(await editor.overwrite(draft)).toBe('saved');
   });
 
-  test('a conflict writes nothing, shows what is stored, and overwrites only that', async () => {
+  test('writes nothing on a conflict, and overwrites only the version that was shown', async () => {
     const store = new Store(detail('a', 'theirs', 9));
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'one'));
@@ -99,7 +99,7 @@ describe('saving', () => {
     expect(text(store.now?.value)).toBe('mine');
   });
 
-  test('what was merged is saved over what was shown, and over nothing newer', async () => {
+  test('a merge overwrites only the version that was shown', async () => {
     const store = new Store(detail('a', 'theirs', 9));
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'one'));
@@ -113,7 +113,7 @@ describe('saving', () => {
     expect(text(store.now?.value)).toBe('all three');
   });
 
-  test('a key that was deleted meanwhile is created again only when asked', async () => {
+  test('recreates a concurrently deleted key only after confirmation', async () => {
     const store = new Store(null);
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'one'));
@@ -125,7 +125,7 @@ describe('saving', () => {
     expect(text((store.now as KeyDetail | null)?.value)).toBe('mine');
   });
 
-  test('an answer that was lost is recognised by the value', async () => {
+  test('succeeds on retry if a timed-out write was applied', async () => {
     const store = new Store(detail('a', 'one'));
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'one'));
@@ -141,7 +141,7 @@ describe('saving', () => {
     expect(store.saved).toEqual([6]);
   });
 
-  test('what is typed while a save runs is kept over the saved value', async () => {
+  test('keeps text typed during the save as a draft of the new revision', async () => {
     const store = new Store(detail('a', 'one'));
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'one'));
@@ -157,7 +157,7 @@ describe('saving', () => {
 });
 
 describe('a draft', () => {
-  test('survives looking at other keys, and is bounded in number', () => {
+  test('survives while other keys are edited, and the number of drafts is limited', () => {
     const editor = new Store(null).editor();
     const first = begun(editor, detail('k0', 'v'));
     first.text = 'w';
@@ -170,7 +170,7 @@ describe('a draft', () => {
     expect(editor.of(utf8('k0'))).toBeNull();
   });
 
-  test('keeps line ends that a text box would change', () => {
+  test('preserves CRLF line endings, and uses hex for mixed ones', () => {
     const crlf = new Draft(detail('a', 'x\r\ny\r\n'));
     expect(crlf.text).toBe('x\ny\n');
     expect(crlf.isChanged).toBe(false);
@@ -181,7 +181,7 @@ describe('a draft', () => {
     expect(mixed.setMode('text')).toBe(false);
   });
 
-  test('goes between text and hex without changing a byte', () => {
+  test('switches between text and hex without changing a byte', () => {
     const draft = new Draft(detail('a', 'é1'));
     expect(draft.setMode('hex')).toBe(true);
     expect(draft.text).toBe('c3 a9 31');
@@ -211,14 +211,14 @@ describe('a draft', () => {
     expect(new Draft(detail('c', formatJson(stored))).oneLine).toBe(false);
   });
 
-  test('begins in the view that is looked at, where that can be edited', () => {
+  test('starts in the mode of the current viewer if that is editable', () => {
     expect(new Draft(detail('a', 'a: 1\nb: 2')).mode).toBe('yaml');
     expect(new Draft(detail('a', 'a: 1\nb: 2'), 'base64').mode).toBe('base64');
     expect(new Draft(detail('a', 'a: 1\nb: 2'), 'text').mode).toBe('text');
     expect(new Draft(detail('a', Uint8Array.of(0, 1)), 'protobuf').mode).toBe('hex');
   });
 
-  test('that was JSON is checked as JSON, also when it is edited as text', () => {
+  test('of a JSON value is validated as JSON even in text mode', () => {
     const draft = new Draft(detail('a', '{"a":1}'), 'text');
     expect([draft.language, draft.checkedAs]).toEqual(['text', 'json']);
     draft.setMode('hex');
@@ -227,7 +227,7 @@ describe('a draft', () => {
     expect(new Draft(detail('b', '42')).checkedAs).toBe('text');
   });
 
-  test('is read from base64, and says when it is none', () => {
+  test('decodes base64, and reports invalid base64', () => {
     const draft = new Draft(detail('a', Uint8Array.of(0, 255)), 'base64');
     expect(draft.text).toBe('AP8=');
     draft.text = 'AP8A';
@@ -236,7 +236,7 @@ describe('a draft', () => {
     expect(draft.bytes).toEqual({ ok: false, problem: { kind: 'base64' } });
   });
 
-  test('comes back from its record as it was', () => {
+  test('is restored from its record, but does not replace an open draft', () => {
     const draft = new Draft(detail('a', 'one\r\ntwo', 7));
     draft.text = 'one\nthree';
     const again = Draft.restore(draft.record());
@@ -251,7 +251,7 @@ describe('a draft', () => {
     expect(editor.of(utf8('b'))?.text).toBe('one\nthree');
   });
 
-  test('refuses what the store would refuse', async () => {
+  test('is not saved if the value exceeds the size limit', async () => {
     const store = new Store(detail('a', 'v'));
     const editor = store.editor();
     const draft = begun(editor, detail('a', 'v'));

@@ -3,7 +3,7 @@ import { hexRow, hexRowCount, parseHexText, toHexText } from '../../../lib/hex.t
 import { checkJson, formatJson, minifyJson } from '../../../lib/json-text.ts';
 
 describe('JSON', () => {
-  test('formatting moves white space only', () => {
+  test('formatting changes only whitespace', () => {
     const text = '{"id":12345678901234567890,"id":1.50,"a":[],"o":{},"l":[1,"x,{y}"],"n":null}';
     const formatted = formatJson(text);
     expect(formatted).toBe(
@@ -24,13 +24,13 @@ describe('JSON', () => {
     expect(formatJson(formatted)).toBe(formatted);
   });
 
-  test('on one line it is the same again, to the last digit', () => {
+  test('minifying reverses formatting and preserves every digit', () => {
     const text = '{"a":[1,2.50,{}],"b":"x: [1, 2]","c":12345678901234567890}';
     expect(minifyJson(formatJson(text))).toBe(text);
     expect(minifyJson('{ not json')).toBe('{ not json');
   });
 
-  test('what is not JSON stays as it is, and the check names the line', () => {
+  test('that is invalid is not formatted, and the check reports the line', () => {
     expect(formatJson('{"a":')).toBe('{"a":');
     const check = checkJson('{\n  "a": 1,\n  oops\n}');
     expect(check).toMatchObject({ ok: false, line: 3 });
@@ -49,7 +49,7 @@ describe('hex', () => {
     expect(hexRow(bytes, 0).hex).toHaveLength(48);
   });
 
-  test('reads back what it wrote, and says what is wrong with the rest', () => {
+  test('round-trips bytes, and reports invalid digits and odd lengths', () => {
     const bytes = Uint8Array.from({ length: 300 }, (_, i) => i % 256);
     expect(parseHexText(toHexText(bytes))).toEqual({ ok: true, bytes });
     expect(parseHexText('DE ad\n00')).toEqual({ ok: true, bytes: new Uint8Array([0xde, 0xad, 0]) });

@@ -40,7 +40,7 @@ async function packed(bytes: Uint8Array, format: 'gzip' | 'deflate'): Promise<Ui
   return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
-describe('what other programs wrote', () => {
+describe('a value in another encoding', () => {
   const shown = (value: Uint8Array) => {
     const { best: kind, text } = inspectContent(value);
     const now = renderNow(value, kind);
@@ -48,7 +48,7 @@ describe('what other programs wrote', () => {
     return [kind, text, now?.kind === 'text' ? now.text : null];
   };
 
-  it('is read in GBK and Latin-1', () => {
+  it('is decoded as GBK or Latin-1', () => {
     expect(shown(hex('bcfcd6b53a20c4e3bac3'))).toEqual(['gbk', null, '键值: 你好']);
     expect(shown(hex('4772fcdf6520617573204bf66c6e'))).toEqual(['latin1', null, 'Grüße aus Köln']);
     for (const bytes of ['ff00ff00ff', '0001e9e9e9', 'e9e9e9e9ff', '808182838485']) {
@@ -56,7 +56,7 @@ describe('what other programs wrote', () => {
     }
   });
 
-  it('is read in MessagePack, with all digits', () => {
+  it('is decoded as MessagePack, without rounding 64-bit integers', () => {
     const packed = encode({ id: 2n ** 62n, tags: ['a'], raw: hex('ff00') }, { useBigInt64: true });
     const [kind, , text] = shown(packed);
     expect(kind).toBe('msgpack');
@@ -70,7 +70,7 @@ describe('what other programs wrote', () => {
   });
 });
 
-describe('the viewer that suits a value', () => {
+describe('content detection', () => {
   it.each([
     ['{"a": 1}', 'json'],
     ['[1, 2]', 'json'],
@@ -87,11 +87,11 @@ describe('the viewer that suits a value', () => {
     ['<beans><bean/></beans>', 'xml'],
     ['a < b > c', 'text'],
     ['', 'text'],
-  ])('%j is shown as %s', (text, kind) => {
+  ])('detects %j as %s', (text, kind) => {
     expect(best(text)).toBe(kind);
   });
 
-  it('goes by magic and form where it is no text', async () => {
+  it('recognises compressed, protobuf and base64 values', async () => {
     expect(best(hex('00ff10'))).toBe('hex');
     expect(best(await packed(utf8Encode('{"a":1}'), 'gzip'))).toBe('unpacked');
     expect(best(await packed(utf8Encode('{"a":1}'), 'deflate'))).toBe('unpacked');
@@ -100,7 +100,7 @@ describe('the viewer that suits a value', () => {
     expect(inspectContent(utf8Encode('/config/checkout/limit')).kinds).not.toContain('decoded');
   });
 
-  it('does not take prose for YAML', () => {
+  it('does not mistake prose for YAML', () => {
     expect(looksLikeYaml('Dear all:\nthis is a letter.\n')).toBe(false);
     expect(looksLikeYaml('one: 1\n\ttwo: 2')).toBe(false);
   });
@@ -115,7 +115,7 @@ describe('protobuf without a schema', () => {
     );
   });
 
-  it('shows what the bits of a number may mean', () => {
+  it('annotates numbers with their signed or floating-point interpretation', () => {
     const negative = hex('08ffffffffffffffffff01');
     expect(printWire(decodeWire(negative) ?? [])).toBe('1: 18446744073709551615  # -1');
     expect(printWire(decodeWire(hex('09000000000000f03f')) ?? [])).toBe(
@@ -124,7 +124,7 @@ describe('protobuf without a schema', () => {
     expect(printWire(decodeWire(hex('0d0000803f')) ?? [])).toBe('1: 0x3f800000  # 1');
   });
 
-  it('refuses what is no message: cut short, field 0, groups, a number of 11 bytes', () => {
+  it('rejects truncated input, field 0, groups and an 11-byte varint', () => {
     for (const bytes of ['0a05616263', '0001', '0b0c', `08${'ff'.repeat(10)}01`, '08']) {
       expect(decodeWire(hex(bytes)), bytes).toBeNull();
     }
@@ -132,15 +132,15 @@ describe('protobuf without a schema', () => {
     expect(guessOf(utf8Encode('plain')).kind).toBe('text');
   });
 
-  it('does not run away on nesting', () => {
+  it('limits the nesting depth', () => {
     let deep = message([1, 'x\u0001']);
     for (let i = 0; i < 200; i++) deep = message([1, deep]);
     expect(printWire(decodeWire(deep) ?? []).split('\n').length).toBeLessThan(100);
   });
 });
 
-describe('unpacking', () => {
-  it('gives back what was packed', async () => {
+describe('unpack', () => {
+  it('decompresses gzip and zlib', async () => {
     const bytes = utf8Encode('{"a":1}'.repeat(100));
     for (const [format, packing] of [
       ['gzip', 'gzip'],
@@ -152,7 +152,7 @@ describe('unpacking', () => {
     }
   });
 
-  it('refuses a bomb, and says what is broken', async () => {
+  it('rejects a decompression bomb and truncated input', async () => {
     const bomb = await packed(new Uint8Array(4_000_000), 'gzip');
     expect(bomb.length).toBeLessThan(20_000);
     expect(await unpack(bomb, 'gzip', 1_000_000)).toEqual({ ok: false, reason: 'tooLarge' });
@@ -169,7 +169,7 @@ describe('the remembered viewer', () => {
   }
   const key = utf8Encode;
 
-  it('holds for the folder and below, per cluster, and over a reload', () => {
+  it('applies to the folder and its subfolders, per cluster, and survives a reload', () => {
     const store = new Store();
     const memory = new ViewerMemory(store, 'c1');
     memory.choose(key('/config/a'), 'hex');
@@ -187,7 +187,7 @@ describe('the remembered viewer', () => {
     expect(again.kindFor(key('/config/a'))).toBeNull();
   });
 
-  it('is bounded, and survives a store that is broken', () => {
+  it('is evicted beyond the limit, and ignored if its storage is malformed', () => {
     const store = new Store();
     const memory = new ViewerMemory(store, 'c');
     for (let i = 0; i <= MAX_REMEMBERED; i++) memory.choose(key(`/${i}/k`), 'hex');

@@ -77,7 +77,7 @@ function nameOf(row: TreeRow): string {
   return row.parent.problem === null ? '…' : '!';
 }
 
-test('reads the folders that are opened, and no other', async () => {
+test('loads only the folders that are opened', async () => {
   const store = new Store(['a/1', 'a/b/2', 'c', 'd/3']);
   const tree = treeOf(store);
   await tree.show(encode(''), SLASH, 7);
@@ -101,7 +101,7 @@ test('skips a lone separator, also after a refresh, and opens a lone folder', as
   }
 });
 
-test('reads on where the end of what is there comes into view', async () => {
+test('loads the next page when the end of the loaded rows becomes visible', async () => {
   const store = new Store(Array.from({ length: 9 }, (_, i) => `k${i}`));
   store.cut = 4;
   const tree = treeOf(store);
@@ -114,7 +114,7 @@ test('reads on where the end of what is there comes into view', async () => {
   expect(drawn(tree)).toEqual(store.keys);
 });
 
-test('moves in and out by the keyboard, and stays on its row as rows come', async () => {
+test('navigates with the left and right keys, and keeps the cursor on its row when rows are inserted', async () => {
   const tree = treeOf(new Store(['a/1', 'a/2', 'b/1', 'c']));
   await tree.show(encode(''), SLASH, 7);
   tree.cursor = 1;
@@ -129,7 +129,7 @@ test('moves in and out by the keyboard, and stays on its row as rows come', asyn
   expect(nameOf(tree.rows[tree.cursor] as TreeRow)).toBe('+b/');
 });
 
-test('a newer revision keeps open what was open, and the cursor', async () => {
+test('a newer revision keeps the open folders and the cursor', async () => {
   const store = new Store(['a/1', 'b/x/1', 'c']);
   const tree = treeOf(store);
   await tree.show(encode(''), SLASH, 7);
@@ -145,7 +145,7 @@ test('a newer revision keeps open what was open, and the cursor', async () => {
   expect(store.requests.at(-1)?.revision).toBe(9);
 });
 
-test('what fails is shown where it failed, and tried again when asked', async () => {
+test('a load error is shown in its folder, and retried only on request', async () => {
   const store = new Store(['a/1', 'b']);
   const tree = treeOf(store);
   await tree.show(encode(''), SLASH, 7);
@@ -161,7 +161,7 @@ test('what fails is shown where it failed, and tried again when asked', async ()
   expect(drawn(tree)).toEqual(['-a/', 'a/1', 'b']);
 });
 
-test('a late answer for another prefix is not taken', async () => {
+test('a late response for another prefix is ignored', async () => {
   const store = new Store(['a/1', 'b/1']);
   const tree = treeOf(store);
   const first = tree.show(encode('a/'), SLASH, 7);

@@ -10,7 +10,7 @@ function memory() {
   };
 }
 
-test('is remembered for each cluster', () => {
+test('the list mode is remembered per cluster', () => {
   const store = memory();
   const mode = new ListMode(store, 'a');
   expect([mode.kind, mode.separator]).toEqual(['flat', '/']);
@@ -25,7 +25,7 @@ test('is remembered for each cluster', () => {
   expect(new ListMode(store, 'b').kind).toBe('flat');
 });
 
-test('does without a store, and without sense in it', () => {
+test('the list mode falls back to defaults if storage is missing or malformed', () => {
   const store = memory();
   store.items.set('raftdeck.keys-list.a', '{"kind":4,"separator":""');
   expect(new ListMode(store, 'a').kind).toBe('flat');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { typedBytes, utf8Decode } from '../../../lib/bytes.ts';
 import { isEveryKey, isOneKey, listedText, oneKey, parseListed, sameListed } from './listed.ts';
 
-test('what is typed is a prefix, or a range where two keys stand apart', () => {
+test('typed text is parsed as a prefix, or as a range if it has a separate .. or …', () => {
   const told = (text: string) => {
     const { prefix, rangeEnd } = parseListed(text);
     return [utf8Decode(prefix), rangeEnd && utf8Decode(rangeEnd)];
@@ -15,7 +15,7 @@ test('what is typed is a prefix, or a range where two keys stand apart', () => {
   expect(told(' .. b')).toEqual(['', 'b']);
 });
 
-test('a range is told as it is typed, and compared by both ends', () => {
+test('a range is formatted as it is typed, and compared by both ends', () => {
   for (const text of ['/a', '/a .. /m', '/a ..']) expect(listedText(parseListed(text))).toBe(text);
   expect(sameListed(parseListed('/a .. /m'), parseListed('/a … /m'))).toBe(true);
   expect(listedText(oneKey(typedBytes('/a')))).toBe('/a');

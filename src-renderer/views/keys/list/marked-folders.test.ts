@@ -18,7 +18,7 @@ const ranges = (folders: MarkedFolders) =>
     [prefix, ...(rangeEnd === undefined ? [] : [rangeEnd])].map(displayBytes).join(' .. '),
   );
 
-test('a folder takes the place of those below it, and tells what it holds', () => {
+test('marking a folder replaces the marks of its subfolders, and covers its keys', () => {
   const folders = marked('/a/b/', '/a/c/', '/b/', '/a/');
   expect(ranges(folders)).toEqual(['/b/', '/a/']);
   expect(folders.hasKey(utf8Encode('/a/b/key'))).toBe(true);
@@ -27,7 +27,7 @@ test('a folder takes the place of those below it, and tells what it holds', () =
   expect(ranges(folders)).toEqual(['/b/']);
 });
 
-test('a key and a folder are taken out of a marked one, and marked again', () => {
+test('keys and subfolders can be excluded from a marked folder, and marked again', () => {
   const folders = marked('/a/', '-/a/k', '-/a/b/', '/a/b/c/', '-/a/b/c/x');
   const has = (key: string) => folders.hasKey(utf8Encode(key));
   expect(['/a/j', '/a/k', '/a/k2', '/a/b/x', '/a/b/c/y', '/a/b/c/x'].map(has)).toEqual([
@@ -54,7 +54,7 @@ test('a key and a folder are taken out of a marked one, and marked again', () =>
   expect([ranges(folders), folders.isMixed(utf8Encode('/a/'))]).toEqual([['/a/'], false]);
 });
 
-test('a folder at the end of all keys, and a key that is named as its folder', () => {
+test('a folder at the end of the key space can exclude the key that equals its prefix', () => {
   const folders = new MarkedFolders();
   folders.setFolder(Uint8Array.of(255), true);
   folders.takeOut(Uint8Array.of(255));
@@ -62,7 +62,7 @@ test('a folder at the end of all keys, and a key that is named as its folder', (
   expect(folders.hasFolder(Uint8Array.of(255))).toBe(true);
 });
 
-test('there is an end to it', () => {
+test('the number of marks is limited', () => {
   const folders = new MarkedFolders();
   const mark = (i: number, isIn = true) => folders.setFolder(utf8Encode(`${i}/`), isIn);
   for (let i = 0; i < MAX_MARKED_FOLDERS; i++) expect(mark(i)).toBe(true);

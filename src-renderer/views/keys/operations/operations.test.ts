@@ -111,7 +111,7 @@ describe('bulk operations', () => {
     expect(model.progressOf(undo)).toEqual({ looked: 2_000, total: 5_000 });
   });
 
-  it('continue without the UI, and select an undo when it starts', () => {
+  it('are started so that they outlive the UI, and an undo is selected when it starts', () => {
     const { fake, model, tell } = setup(operation('b2'), operation('b1', 'failed'));
     model.resume('b1');
     expect(fake.lastStream('keys.goOn').input).toEqual({ clusterId: 'c1', id: 'b1', stays: true });
@@ -142,7 +142,7 @@ describe('bulk operations', () => {
   });
 });
 
-it('names an operation by what it does, and to which keys', () => {
+it('the title of an operation names its action and its keys', () => {
   const w = new I18n().messages(keysOperationsMessages);
   const title = (one: KeyOperation, ...others: KeyOperation[]) =>
     operationTitle(w, one, [one, ...others], 12);

@@ -18,7 +18,7 @@ const detail = (value: string, modRevision: number): KeyDetail => ({
   revision: modRevision,
 });
 
-describe('looking back', () => {
+describe('PastModel', () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
@@ -34,7 +34,7 @@ describe('looking back', () => {
     return { model: new PastModel(fake.client, 'c1', below, (to) => went.push(to)), went };
   }
 
-  it('stays within what can be read, and goes once for several wishes', async () => {
+  it('clamps the revision to the readable range, and debounces changes', async () => {
     const { model, went } = setup(async () => ({ compactedAt: 30, newest: 70 }));
     await model.begin(65);
     expect([model.oldest, model.newest, model.wanted]).toEqual([30, 70, 65]);
@@ -48,7 +48,7 @@ describe('looking back', () => {
     expect(model.wanted).toBe(70);
   });
 
-  it('offers times that are recorded and can still be read', async () => {
+  it('offers only recorded times whose revision is not compacted', async () => {
     const { model } = setup(async () => ({ compactedAt: 50, newest: 70 }));
     await model.begin(65);
     // A minute ago revision 60 was current; 15 minutes ago 40, which is compacted.
@@ -57,15 +57,15 @@ describe('looking back', () => {
     expect(model.timeOf(39)).toBeNull();
   });
 
-  it('goes on with revisions alone where bounds cannot be read', async () => {
+  it('offers revisions from 1 if the bounds cannot be read', async () => {
     const { model } = setup(() => Promise.reject(new Error('gone')));
     await model.begin(65);
     expect([model.oldest, model.newest]).toEqual([1, 65]);
   });
 });
 
-describe('a value of the past', () => {
-  it('is written only over what was shown, and shows what came between', async () => {
+describe('restoring a past value', () => {
+  it('overwrites only the displayed version, and shows the newer one on a conflict', async () => {
     let now: KeyDetail | null = detail('new\n', 9);
     const puts: unknown[][] = [];
     const fake = new FakeClient();

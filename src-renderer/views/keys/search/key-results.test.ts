@@ -57,7 +57,7 @@ function setup(total = KEYS.length, access = new UserAccess()) {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test('prefix matches come first, and the other matches end with their query', async () => {
+test('prefix matches come first, and other matches are dropped when the query changes', async () => {
   const { browser, scans, type, finish, names } = setup();
   await type('pay');
   expect(names()).toEqual(['pay/1']);
@@ -107,7 +107,7 @@ test('a folder is browsed and sorted without reading other keys', async () => {
   expect(names()).toEqual(['/app/a', '/app/pay']);
 });
 
-test('actions take the prefix, or exactly the matches of a finished search', async () => {
+test('actions apply to the prefix, or to exactly the matches of a finished search', async () => {
   const { model, browser, type, finish } = setup();
   await type('pay');
   finish(['/app/pay']);
@@ -133,7 +133,7 @@ test('a new key starts with the pending prefix, or with the folder of a search',
   expect(model.dialog).toMatchObject({ form: { key: '/new/' } });
 });
 
-test('a restricted user lands on readable keys, searches only those, and is offered no write', async () => {
+test('a read-only user starts at a readable prefix, searches only readable keys, and cannot write', async () => {
   const access = new UserAccess();
   const permissions = ['/app/', 'pay/'].map(utf8Encode).map((key) => ({
     ...{ right: 'read' as const, key, rangeEnd: prefixRangeEnd(key) },

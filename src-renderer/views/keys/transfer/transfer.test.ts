@@ -18,7 +18,7 @@ describe('an export', () => {
     return { run, start: () => run.start(scope, null, ['dev', '/a/'], 0), saved, streams };
   }
 
-  it('saves the file once it is whole', async () => {
+  it('saves the file once it is complete', async () => {
     const { run, start, saved, streams } = setup();
     start();
     start();
@@ -34,7 +34,7 @@ describe('an export', () => {
     expect(await saved[0]?.text).toBe('é\nb\n');
   });
 
-  it('that breaks or is cancelled saves nothing', () => {
+  it('that fails or is cancelled saves nothing', () => {
     const { run, start, saved, streams } = setup();
     const compacted = new ContractCallError('Compacted', 'compacted');
     start();
@@ -49,7 +49,7 @@ describe('an export', () => {
     expect([run.state, streams[2]?.closed, saved.length]).toEqual(['idle', true, 0]);
   });
 
-  it('has a name that every file system takes', () => {
+  it('has a file name without unsafe characters', () => {
     expect(fileName(['a/b:c', '', '键'], 'yaml', 0)).toBe('a-b-c-1970-01-01T00-00-00.yaml');
   });
 });
@@ -112,7 +112,7 @@ const file = (name: string, size: number) =>
   Object.assign(new Blob([new Uint8Array(size)]), { name });
 
 describe('an import', () => {
-  it('hands the file over in pieces, is checked, written and put back', async () => {
+  it('is uploaded in chunks, checked, written and undone', async () => {
     const { fake, run, checked, wrote } = setup();
     await run.take(file('keys.YAML', 1_048_577));
     expect(fake.calls).toMatchObject([
@@ -146,7 +146,7 @@ describe('an import', () => {
     expect(fake.calls.at(-1)).toMatchObject({ name: 'keys.importClose', input: { id: 'i1' } });
   });
 
-  it('decides for each key that exists, until all are decided at once', async () => {
+  it('allows per-key overwrite choices, which reset when the overwrite option changes', async () => {
     const { fake, run, checked } = setup();
     const [a, b] = [Uint8Array.of(97), Uint8Array.of(98)];
     await run.take(file('a.jsonl', 1));
@@ -166,7 +166,7 @@ describe('an import', () => {
     expect([run.takes(a), run.takes(b), run.changes, run.kept]).toEqual([true, false, 1, 1]);
   });
 
-  it('with faults, or with nothing new, is not written', async () => {
+  it('with errors or without changes is not written', async () => {
     const { fake, run, checked } = setup();
     await run.take(file('a.jsonl', 1));
     checked({ faultCount: 1 });
@@ -177,7 +177,7 @@ describe('an import', () => {
     expect(fake.streams.map(({ name }) => name)).toEqual(['keys.importCheck', 'keys.importCheck']);
   });
 
-  it('that is not taken says why, and another may be chosen', async () => {
+  it('whose upload fails reports the error, and accepts another file', async () => {
     const { fake, run } = setup();
     const tooLarge = new Error('too large');
     fake.answer('keys.importChunk', () => Promise.reject(tooLarge));

@@ -22,7 +22,7 @@ function setup() {
   return { fake, model: new TrashModel(fake.client, 'c1') };
 }
 
-it('shows what a key held before its deletion, restores it, and takes it off the list', async () => {
+it('restores the last value of a deleted key, and removes the key from the list', async () => {
   const { fake, model } = setup();
   await model.read(new Uint8Array());
   const [a] = model.found?.keys ?? [];
@@ -36,7 +36,7 @@ it('shows what a key held before its deletion, restores it, and takes it off the
   expect(model.chosen).toBeNull();
 });
 
-it('keeps what could not be restored, with the reason', async () => {
+it('keeps a key in the list and reports the error if its restore fails', async () => {
   const conflict = new ContractCallError('Conflict', 'it exists');
   const { fake, model } = setup();
   fake.answer('keys.put', () => Promise.reject(conflict));
@@ -49,7 +49,7 @@ it('keeps what could not be restored, with the reason', async () => {
   expect(model.found?.keys).toHaveLength(2);
 });
 
-it('says when a last value is gone, and when nothing can be read', async () => {
+it('reports a compacted last value and a failed listing', async () => {
   const compacted = new ContractCallError('Compacted', 'compacted');
   const { fake, model } = setup();
   fake.answer('keys.get', () => Promise.reject(compacted));
@@ -63,7 +63,7 @@ it('says when a last value is gone, and when nothing can be read', async () => {
   expect([model.error, model.isReading]).toEqual([down, false]);
 });
 
-it('shows the value that was chosen last, whichever comes first', async () => {
+it('shows the value of the most recently selected key if responses arrive out of order', async () => {
   const { client, calls } = new FakeClient();
   const model = new TrashModel(client, 'c1');
   const first = model.choose(deleted('a', 9));

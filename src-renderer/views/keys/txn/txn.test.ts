@@ -15,8 +15,8 @@ function store(initial: Record<string, string> = {}): TextStore & { texts: Map<s
   };
 }
 
-describe('a transaction as it is typed', () => {
-  it('means what its rows say, bytes and numbers apart', () => {
+describe('TxnDraft', () => {
+  it('builds a transaction from its rows, with bytes for values and numbers for revisions', () => {
     const draft = new TxnDraft();
     draft.addCompare('a');
     draft.addCompare('b\\x00');
@@ -37,7 +37,7 @@ describe('a transaction as it is typed', () => {
     });
   });
 
-  it('means nothing while a row cannot be read', () => {
+  it('builds no transaction while a row is invalid', () => {
     const draft = new TxnDraft();
     expect(draft.transaction).toBeNull();
     const compare = draft.addCompare('');
@@ -58,7 +58,7 @@ describe('a transaction as it is typed', () => {
   });
 });
 
-it('is sent as it is typed, and is kept once it ran', async () => {
+it('a transaction is sent as entered, and added to the recent list after it runs', async () => {
   const fake = new FakeClient();
   const recent = new RecentTxns(null, 'c1');
   const run = new TxnRun(fake.client, 'c1', recent);
@@ -73,14 +73,14 @@ it('is sent as it is typed, and is kept once it ran', async () => {
   expect([run.done?.operations, recent.list.length]).toEqual([failure, 1]);
 });
 
-describe('transactions that were run', () => {
+describe('recent transactions', () => {
   const text = (key: string) => {
     const draft = new TxnDraft();
     draft.addCompare(key);
     return draft.text;
   };
 
-  it('are kept newest first, each once, and so many at most', () => {
+  it('are stored newest first, deduplicated and limited', () => {
     const kept = store();
     const recent = new RecentTxns(kept, 'c');
     for (let i = 0; i < MAX_RECENT + 5; i++) {
@@ -95,7 +95,7 @@ describe('transactions that were run', () => {
   });
 
   it.each(['{', '{"a":1}', '[1, null, {"atMs": 1}]', '[{"atMs":1,"succeeded":true,"text":{}}]'])(
-    'begin anew after %s',
+    'are empty if storage contains %s',
     (broken) => {
       expect(new RecentTxns(store({ 'raftdeck.txns.c': broken }), 'c').list).toEqual([]);
     },

@@ -23,7 +23,7 @@ const SAMPLES: [string, Uint8Array][] = [
   ['EOF', bytes('x\nEOF\ny')],
   ['a dash', bytes('--flag')],
   ['empty', bytes('')],
-  ['words of other scripts', bytes('键 🙂 \u2028')],
+  ['non-ASCII text', bytes('键 🙂 \u2028')],
   ['every byte', EVERY_BYTE],
 ];
 
@@ -63,7 +63,7 @@ describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () =
     await cluster?.stop();
   });
 
-  it.each(SAMPLES)('etcdctl puts the very bytes: %s', (_, sample) => {
+  it.each(SAMPLES)('the etcdctl commands write and delete the exact bytes: %s', (_, sample) => {
     const key = Uint8Array.from([...bytes('/shell/'), ...sample]);
     shell({ kind: 'put', key, value: sample });
     expect(stored(key)).toEqual(sample);
@@ -78,7 +78,7 @@ describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () =
     expect(stored(key)).toEqual(changed);
   });
 
-  it('the program puts the very bytes', () => {
+  it('the TypeScript program writes and deletes the exact bytes', () => {
     const key = Uint8Array.from([...bytes('/program/'), ...EVERY_BYTE]);
     for (const sample of [EVERY_BYTE, bytes('')]) {
       expect(program(putIf(key, sample, 0))).toBe('true\n');
@@ -87,7 +87,7 @@ describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () =
     }
   });
 
-  it('reads at a revision', () => {
+  it('the command and the program read at a past revision', () => {
     const key = bytes('/read');
     shell({ kind: 'put', key, value: bytes('old') });
     const { header } = JSON.parse(

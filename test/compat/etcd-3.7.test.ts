@@ -30,10 +30,10 @@ const inside = (levels: number, op: Op): Op =>
   levels === 0 ? op : nested({ success: [inside(levels - 1, op)] });
 
 compatSuite(
-  'what changed up to etcd 3.7',
+  'behaviour that changed up to etcd 3.7',
   [],
   (compat) => {
-    compat('the versions in Status, /version and Downgrade', async (target) => {
+    compat('reports the versions in Status, /version and Downgrade', async (target) => {
       const { maintenance } = target.clients;
       const status = await until('the storage version is set', async () => {
         const found = await call<StatusResponse>((...rest) => maintenance.status({}, ...rest));
@@ -51,7 +51,7 @@ compatSuite(
       ];
     });
 
-    compat('/debug/vars', async (target) => {
+    compat('serves the Raft status and memory statistics at /debug/vars', async (target) => {
       const vars = await fetchJson(target, '/debug/vars');
       const { id, lead, vote, raftState, progress } = vars['raft.status'];
       expect([lead, vote]).toEqual([id, id]);
@@ -60,7 +60,7 @@ compatSuite(
       return [raftState, progress[id].state];
     });
 
-    grpcCases(compat)('deeply nested transactions', async (clients) => {
+    grpcCases(compat)('accepts transactions nested up to 127 levels deep', async (clients) => {
       const responses: unknown[] = [];
       for (const levels of [32, 33, 60, 127, 128, 400]) {
         for (const op of [put('deep', `${levels}`), get('deep')]) {
@@ -71,14 +71,14 @@ compatSuite(
       return responses;
     });
 
-    compat('a deeply nested transaction as JSON', async (target) => {
+    compat('accepts a transaction nested 127 levels deep as JSON', async (target) => {
       let txn: unknown = { success: [{ request_put: { key: 'ag==' } }] };
       for (let i = 0; i < 127; i++) txn = { success: [{ request_txn: txn }] };
       const { succeeded } = await fetchJson(target, '/v3/kv/txn', txn);
       expect(succeeded).toBe(true);
     });
 
-    compat('the hash of a revision stays after its compaction', async ({ clients }) => {
+    compat('keeps the hash of a revision after compacting to it', async ({ clients }) => {
       const hashAt = async (revision: number) => {
         const { hash, compactRevision, hashRevision } = await clients.hashKv(revision);
         return { hash, compactRevision, hashRevision };
@@ -96,25 +96,31 @@ compatSuite(
       return [...hashes, await hashAt(0)];
     });
 
-    compat('keys only: the lease is a documented difference', async ({ clients, engine }) => {
-      await clients.grant(5n, 600);
-      const key = bytes('leased');
-      await clients.put({ key, lease: 5n });
-      const lease = async (sortTarget: RangeRequest_SortTarget) =>
-        (await clients.range({ key, keysOnly: true, sortTarget })).kvs[0]?.lease;
-      expect(await lease(RangeRequest_SortTarget.KEY)).toBe(engine === 'etcd' ? 0n : 5n);
-      return lease(RangeRequest_SortTarget.VALUE);
-    });
+    compat(
+      'returns the lease in a keys-only range, as a documented difference from etcd',
+      async ({ clients, engine }) => {
+        await clients.grant(5n, 600);
+        const key = bytes('leased');
+        await clients.put({ key, lease: 5n });
+        const lease = async (sortTarget: RangeRequest_SortTarget) =>
+          (await clients.range({ key, keysOnly: true, sortTarget })).kvs[0]?.lease;
+        expect(await lease(RangeRequest_SortTarget.KEY)).toBe(engine === 'etcd' ? 0n : 5n);
+        return lease(RangeRequest_SortTarget.VALUE);
+      },
+    );
 
-    compat('the app works around that only for etcd', async ({ clientUrl, engine }) => {
-      const connection = new EtcdConnection([clientUrl]);
-      onTestFinished(() => connection.dispose());
-      // A version that cannot be read in time counts as any version.
-      const timeout = 30_000;
-      await expect
-        .poll(() => connection.mayBe('keysOnlyWithoutLease'), { timeout })
-        .toBe(engine === 'etcd');
-    });
+    compat(
+      'the app enables its workaround for keys-only ranges without leases only on etcd',
+      async ({ clientUrl, engine }) => {
+        const connection = new EtcdConnection([clientUrl]);
+        onTestFinished(() => connection.dispose());
+        // A version that cannot be read in time counts as any version.
+        const timeout = 30_000;
+        await expect
+          .poll(() => connection.mayBe('keysOnlyWithoutLease'), { timeout })
+          .toBe(engine === 'etcd');
+      },
+    );
   },
   { withInstalled: false },
 );
@@ -131,7 +137,7 @@ async function start(options: ClusterOptions): Promise<TestCluster> {
 }
 
 describe.each(SERVERS)('members of %s', inFull, (_, options) => {
-  it('a learner returns the status on which a current client tries the next endpoint', async () => {
+  it('a learner rejects a put with the status that makes a current client try the next endpoint', async () => {
     const learner = await addLearner((await start(options)).members, options);
     onTestFinished(() => learner.dispose());
     const metadata = new Metadata();

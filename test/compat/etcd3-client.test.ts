@@ -103,7 +103,7 @@ function defineKv(connect: Connect): void {
     expect(await all().revision(header.revision).count()).toBe(3);
   });
 
-  it('keeps namespaces apart', async () => {
+  it('isolates namespaces from each other', async () => {
     const client = connect();
     const one = client.namespace('ns/one/');
     const two = client.namespace('ns/two/');
@@ -115,7 +115,7 @@ function defineKv(connect: Connect): void {
     expect(await client.getAll().prefix('ns/').keys()).toEqual(['ns/two/key']);
   });
 
-  it('decides: if, then, else', async () => {
+  it('runs if/then/else transactions', async () => {
     const client = connect();
     const create = (value: string) =>
       client
@@ -157,7 +157,7 @@ function defineLeases(connect: Connect): void {
     }
   });
 
-  it('take their keys with them when they expire or are revoked', async () => {
+  it('delete their keys when they expire or are revoked', async () => {
     const client = connect();
     const left = client.lease(1, { autoKeepAlive: false });
     await left.put('le/left').value('x');
@@ -187,7 +187,7 @@ function eventsOf(watcher: Watcher): string[] {
 }
 
 function defineWatch(connect: Connect, cluster: () => TestCluster): void {
-  it('sees what happens from its creation on, until it is cancelled', async () => {
+  it('receives events from its creation until it is cancelled', async () => {
     const client = connect(0);
     await client.put('wa/a').value('before');
     const watcher = await client.watch().prefix('wa/').withPreviousKV().create();
@@ -215,7 +215,7 @@ function defineWatch(connect: Connect, cluster: () => TestCluster): void {
     await again.cancel();
   });
 
-  it('starts in the past where it is asked to, and filters', async () => {
+  it('starts at a past revision, and filters by event type', async () => {
     const client = connect();
     const { header } = await client.put('pa/a').value('1');
     await client.put('pa/a').value('2');
@@ -231,7 +231,7 @@ function defineWatch(connect: Connect, cluster: () => TestCluster): void {
     await Promise.all([all.cancel(), deletes.cancel()]);
   });
 
-  it.each(NODES)('goes on after node %i, which serves it, was killed', async (node) => {
+  it.each(NODES)('resumes after node %i, which serves it, is killed', async (node) => {
     const [watching, writer] = [connect(node), connect((node + 1) % NODES.length)];
     const key = `ki/${node}`;
     const watcher = await watching.watch().key(key).create();

@@ -24,7 +24,7 @@ compatSuite(
   'the Python package etcd3gw',
   [],
   (compat) => {
-    compat('over HTTP', async ({ address }) => {
+    compat('gets the same results as on etcd over HTTP', async ({ address }) => {
       const seen = await runOverHttp(address);
       expect(seen).toBeInstanceOf(Array);
       return seen;

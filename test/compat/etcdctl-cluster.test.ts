@@ -75,7 +75,7 @@ function defineLeases(compat: Compat): void {
     return results;
   });
 
-  compat('lease keep-alive goes on until the lease is gone', async (target) => {
+  compat('lease keep-alive continues until the lease is revoked', async (target) => {
     await withClients(target, (clients) => clients.grant(0x7a2n, 3));
     const session = new EtcdctlSession(target, ['lease', 'keep-alive', '7a2']);
     await session.until((lines) => lines.length >= 3);
@@ -87,33 +87,36 @@ function defineLeases(compat: Compat): void {
 }
 
 function defineLocks(compat: Compat): void {
-  compat('lock: the next one waits, a command’s exit code is handed on', async (target) => {
-    const first = new EtcdctlSession(target, ['lock', 'lk/a', '--ttl=5']);
-    const [key] = await first.until((lines) => lines.length > 0);
-    expect(key).toMatch(/^lk\/a\/[0-9a-f]+$/);
-    const second = new EtcdctlSession(target, ['lock', 'lk/a']);
-    await until('the second waits', () =>
-      withClients(target, async (clients) => {
-        const range = { key: Buffer.from('lk/'), rangeEnd: Buffer.from('lk0') };
-        return (await clients.range(range)).count === 2 || undefined;
-      }),
-    );
-    expect(second.lines).toEqual([]);
-    expect(await first.stop()).toBe(0);
-    await second.until((lines) => lines.length > 0);
-    expect(await second.stop()).toBe(0);
-    const results = [
-      await etcdctl(target, ['lock', 'lk/b', '--', 'sh', '-c', 'echo "held as $ETCD_LOCK_KEY"']),
-      await etcdctl(target, ['lock', 'lk/b', '--', 'sh', '-c', 'exit 7']),
-      await etcdctl(target, ['lock']),
-      hide(await etcdctl(target, ['get', 'lk/', '--prefix'])),
-    ];
-    expect(results[0]?.stdout).toMatch(/^held as lk\/b\/[0-9a-f]+$/m);
-    return results.slice(1);
-  });
+  compat(
+    'lock: a second client waits for the release, and a command’s exit code is passed through',
+    async (target) => {
+      const first = new EtcdctlSession(target, ['lock', 'lk/a', '--ttl=5']);
+      const [key] = await first.until((lines) => lines.length > 0);
+      expect(key).toMatch(/^lk\/a\/[0-9a-f]+$/);
+      const second = new EtcdctlSession(target, ['lock', 'lk/a']);
+      await until('the second waits', () =>
+        withClients(target, async (clients) => {
+          const range = { key: Buffer.from('lk/'), rangeEnd: Buffer.from('lk0') };
+          return (await clients.range(range)).count === 2 || undefined;
+        }),
+      );
+      expect(second.lines).toEqual([]);
+      expect(await first.stop()).toBe(0);
+      await second.until((lines) => lines.length > 0);
+      expect(await second.stop()).toBe(0);
+      const results = [
+        await etcdctl(target, ['lock', 'lk/b', '--', 'sh', '-c', 'echo "held as $ETCD_LOCK_KEY"']),
+        await etcdctl(target, ['lock', 'lk/b', '--', 'sh', '-c', 'exit 7']),
+        await etcdctl(target, ['lock']),
+        hide(await etcdctl(target, ['get', 'lk/', '--prefix'])),
+      ];
+      expect(results[0]?.stdout).toMatch(/^held as lk\/b\/[0-9a-f]+$/m);
+      return results.slice(1);
+    },
+  );
 
   compat(
-    'elect: one leads, the next one follows when it goes, a third one looks on',
+    'elect: the next candidate takes over when the leader exits, and an observer sees both',
     async (target) => {
       const first = new EtcdctlSession(target, ['elect', 'el/a', 'one']);
       await first.until((lines) => lines.includes('one'));
@@ -167,7 +170,7 @@ function defineHousekeeping(compat: Compat): void {
   });
 
   compat(
-    'endpoint health and status in every format, of one and of the cluster',
+    'endpoint health and status in every format, with and without --cluster',
     async (target) => {
       const results = await transcript(target, [
         'endpoint health',
@@ -200,7 +203,7 @@ function defineHousekeeping(compat: Compat): void {
     },
   );
 
-  compat('defrag, also of the cluster; version', async (target) => {
+  compat('defrag with and without --cluster, and version', async (target) => {
     const results = await transcript(target, ['defrag', 'defrag --cluster', 'version', 'get x']);
     expect(results[0]?.stdout).toBe('Finished defragmenting etcd member[<address>]\n');
     return results.map(({ stdout, ...rest }) => ({

@@ -230,7 +230,7 @@ function defineWatches(compat: Compat): void {
     return session.lines.map((line) => hide(line, base));
   }
 
-  compat('watch: from a revision on, in every format', async (target) => {
+  compat('watch: from a start revision, in every format', async (target) => {
     const results = [];
     // The first element is the number of lines that follow the line with the last key.
     for (const [following, ...flags] of [
@@ -266,25 +266,28 @@ function defineWatches(compat: Compat): void {
     for (const lines of seen) expect(lines).toContain('wk/end');
   });
 
-  compat('watch: interactively, several in one session, with progress', async (target) => {
-    const session = new EtcdctlSession(target, ['watch', '-i']);
-    const from = (await revisionOf(target)) + 1;
-    session.write(`watch wi/a --rev=${from}\n`);
-    session.write(`watch wi/b wi/z --rev=${from}\n`);
-    await transcript(target, ['put wi/a 1']);
-    await session.until((lines) => lines.length >= 3);
-    await transcript(target, ['put wi/b 2']);
-    await session.until((lines) => lines.length >= 6);
-    session.write('progress\n');
-    const lines = await session.until((all) => all.some((line) => line.startsWith('progress')));
-    await session.stop();
-    expect(lines.filter((line) => line.startsWith('progress'))[0]).toMatch(
-      /^progress notify: \d+$/,
-    );
-    return lines.filter((line) => !line.startsWith('progress'));
-  });
+  compat(
+    'watch: several watches and a progress request in one interactive session',
+    async (target) => {
+      const session = new EtcdctlSession(target, ['watch', '-i']);
+      const from = (await revisionOf(target)) + 1;
+      session.write(`watch wi/a --rev=${from}\n`);
+      session.write(`watch wi/b wi/z --rev=${from}\n`);
+      await transcript(target, ['put wi/a 1']);
+      await session.until((lines) => lines.length >= 3);
+      await transcript(target, ['put wi/b 2']);
+      await session.until((lines) => lines.length >= 6);
+      session.write('progress\n');
+      const lines = await session.until((all) => all.some((line) => line.startsWith('progress')));
+      await session.stop();
+      expect(lines.filter((line) => line.startsWith('progress'))[0]).toMatch(
+        /^progress notify: \d+$/,
+      );
+      return lines.filter((line) => !line.startsWith('progress'));
+    },
+  );
 
-  compat('watch: a command for each event', async (target) => {
+  compat('watch: runs a command for each event', async (target) => {
     const from = (await revisionOf(target)) + 1;
     const script = 'echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY $ETCD_WATCH_VALUE';
     const args = ['watch', 'we/', '--prefix', `--rev=${from}`, '--', 'sh', '-c', script];
@@ -311,26 +314,29 @@ function eventsIn(lines: string[]): string[] {
 }
 
 function defineCompact(compat: Compat): void {
-  compat('compact: also physical, old, future and nonsense', async (target) => {
-    await transcript(target, ['put cp/a 1', 'put cp/a 2', 'put cp/a 3', 'put cp/a 4']);
-    const now = await revisionOf(target);
-    const results = await transcript(target, [
-      `compaction ${now - 2}`,
-      `compact ${now - 2}`,
-      `compact ${now - 1} --physical`,
-      `compact ${now + 50}`,
-      `compact ${now + 50} --physical`,
-      'compact nonsense',
-      'compact',
-      ['compact', '--', '-1'],
-      `get cp/a --rev=${now - 2}`,
-      `get cp/a --rev=${now - 1}`,
-    ]);
-    return JSON.parse(
-      JSON.stringify(results).replaceAll(
-        /revision (\d+)/g,
-        (_, n: string) => `now+${Number(n) - now}`,
-      ),
-    );
-  });
+  compat(
+    'compact: with --physical, and with a compacted, future or invalid revision',
+    async (target) => {
+      await transcript(target, ['put cp/a 1', 'put cp/a 2', 'put cp/a 3', 'put cp/a 4']);
+      const now = await revisionOf(target);
+      const results = await transcript(target, [
+        `compaction ${now - 2}`,
+        `compact ${now - 2}`,
+        `compact ${now - 1} --physical`,
+        `compact ${now + 50}`,
+        `compact ${now + 50} --physical`,
+        'compact nonsense',
+        'compact',
+        ['compact', '--', '-1'],
+        `get cp/a --rev=${now - 2}`,
+        `get cp/a --rev=${now - 1}`,
+      ]);
+      return JSON.parse(
+        JSON.stringify(results).replaceAll(
+          /revision (\d+)/g,
+          (_, n: string) => `now+${Number(n) - now}`,
+        ),
+      );
+    },
+  );
 }

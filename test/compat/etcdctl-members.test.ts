@@ -89,11 +89,11 @@ const cases: [string, Case][] = [
     },
   ],
   [
-    'endpoint health, of all members by one',
+    'endpoint health --cluster through one member',
     async (c) => shape(c, etcdctl(c.endpoints.slice(1, 2), 'endpoint', 'health', '--cluster')),
   ],
   [
-    'endpoint status: one leader, one version, one term',
+    'endpoint status: all members report the same leader and term',
     async (c) => {
       const ran = etcdctl(c.endpoints, 'endpoint', 'status', '-w', 'json');
       const statuses = JSON.parse(ran.stdout.replace(/:(\d{16,})/g, ':"$1"')) as {

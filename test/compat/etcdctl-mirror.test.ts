@@ -53,7 +53,7 @@ for (const [from, to] of PAIRS)
       });
 
       test.runIf(possible)(
-        'what is there, what comes, what goes, and what one revision does',
+        'copies existing keys, then mirrors puts, deletes and transactions',
         async () => {
           await withClients(source, async (clients) => {
             for (let i = 0; i < KEYS; i += 100) {

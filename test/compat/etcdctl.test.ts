@@ -103,7 +103,7 @@ function defineCases(compat: Compat) {
     return results;
   });
 
-  compat('keys and values beyond ASCII', async (target) => {
+  compat('non-ASCII keys and values', async (target) => {
     const results = await transcript(target, [
       ['put', 'bin/ü', '日本語\n'],
       ['get', 'bin/', '--prefix'],
@@ -206,7 +206,7 @@ function defineCases(compat: Compat) {
     );
   });
 
-  compat('a lock and an election, built on leases and transactions', async (target) => {
+  compat('lock and elect', async (target) => {
     const results = [
       await etcdctl(target, ['lock', 'lock/a', 'echo', 'locked']),
       (await etcdctlLines(target, ['elect', 'elect/a', 'me'], 2))[1],

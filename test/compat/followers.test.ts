@@ -19,16 +19,20 @@ afterAll(() => cluster.dispose());
 
 const ROUNDS = 50;
 
-test('a read of a revision that the follower is about to have waits for it', inFull, async () => {
-  for (let i = 0; i < ROUNDS; i++) {
-    const revision = (await leader.set('ahead', `${i}`)).header?.revision ?? 0;
-    const key = bytes('ahead');
-    const { kvs } = await follower.range({ key, revision, serializable: true });
-    expect(`${kvs[0]?.value}`).toBe(`${i}`);
-  }
-});
+test(
+  'a follower waits for a revision that it has not applied yet before serving a read at it',
+  inFull,
+  async () => {
+    for (let i = 0; i < ROUNDS; i++) {
+      const revision = (await leader.set('ahead', `${i}`)).header?.revision ?? 0;
+      const key = bytes('ahead');
+      const { kvs } = await follower.range({ key, revision, serializable: true });
+      expect(`${kvs[0]?.value}`).toBe(`${i}`);
+    }
+  },
+);
 
-test('a watch in compacted history is cancelled', inFull, async () => {
+test('a follower cancels a watch that starts at a compacted revision', inFull, async () => {
   const revision = (await leader.set('compacted', 'v')).header?.revision ?? 0;
   await leader.compact(revision);
   const old = { key: bytes('compacted'), revision: revision - 1, serializable: true };
@@ -45,7 +49,7 @@ test('a watch in compacted history is cancelled', inFull, async () => {
   watch.close();
 });
 
-test('a snapshot has what was acknowledged before', inFull, async () => {
+test('a snapshot from a follower contains all previously acknowledged writes', inFull, async () => {
   for (let i = 0; i < 5; i++) {
     const value = `acknowledged ${i}`;
     await leader.set('saved', value);
@@ -55,7 +59,11 @@ test('a snapshot has what was acknowledged before', inFull, async () => {
   }
 });
 
-test('a change of members that cannot be is refused as such', inFull, async () => {
-  const removal = call((...rest) => follower.cluster.memberRemove({ ID: 0n }, ...rest));
-  expect((await failure(removal)).message).toBe('etcdserver: member not found');
-});
+test(
+  'a follower rejects the removal of an unknown member with "member not found"',
+  inFull,
+  async () => {
+    const removal = call((...rest) => follower.cluster.memberRemove({ ID: 0n }, ...rest));
+    expect((await failure(removal)).message).toBe('etcdserver: member not found');
+  },
+);

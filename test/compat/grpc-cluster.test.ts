@@ -86,7 +86,7 @@ async function withLearner<T>(
 }
 
 compatSuite('Cluster', [], (it) => {
-  it('memberAdd answers the learner and all members, memberRemove those that are left', (target) =>
+  it('memberAdd returns the learner and all members, and memberRemove returns the remaining ones', (target) =>
     withClients(target, async (c) => {
       const added = await add(c, [OTHER, ABSENT]);
       expect(added.member?.isLearner).toBe(true);
@@ -102,7 +102,7 @@ compatSuite('Cluster', [], (it) => {
       ];
     }));
 
-  it('the same URLs added and removed twice give two different members', (target) =>
+  it('re-adding the URLs of a removed member creates a member with a new ID', (target) =>
     withClients(target, async (c) => {
       const first = (await add(c, [ABSENT])).member?.ID ?? 0n;
       await remove(c, first);
@@ -115,7 +115,7 @@ compatSuite('Cluster', [], (it) => {
       return gone;
     }));
 
-  it('memberAdd refuses URLs that are none', (target) =>
+  it('memberAdd rejects invalid URLs', (target) =>
     withClients(target, async (c) => {
       const wrong = [[], ['127.0.0.1:1'], ['http://127.0.0.1'], ['http://127.0.0.1:1/x'], ['x']];
       const answers = [];
@@ -127,7 +127,7 @@ compatSuite('Cluster', [], (it) => {
       return answers;
     }));
 
-  it('memberAdd refuses URLs in use and a second learner', (target) =>
+  it('memberAdd rejects URLs in use and a second learner', (target) =>
     withLearner(target, async (c, _learner, url) => {
       const own = (await list(c)).members.find(({ name }) => name !== '')?.peerURLs ?? [];
       return [
@@ -137,21 +137,21 @@ compatSuite('Cluster', [], (it) => {
       ];
     }));
 
-  it('memberPromote refuses a learner that never came, a voter and a stranger', (target) =>
+  it('memberPromote rejects a learner that never started, a voter and an unknown member', (target) =>
     withLearner(target, async (c, learner) => [
       await failure(promote(c, learner)),
       await failure(promote(c, await ownId(c))),
       await failure(promote(c, UNKNOWN)),
     ]));
 
-  it('memberRemove refuses a stranger and the last voter', (target) =>
+  it('memberRemove rejects an unknown member and the last voter', (target) =>
     withLearner(target, async (c) => [
       await failure(remove(c, UNKNOWN)),
       await failure(remove(c, 0n)),
       await failure(remove(c, await ownId(c))),
     ]));
 
-  it('memberUpdate changes the URLs, and refuses a stranger and URLs in use', (target) =>
+  it('memberUpdate changes the URLs, and rejects an unknown member and URLs in use', (target) =>
     withLearner(target, async (c, learner) => {
       const own = (await list(c)).members.find(({ name }) => name !== '')?.peerURLs ?? [];
       const answer = await update(c, learner, [OTHER]);
@@ -164,7 +164,7 @@ compatSuite('Cluster', [], (it) => {
       ];
     }));
 
-  it('moveLeader refuses a learner, itself is fine, a stranger is not', (target) =>
+  it('moveLeader accepts the current leader, and rejects a learner and an unknown member', (target) =>
     withLearner(target, async (c, learner) => {
       const answer = await moveLeader(c, await ownId(c)).then(
         ({ header }) => header?.revision !== undefined,

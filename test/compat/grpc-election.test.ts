@@ -37,7 +37,7 @@ const NO_LEADER = { code: status.UNKNOWN, message: 'election: no leader' };
 const NO_LEASE = { code: status.UNKNOWN, message: 'etcdserver: requested lease not found' };
 
 function defineLeadership(compat: Define): void {
-  compat('the life of a leadership', async (clients) => {
+  compat('campaign, proclaim and resign change what Leader returns', async (clients) => {
     await clients.grantAll(0x2abn);
     const answers: unknown[] = [await failure(clients.leader('li'))];
     const campaign = await clients.campaign('li', 0x2abn, 'one').answer;
@@ -49,7 +49,7 @@ function defineLeadership(compat: Define): void {
     return answers;
   });
 
-  compat('to campaign again is to proclaim, if the value is another', async (clients) => {
+  compat('a repeated campaign with a different value acts as a proclaim', async (clients) => {
     await clients.grantAll(2100n);
     const answers = [];
     for (const value of ['one', 'one', 'two', '']) {
@@ -59,7 +59,7 @@ function defineLeadership(compat: Define): void {
     return answers;
   });
 
-  compat('who has lost it cannot proclaim, and resigns without an effect', async (clients) => {
+  compat('a former leader cannot proclaim, and its resign has no effect', async (clients) => {
     await clients.grantAll(2110n);
     const old = await clients.elect('lo', 2110n, 'old');
     const answers: unknown[] = [await clients.resign(old)];
@@ -72,25 +72,28 @@ function defineLeadership(compat: Define): void {
     return answers;
   });
 
-  compat('a leader key is wanted, and a lease that is there', async (clients) => {
-    await clients.grantAll(2120n);
-    const leader = await clients.elect('wa', 2120n, 'v');
-    const none: LeaderKey = { name: leader.name, key: Buffer.alloc(0), rev: 1, lease: 2120n };
-    const errors = [
-      await failure(clients.proclaim(undefined, 'x')),
-      await failure(clients.resign(undefined)),
-      await failure(clients.proclaim({ ...leader, lease: 4711n }, 'x')),
-      await failure(clients.proclaim(none, 'x')),
-      await failure(clients.resign(none)),
-      await failure(clients.campaign('wa', 4711n, 'x').answer),
-      await failure(clients.proclaim(leader, 'x'.repeat(1_600_000))),
-    ];
-    const missing = { code: status.UNKNOWN, message: '"leader" field must be provided' };
-    expect(errors.slice(0, 3)).toEqual([missing, missing, NO_LEASE]);
-    return [errors, await clients.leader('wa')];
-  });
+  compat(
+    'rejects a missing or empty leader key, an unknown lease and an oversized value',
+    async (clients) => {
+      await clients.grantAll(2120n);
+      const leader = await clients.elect('wa', 2120n, 'v');
+      const none: LeaderKey = { name: leader.name, key: Buffer.alloc(0), rev: 1, lease: 2120n };
+      const errors = [
+        await failure(clients.proclaim(undefined, 'x')),
+        await failure(clients.resign(undefined)),
+        await failure(clients.proclaim({ ...leader, lease: 4711n }, 'x')),
+        await failure(clients.proclaim(none, 'x')),
+        await failure(clients.resign(none)),
+        await failure(clients.campaign('wa', 4711n, 'x').answer),
+        await failure(clients.proclaim(leader, 'x'.repeat(1_600_000))),
+      ];
+      const missing = { code: status.UNKNOWN, message: '"leader" field must be provided' };
+      expect(errors.slice(0, 3)).toEqual([missing, missing, NO_LEASE]);
+      return [errors, await clients.leader('wa')];
+    },
+  );
 
-  compat('without a lease the server grants one', async (clients) => {
+  compat('a campaign without a lease gets one from the server', async (clients) => {
     const { header, leader } = await clients.campaign('gr', 0n, 'v').answer;
     const lease = leader?.lease ?? 0n;
     expect(leader?.key.toString()).toBe(`gr/${lease.toString(16)}`);
@@ -100,7 +103,7 @@ function defineLeadership(compat: Define): void {
     return [header, leader?.rev, await failure(clients.leader('gr'))];
   });
 
-  compat('an election and a lock of one name stand in one queue', async (clients) => {
+  compat('an election and a lock with the same name share one queue', async (clients) => {
     await clients.grantAll(2130n, 2131n);
     await clients.lock('on', 2130n).answer;
     const campaign = clients.campaign('on', 2131n, 'v');
@@ -132,7 +135,7 @@ function defineQueue(compat: Define): void {
     return answers;
   });
 
-  compat('a candidate that waits may change its value', async (clients) => {
+  compat('a waiting candidate can change its value', async (clients) => {
     await clients.grantAll(2210n, 2211n);
     const leader = await clients.elect('ch', 2210n, 'one');
     const first = clients.campaign('ch', 2211n, 'two');
@@ -146,40 +149,46 @@ function defineQueue(compat: Define): void {
     return [resigned, keys, await clients.leader('ch')];
   });
 
-  compat('cancelled or out of time, a candidate leaves the queue', async (clients) => {
-    await clients.grantAll(2220n, 2221n, 2222n, 2223n);
-    const leader = await clients.elect('ca', 2220n, 'one');
-    const second = clients.campaign('ca', 2221n, 'two');
-    await clients.queued('ca', 2220n, 2221n);
-    const third = clients.campaign('ca', 2222n, 'three', 3_000);
-    await clients.queued('ca', 2220n, 2221n, 2222n);
-    const fourth = clients.campaign('ca', 2223n, 'four');
-    second.cancel();
-    expect(await failure(second.answer)).toMatchObject({ code: status.CANCELLED });
-    await ranOutOfTime(third.answer);
-    await clients.queued('ca', 2220n, 2223n);
-    expect(fourth.settled()).toBeUndefined();
-    await clients.resign(leader);
-    return [(await fourth.answer).leader?.key, await clients.queue('ca')];
-  });
+  compat(
+    'a candidate leaves the queue when its call is cancelled or times out',
+    async (clients) => {
+      await clients.grantAll(2220n, 2221n, 2222n, 2223n);
+      const leader = await clients.elect('ca', 2220n, 'one');
+      const second = clients.campaign('ca', 2221n, 'two');
+      await clients.queued('ca', 2220n, 2221n);
+      const third = clients.campaign('ca', 2222n, 'three', 3_000);
+      await clients.queued('ca', 2220n, 2221n, 2222n);
+      const fourth = clients.campaign('ca', 2223n, 'four');
+      second.cancel();
+      expect(await failure(second.answer)).toMatchObject({ code: status.CANCELLED });
+      await ranOutOfTime(third.answer);
+      await clients.queued('ca', 2220n, 2223n);
+      expect(fourth.settled()).toBeUndefined();
+      await clients.resign(leader);
+      return [(await fourth.answer).leader?.key, await clients.queue('ca')];
+    },
+  );
 
-  compat('the end of a lease hands over, while leading or waiting', async (clients) => {
-    await clients.grantAll(2230n, 2231n, 2232n);
-    await clients.elect('le', 2230n, 'one');
-    const second = clients.campaign('le', 2231n, 'two');
-    await clients.queued('le', 2230n, 2231n);
-    const third = clients.campaign('le', 2232n, 'three');
-    await clients.queued('le', 2230n, 2231n, 2232n);
-    await clients.revoke(2231n);
-    expect([second.settled(), third.settled()]).toEqual([undefined, undefined]);
-    await clients.revoke(2230n);
-    // No etcd version checks that the candidate still exists, so this response does not prove leadership.
-    const lost = await second.answer;
-    const answers = [won(lost), won(await third.answer), await clients.leader('le')];
-    const late = await failure(clients.proclaim(lost.leader, 'x'));
-    expect(late).toMatchObject({ code: status.UNKNOWN });
-    return [answers, late];
-  });
+  compat(
+    'revoking the leases of a waiting candidate and of the leader elects the next candidate',
+    async (clients) => {
+      await clients.grantAll(2230n, 2231n, 2232n);
+      await clients.elect('le', 2230n, 'one');
+      const second = clients.campaign('le', 2231n, 'two');
+      await clients.queued('le', 2230n, 2231n);
+      const third = clients.campaign('le', 2232n, 'three');
+      await clients.queued('le', 2230n, 2231n, 2232n);
+      await clients.revoke(2231n);
+      expect([second.settled(), third.settled()]).toEqual([undefined, undefined]);
+      await clients.revoke(2230n);
+      // No etcd version checks that the candidate still exists, so this response does not prove leadership.
+      const lost = await second.answer;
+      const answers = [won(lost), won(await third.answer), await clients.leader('le')];
+      const late = await failure(clients.proclaim(lost.leader, 'x'));
+      expect(late).toMatchObject({ code: status.UNKNOWN });
+      return [answers, late];
+    },
+  );
 }
 
 async function expectValue(clients: ConcurrencyClients, key: string, value: string): Promise<void> {
@@ -190,7 +199,7 @@ async function expectValue(clients: ConcurrencyClients, key: string, value: stri
 }
 
 function defineObserve(compat: Define): void {
-  compat('an observer sees leaders and what they proclaim, in order', async (clients) => {
+  compat('an observer sees each leader and each proclaimed value, in order', async (clients) => {
     await clients.grantAll(2300n, 2301n, 2302n);
     const first = await clients.elect('ob', 2300n, 'one');
     await clients.set('unrelated', '1');
@@ -231,16 +240,19 @@ function defineObserve(compat: Define): void {
     return seen.map(({ kv }) => kv);
   });
 
-  compat('an observer that requires a leader is served where there is one', async (clients) => {
-    await clients.grantAll(2320n);
-    await clients.elect('ha', 2320n, 'one');
-    const metadata = new Metadata();
-    metadata.set('hasleader', 'true');
-    const observer = clients.observe('ha', metadata);
-    const seen = await observer.responses(1);
-    observer.close();
-    return seen;
-  });
+  compat(
+    'an observer with hasleader metadata is served while the cluster has a leader',
+    async (clients) => {
+      await clients.grantAll(2320n);
+      await clients.elect('ha', 2320n, 'one');
+      const metadata = new Metadata();
+      metadata.set('hasleader', 'true');
+      const observer = clients.observe('ha', metadata);
+      const seen = await observer.responses(1);
+      observer.close();
+      return seen;
+    },
+  );
 }
 
 function values(responses: LeaderResponse[]): (string | undefined)[] {

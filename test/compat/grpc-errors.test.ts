@@ -51,32 +51,32 @@ const failures: [string, GrpcFailure, (clients: GrpcClients) => Promise<unknown>
   ['txn: empty key of a compare', EMPTY_KEY, (c) => c.txn({ compare: [{}] })],
   ['txn: empty key of an operation', EMPTY_KEY, (c) => c.txn({ failure: [put('')] })],
   ['txn: empty nested key', EMPTY_KEY, (c) => c.txn({ success: [nested([get('')])] })],
-  ['txn: operation of no kind', KEY_NOT_FOUND, (c) => c.txn({ success: [{}] })],
+  ['txn: an empty operation', KEY_NOT_FOUND, (c) => c.txn({ success: [{}] })],
   [
-    'put: value given and ignored',
+    'put: a value together with ignoreValue',
     { code: status.INVALID_ARGUMENT, message: 'etcdserver: value is provided' },
     (c) => c.put({ key: bytes('a'), value: bytes('x'), ignoreValue: true }),
   ],
   [
-    'put: lease given and ignored',
+    'put: a lease together with ignoreLease',
     { code: status.INVALID_ARGUMENT, message: 'etcdserver: lease is provided' },
     (c) => c.put({ key: bytes('a'), lease: 1n, ignoreLease: true }),
   ],
   [
-    'put: the ignored value of no key',
+    'put: ignoreValue on a missing key',
     KEY_NOT_FOUND,
     (c) => c.put({ key: bytes('none'), ignoreValue: true }),
   ],
   [
-    'txn: the ignored lease of no key',
+    'txn: ignoreLease on a missing key',
     KEY_NOT_FOUND,
     (c) => c.txn({ success: [put('none', { ignoreLease: true })] }),
   ],
   ['put: unknown lease', NO_LEASE, (c) => c.put({ key: bytes('a'), lease: 4711n })],
   ['txn: unknown lease', NO_LEASE, (c) => c.txn({ success: [put('a', { lease: 4711n })] })],
-  ['lease: revoke of an unknown one', NO_LEASE, (c) => c.revoke(4711n)],
+  ['lease: revoking an unknown lease', NO_LEASE, (c) => c.revoke(4711n)],
   [
-    'lease: grant of one that exists',
+    'lease: granting an existing ID',
     { code: status.FAILED_PRECONDITION, message: 'etcdserver: lease already exists' },
     async (c) => {
       await c.grant(7100n, 600);
@@ -84,7 +84,7 @@ const failures: [string, GrpcFailure, (clients: GrpcClients) => Promise<unknown>
     },
   ],
   [
-    'lease: a TTL beyond all bounds',
+    'lease: a TTL above the maximum',
     { code: status.OUT_OF_RANGE, message: 'etcdserver: too large lease TTL' },
     (c) => c.grant(0n, 9_000_000_001),
   ],
@@ -96,12 +96,12 @@ const failures: [string, GrpcFailure, (clients: GrpcClients) => Promise<unknown>
     (c) => c.txn({ success: [del('a', 'c'), put('b')] }),
   ],
   [
-    'txn: a key put by two nested ones',
+    'txn: a key put by two nested transactions',
     DUPLICATE,
     (c) => c.txn({ success: [nested([put('a')]), nested([], [put('a')])] }),
   ],
   [
-    'txn: a key put here and deleted by a nested one',
+    'txn: a key put, and deleted by a nested transaction',
     DUPLICATE,
     (c) => c.txn({ success: [put('a'), nested([], [del('a')])] }),
   ],
@@ -220,6 +220,9 @@ compatSuite(
   ['--max-txn-ops', String(MAX_TXN_OPS), '--max-request-bytes', String(MAX_REQUEST_BYTES)],
   (compat) => {
     for (const [name, expected, run] of failures) compat(name, failing(expected, run));
-    compat('a request at the limit is taken, one beyond is not, and one far beyond is cut', sizes);
+    compat(
+      'accepts a request below the size limit, and rejects one above it or above the transport limit',
+      sizes,
+    );
   },
 );

@@ -42,7 +42,7 @@ async function watchOnce(health: HealthClient, service: string) {
 }
 
 compatSuite('Health over gRPC', [], (compat) => {
-  compat('health: the server as a whole serves', (target) =>
+  compat('health: reports SERVING for the server', (target) =>
     withHealth(target, async (health) => {
       const answer = await check(health, '');
       expect(answer).toEqual(SERVING);
@@ -50,7 +50,7 @@ compatSuite('Health over gRPC', [], (compat) => {
     }),
   );
 
-  compat('health: no service is known by name', (target) =>
+  compat('health: returns NOT_FOUND for any named service', (target) =>
     withHealth(target, async (health) => {
       const errors = [
         await failure(check(health, 'etcdserverpb.KV')),
@@ -61,7 +61,7 @@ compatSuite('Health over gRPC', [], (compat) => {
     }),
   );
 
-  compat('health: a watch says how it is and stays open', (target) =>
+  compat('health: a watch sends the current status and stays open', (target) =>
     withHealth(target, async (health) => {
       const watches = [await watchOnce(health, ''), await watchOnce(health, 'none')];
       expect(watches.map(({ received }) => received)).toEqual([[SERVING], [SERVICE_UNKNOWN]]);

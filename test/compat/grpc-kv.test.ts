@@ -76,7 +76,7 @@ function defineRanges(compat: Define): void {
     return answers;
   });
 
-  compat('range: keys of every byte keep their order', async (clients) => {
+  compat('range: binary keys are returned in byte order', async (clients) => {
     const prefix = 'by/';
     for (const suffix of ['\xff\xff', '\0', 'a', '\xff', '\x01', 'a\0', '']) {
       await clients.put({ key: bytes(prefix + suffix), value: bytes(suffix) });
@@ -122,7 +122,7 @@ function defineWrites(compat: Define): void {
     return answers;
   });
 
-  compat('deleteRange: one, many, none', async (clients) => {
+  compat('deleteRange: deletes one key, several keys or none', async (clients) => {
     for (const key of ['de/a', 'de/b', 'de/c']) await clients.set(key, key);
     const answers = [
       await clients.deleteRange({ key: bytes('de/b') }),
@@ -161,30 +161,33 @@ const nested = (value: { compare?: object[]; success?: Ops; failure?: Ops }) => 
 });
 
 function defineTxns(compat: Define): void {
-  compat('txn: each operation sees those before it, and its own revision', async (clients) => {
-    await clients.set('tx/old', '0');
-    const answers = [
-      await clients.txn({
-        success: [
-          get('tx/a'),
-          put('tx/a', '1', { prevKv: true }),
-          get('tx/', 'tx0'),
-          put('tx/b', '2'),
-          del('tx/old'),
-          del('tx/none'),
-          get('tx/', 'tx0'),
-        ],
-      }),
-      await clients.txn({ success: [get('tx/', 'tx0'), del('tx/none')] }),
-      await clients.txn({ success: [del('tx/none')] }),
-      await clients.txn({ success: [del('tx/a'), get('tx/', 'tx0')] }),
-      await clients.txn({ success: [get('tx/', 'tx0')] }),
-      await clients.txn({}),
-    ];
-    expect(answers[0]?.succeeded).toBe(true);
-    expect(answers[0]?.responses).toHaveLength(7);
-    return answers;
-  });
+  compat(
+    'txn: each operation sees the earlier writes, and reports its own revision',
+    async (clients) => {
+      await clients.set('tx/old', '0');
+      const answers = [
+        await clients.txn({
+          success: [
+            get('tx/a'),
+            put('tx/a', '1', { prevKv: true }),
+            get('tx/', 'tx0'),
+            put('tx/b', '2'),
+            del('tx/old'),
+            del('tx/none'),
+            get('tx/', 'tx0'),
+          ],
+        }),
+        await clients.txn({ success: [get('tx/', 'tx0'), del('tx/none')] }),
+        await clients.txn({ success: [del('tx/none')] }),
+        await clients.txn({ success: [del('tx/a'), get('tx/', 'tx0')] }),
+        await clients.txn({ success: [get('tx/', 'tx0')] }),
+        await clients.txn({}),
+      ];
+      expect(answers[0]?.succeeded).toBe(true);
+      expect(answers[0]?.responses).toHaveLength(7);
+      return answers;
+    },
+  );
 
   compat('txn: nested transactions', async (clients) => {
     await clients.set('ne/a', '1');
@@ -211,7 +214,7 @@ function defineTxns(compat: Define): void {
     ];
   });
 
-  compat('txn: compares of every target and result', async (clients) => {
+  compat('txn: comparisons with every target and operator', async (clients) => {
     await clients.grant(7002n, 600);
     await clients.put({ key: bytes('cm/a'), value: bytes('m'), lease: 7002n });
     await clients.set('cm/b', 'n');

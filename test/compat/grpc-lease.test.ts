@@ -34,7 +34,7 @@ async function keepAlive(clients: GrpcClients, ids: bigint[]): Promise<LeaseKeep
 }
 
 compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
-  compat('lease: the life of one', (target) =>
+  compat('lease: grant, time to live, keep-alive, list and revoke', (target) =>
     withClients(target, async (clients) => {
       const base = await clients.revision();
       const answers: unknown[] = [await clients.grant(8001n, 600)];
@@ -56,7 +56,7 @@ compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
     }),
   );
 
-  compat('lease: an id of the server’s choice', (target) =>
+  compat('lease: the server assigns distinct positive IDs when the ID is 0', (target) =>
     withClients(target, async (clients) => {
       const [a, b] = [await clients.grant(0n, 600), await clients.grant(0n, 600)];
       expect(a.ID > 0n && b.ID > 0n && a.ID !== b.ID).toBe(true);
@@ -90,7 +90,7 @@ compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
     }),
   );
 
-  compat('cluster: the list of members', (target) =>
+  compat('cluster: lists the members', (target) =>
     withClients(target, async (clients) => {
       const list = (linearizable: boolean) =>
         call<MemberListResponse>((...rest) =>
@@ -104,34 +104,36 @@ compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
     }),
   );
 
-  compat('maintenance: status and alarms', (target) =>
-    withClients(target, async (clients) => {
-      const status = await call<StatusResponse>((...rest) =>
-        clients.maintenance.status({}, ...rest),
-      );
-      expect(status.leader).toBe(status.header?.memberId);
-      expect(status.raftIndex).toBeGreaterThan(0);
-      expect(status.raftAppliedIndex).toBeLessThanOrEqual(status.raftIndex);
-      expect(status.dbSize).toBeGreaterThanOrEqual(status.dbSizeInUse);
-      const alarm = (request: Parameters<typeof AlarmRequest.fromPartial>[0]) =>
-        call<AlarmResponse>((...rest) =>
-          clients.maintenance.alarm(AlarmRequest.fromPartial(request), ...rest),
+  compat(
+    'maintenance: reports the status, and rejects writes until a NOSPACE alarm is disarmed',
+    (target) =>
+      withClients(target, async (clients) => {
+        const status = await call<StatusResponse>((...rest) =>
+          clients.maintenance.status({}, ...rest),
         );
-      const memberID = status.header?.memberId ?? 0n;
-      const raised = await alarm({ action: 1, memberID, alarm: 1 });
-      const listed = await alarm({});
-      const full = await clients.set('al/a', '1').catch((error: unknown) => error);
-      const read = await clients.range({ key: bytes('al/a') });
-      const disarmed = await alarm({ action: 2, memberID, alarm: 1 });
-      const after = await clients.set('al/a', '2');
-      expect(listed.alarms).toEqual([{ memberID, alarm: 1 }]);
-      expect(full).toMatchObject({ details: 'etcdserver: mvcc: database space exceeded' });
-      expect(after.header?.revision).toBeGreaterThan(0);
-      return [raised, listed, disarmed].map(({ alarms }) => alarms.length).concat(read.count);
-    }),
+        expect(status.leader).toBe(status.header?.memberId);
+        expect(status.raftIndex).toBeGreaterThan(0);
+        expect(status.raftAppliedIndex).toBeLessThanOrEqual(status.raftIndex);
+        expect(status.dbSize).toBeGreaterThanOrEqual(status.dbSizeInUse);
+        const alarm = (request: Parameters<typeof AlarmRequest.fromPartial>[0]) =>
+          call<AlarmResponse>((...rest) =>
+            clients.maintenance.alarm(AlarmRequest.fromPartial(request), ...rest),
+          );
+        const memberID = status.header?.memberId ?? 0n;
+        const raised = await alarm({ action: 1, memberID, alarm: 1 });
+        const listed = await alarm({});
+        const full = await clients.set('al/a', '1').catch((error: unknown) => error);
+        const read = await clients.range({ key: bytes('al/a') });
+        const disarmed = await alarm({ action: 2, memberID, alarm: 1 });
+        const after = await clients.set('al/a', '2');
+        expect(listed.alarms).toEqual([{ memberID, alarm: 1 }]);
+        expect(full).toMatchObject({ details: 'etcdserver: mvcc: database space exceeded' });
+        expect(after.header?.revision).toBeGreaterThan(0);
+        return [raised, listed, disarmed].map(({ alarms }) => alarms.length).concat(read.count);
+      }),
   );
 
-  compat('maintenance: leadership goes to members only', (target) =>
+  compat('maintenance: rejects a leadership transfer to an unknown member', (target) =>
     withClients(target, async (clients) => {
       const answer = call<MoveLeaderResponse>((...rest) =>
         clients.maintenance.moveLeader({ targetID: 12345n }, ...rest),

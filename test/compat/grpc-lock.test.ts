@@ -34,7 +34,7 @@ function timeToLive(clients: ConcurrencyClients, ID: bigint): Promise<LeaseTimeT
 }
 
 function defineKeys(compat: Define): void {
-  compat('is a key of the name and the lease, and gone when it is released', async (clients) => {
+  compat('creates a key from the name and the lease, and deletes it on unlock', async (clients) => {
     await clients.grantAll(0x1aabn);
     const locked = await clients.lock('ke/a', 0x1aabn).answer;
     expect(locked.key.toString()).toBe('ke/a/1aab');
@@ -45,7 +45,7 @@ function defineKeys(compat: Define): void {
     return [locked, held, unlocked, left];
   });
 
-  compat('is had again at once by its lease', async (clients) => {
+  compat('is reacquired immediately with the same lease', async (clients) => {
     await clients.grantAll(1100n);
     const first = await clients.lock('ag', 1100n).answer;
     await clients.set('unrelated', '1');
@@ -54,7 +54,7 @@ function defineKeys(compat: Define): void {
     return [first, second];
   });
 
-  compat('gets a lease of 60 s where the client brings none', async (clients) => {
+  compat('gets a 60 s lease if the client provides none', async (clients) => {
     const { header, key } = await clients.lock('no', 0n).answer;
     const ID = BigInt(`0x${key.toString().split('/')[1]}`);
     const { TTL, grantedTTL, keys } = await timeToLive(clients, ID);
@@ -65,7 +65,7 @@ function defineKeys(compat: Define): void {
     return [header, grantedTTL, keys.length];
   });
 
-  compat('does not prolong the lease that it is given', async (clients) => {
+  compat('does not renew the given lease', async (clients) => {
     await clients.grant(1110n, 600);
     await until('time passes', async () =>
       (await timeToLive(clients, 1110n)).TTL < 599 ? true : undefined,
@@ -76,18 +76,21 @@ function defineKeys(compat: Define): void {
     return clients.queue('pr');
   });
 
-  compat('of any name: empty, long, with slashes and other bytes', async (clients) => {
-    await clients.grantAll(1120n);
-    const names = ['', '/', 'a//b', 'é\u0000\n', 'x'.repeat(2_000)];
-    const answers = [];
-    for (const name of names) {
-      answers.push(await clients.lock(name, 1120n).answer);
-      answers.push(await clients.unlock(`${name}/460`));
-    }
-    return answers;
-  });
+  compat(
+    'accepts names that are empty, long, or contain slashes or control characters',
+    async (clients) => {
+      await clients.grantAll(1120n);
+      const names = ['', '/', 'a//b', 'é\u0000\n', 'x'.repeat(2_000)];
+      const answers = [];
+      for (const name of names) {
+        answers.push(await clients.lock(name, 1120n).answer);
+        answers.push(await clients.unlock(`${name}/460`));
+      }
+      return answers;
+    },
+  );
 
-  compat('refuses what etcd refuses, without a status but with its message', async (clients) => {
+  compat('rejects invalid requests with status UNKNOWN and etcd’s message', async (clients) => {
     await clients.grantAll(1130n);
     const errors = [
       await failure(clients.lock('er', 4711n).answer),
@@ -104,7 +107,7 @@ function defineKeys(compat: Define): void {
 }
 
 function defineQueue(compat: Define): void {
-  compat('is handed over to five that wait, in the order of their arrival', async (clients) => {
+  compat('passes to five waiters in the order of their arrival', async (clients) => {
     const leases = [1200n, 1201n, 1202n, 1203n, 1204n, 1205n];
     await clients.grantAll(...leases);
     const calls = [];
@@ -124,39 +127,45 @@ function defineQueue(compat: Define): void {
     return answers;
   });
 
-  compat('waits for any older key of the name, whoever made it', async (clients) => {
-    await clients.grantAll(1210n);
-    await clients.set('fo/reign', '1');
-    const pending = clients.lock('fo', 1210n);
-    await until('the key of the lock', async () => (await clients.queue('fo'))[1]);
-    await clients.set('fo/younger', '1');
-    // Updating the key does not change its create revision, so it is still the oldest.
-    await clients.set('fo/reign', '2');
-    expect(pending.settled()).toBeUndefined();
-    await clients.deleteRange({ key: Buffer.from('fo/reign') });
-    return [await pending.answer, await clients.queue('fo')];
-  });
+  compat(
+    'waits for any older key under its name, even one written by a plain put',
+    async (clients) => {
+      await clients.grantAll(1210n);
+      await clients.set('fo/reign', '1');
+      const pending = clients.lock('fo', 1210n);
+      await until('the key of the lock', async () => (await clients.queue('fo'))[1]);
+      await clients.set('fo/younger', '1');
+      // Updating the key does not change its create revision, so it is still the oldest.
+      await clients.set('fo/reign', '2');
+      expect(pending.settled()).toBeUndefined();
+      await clients.deleteRange({ key: Buffer.from('fo/reign') });
+      return [await pending.answer, await clients.queue('fo')];
+    },
+  );
 
-  compat('released by a deletion of the whole queue but one', async (clients) => {
-    await clients.grantAll(1220n, 1221n, 1222n);
-    await clients.lock('wh', 1220n).answer;
-    const middle = clients.lock('wh', 1221n);
-    await clients.queued('wh', 1220n, 1221n);
-    const last = clients.lock('wh', 1222n);
-    await clients.queued('wh', 1220n, 1221n, 1222n);
-    const { deleted } = await clients.deleteRange({
-      key: Buffer.from('wh/4c4'),
-      rangeEnd: Buffer.from('wh/4c6'),
-    });
-    expect(deleted).toBe(2);
-    const { key } = await last.answer;
-    middle.cancel();
-    return [key, await clients.queue('wh')];
-  });
+  compat(
+    'is acquired when one range delete removes all keys ahead in the queue',
+    async (clients) => {
+      await clients.grantAll(1220n, 1221n, 1222n);
+      await clients.lock('wh', 1220n).answer;
+      const middle = clients.lock('wh', 1221n);
+      await clients.queued('wh', 1220n, 1221n);
+      const last = clients.lock('wh', 1222n);
+      await clients.queued('wh', 1220n, 1221n, 1222n);
+      const { deleted } = await clients.deleteRange({
+        key: Buffer.from('wh/4c4'),
+        rangeEnd: Buffer.from('wh/4c6'),
+      });
+      expect(deleted).toBe(2);
+      const { key } = await last.answer;
+      middle.cancel();
+      return [key, await clients.queue('wh')];
+    },
+  );
 }
 
 function defineEnds(compat: Define): void {
-  compat('cancelled while it waits leaves the queue', async (clients) => {
+  compat('a waiter leaves the queue when its call is cancelled', async (clients) => {
     await clients.grantAll(1300n, 1301n, 1302n);
     await clients.lock('ca', 1300n).answer;
     const second = clients.lock('ca', 1301n);
@@ -171,7 +180,7 @@ function defineEnds(compat: Define): void {
     return [await third.answer, await clients.queue('ca')];
   });
 
-  compat('whose deadline passes while it waits leaves the queue', async (clients) => {
+  compat('a waiter leaves the queue when its deadline passes', async (clients) => {
     await clients.grantAll(1310n, 1311n);
     await clients.lock('de', 1310n).answer;
     await ranOutOfTime(clients.lock('de', 1311n, 1_000).answer);
@@ -179,7 +188,7 @@ function defineEnds(compat: Define): void {
     return clients.queue('de');
   });
 
-  compat('goes on to the next when the lease of the holder is revoked', async (clients) => {
+  compat('passes to the next waiter when the holder’s lease is revoked', async (clients) => {
     await clients.grantAll(1320n, 1321n);
     await clients.lock('ho', 1320n).answer;
     const next = clients.lock('ho', 1321n);
@@ -188,7 +197,7 @@ function defineEnds(compat: Define): void {
     return [revoked, await next.answer, await clients.queue('ho')];
   });
 
-  compat('goes on to the next when the lease of the holder expires', async (clients) => {
+  compat('passes to the next waiter when the holder’s lease expires', async (clients) => {
     await clients.grant(1330n, 1);
     await clients.grantAll(1331n);
     await clients.lock('ex', 1330n).answer;
@@ -196,28 +205,31 @@ function defineEnds(compat: Define): void {
     return [await next.answer, await clients.queue('ex')];
   });
 
-  compat('is refused when its turn comes if its lease was revoked', async (clients, _, target) => {
-    await clients.grantAll(1340n, 1341n, 1342n);
-    await clients.lock('re', 1340n).answer;
-    const lost = clients.lock('re', 1341n);
-    await clients.queued('re', 1340n, 1341n);
-    const next = clients.lock('re', 1342n);
-    await clients.queued('re', 1340n, 1341n, 1342n);
-    await clients.revoke(1341n);
-    await clients.queued('re', 1340n, 1342n);
-    expect([lost.settled(), next.settled()]).toEqual([undefined, undefined]);
-    await clients.revoke(1340n);
-    if (await noticesLostLeases(clients, target)) {
-      expect(await failure(lost.answer)).toEqual({
-        code: UNKNOWN,
-        message: 'mutex: session is expired',
-      });
-    } else {
-      // etcd before 3.5 reports that the lock was acquired.
-      expect((await lost.answer).key.toString()).toBe('re/53d');
-    }
-    return [(await next.answer).key, await clients.queue('re')];
-  });
+  compat(
+    'a waiter whose lease was revoked fails when it reaches the head of the queue',
+    async (clients, _, target) => {
+      await clients.grantAll(1340n, 1341n, 1342n);
+      await clients.lock('re', 1340n).answer;
+      const lost = clients.lock('re', 1341n);
+      await clients.queued('re', 1340n, 1341n);
+      const next = clients.lock('re', 1342n);
+      await clients.queued('re', 1340n, 1341n, 1342n);
+      await clients.revoke(1341n);
+      await clients.queued('re', 1340n, 1342n);
+      expect([lost.settled(), next.settled()]).toEqual([undefined, undefined]);
+      await clients.revoke(1340n);
+      if (await noticesLostLeases(clients, target)) {
+        expect(await failure(lost.answer)).toEqual({
+          code: UNKNOWN,
+          message: 'mutex: session is expired',
+        });
+      } else {
+        // etcd before 3.5 reports that the lock was acquired.
+        expect((await lost.answer).key.toString()).toBe('re/53d');
+      }
+      return [(await next.answer).key, await clients.queue('re')];
+    },
+  );
 }
 
 /** Since 3.5, etcd checks that a waiter's key still exists before granting it the lock. */

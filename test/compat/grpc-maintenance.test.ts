@@ -60,7 +60,7 @@ async function allowed(c: GrpcClients): Promise<unknown> {
 }
 
 compatSuite('Maintenance', [], (it) => {
-  it('status', (target) =>
+  it('status reports the database sizes, the Raft indexes and the leader', (target) =>
     withClients(target, async (c) => {
       await c.set('key', 'value');
       const answer = await status(c);
@@ -76,7 +76,7 @@ compatSuite('Maintenance', [], (it) => {
     ['NOSPACE', AlarmType.NOSPACE],
     ['CORRUPT', AlarmType.CORRUPT],
   ] as const) {
-    it(`a ${name} alarm: raised, listed, what it refuses, disarmed`, (target) =>
+    it(`a ${name} alarm is raised, listed and disarmed, and blocks the same calls as on etcd`, (target) =>
       withClients(target, async (c) => {
         await c.set('key', 'value');
         const own = (await status(c)).header?.memberId;
@@ -104,7 +104,7 @@ compatSuite('Maintenance', [], (it) => {
       }));
   }
 
-  it('disarming what is not raised, and an alarm of a stranger', (target) =>
+  it('disarms an alarm that is not raised, and raises one for an unknown member', (target) =>
     withClients(target, async (c) => {
       const none = await alarm(c, DEACTIVATE, AlarmType.NOSPACE, 77n);
       const stranger = await alarm(c, ACTIVATE, AlarmType.NOSPACE, 77n);
@@ -114,7 +114,7 @@ compatSuite('Maintenance', [], (it) => {
       return [types(none), types(stranger), refused, types(disarmed)];
     }));
 
-  it('defragment answers a header', (target) =>
+  it('defragment returns the same header as etcd', (target) =>
     withClients(target, async (c) => {
       const base = await c.revision();
       const { header } = await defragment(c);

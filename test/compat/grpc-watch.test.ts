@@ -52,28 +52,31 @@ async function live(watch: WatchCall, prefix: string, extra: object = {}): Promi
 }
 
 function defineEvents(compat: Define): void {
-  compat('live events, one response per revision', async (clients, watch, base) => {
-    await live(watch, 'li/');
-    await clients.set('li/a', '1');
-    await clients.set('other', '-');
-    await clients.txn({
-      success: [
-        { request: { $case: 'requestPut', value: { key: bytes('li/b'), value: bytes('2') } } },
-        { request: { $case: 'requestPut', value: { key: bytes('li/c'), value: bytes('3') } } },
-        { request: { $case: 'requestDeleteRange', value: { key: bytes('li/a') } } },
-      ],
-    });
-    const events = await watch.events(4);
-    const revisions = watch.received.slice(1).flatMap((response) => {
-      const seen = new Set(response.events.map(({ kv }) => kv?.modRevision));
-      return [...seen];
-    });
-    // No revision is split over two responses.
-    expect(revisions).toEqual([base + 1, base + 3]);
-    return [watch.received[0], events];
-  });
+  compat(
+    'delivers live events without splitting a revision across responses',
+    async (clients, watch, base) => {
+      await live(watch, 'li/');
+      await clients.set('li/a', '1');
+      await clients.set('other', '-');
+      await clients.txn({
+        success: [
+          { request: { $case: 'requestPut', value: { key: bytes('li/b'), value: bytes('2') } } },
+          { request: { $case: 'requestPut', value: { key: bytes('li/c'), value: bytes('3') } } },
+          { request: { $case: 'requestDeleteRange', value: { key: bytes('li/a') } } },
+        ],
+      });
+      const events = await watch.events(4);
+      const revisions = watch.received.slice(1).flatMap((response) => {
+        const seen = new Set(response.events.map(({ kv }) => kv?.modRevision));
+        return [...seen];
+      });
+      // No revision is split over two responses.
+      expect(revisions).toEqual([base + 1, base + 3]);
+      return [watch.received[0], events];
+    },
+  );
 
-  compat('events from the past, then live ones', async (clients, watch, base) => {
+  compat('delivers past events, then live ones', async (clients, watch, base) => {
     for (const value of ['1', '2', '3']) await clients.set('pa/a', value);
     await clients.deleteRange({ key: bytes('pa/a') });
     await live(watch, 'pa/', { startRevision: base + 2 });
@@ -84,7 +87,7 @@ function defineEvents(compat: Define): void {
     return [events, watch.received.at(-1)?.header];
   });
 
-  compat('a future start waits', async (clients, watch, base) => {
+  compat('waits for a future start revision', async (clients, watch, base) => {
     await live(watch, 'fu/', { startRevision: base + 3 });
     for (const value of ['1', '2', '3', '4']) await clients.set('fu/a', value);
     const events = await watch.events(2);
@@ -92,7 +95,7 @@ function defineEvents(compat: Define): void {
     return events;
   });
 
-  compat('filters and previous values', async (clients, watch, base) => {
+  compat('applies filters and includes previous values', async (clients, watch, base) => {
     await clients.set('fi/a', 'before');
     const all = { key: bytes('fi/'), rangeEnd: bytes('fi0'), prevKv: true };
     watch.send(create({ ...all, startRevision: base + 1, filters: [0] }));
@@ -109,7 +112,7 @@ function defineEvents(compat: Define): void {
     return byWatcher;
   });
 
-  compat('one key, an open range and all keys', async (clients, watch) => {
+  compat('watches one key, an open-ended range and all keys', async (clients, watch) => {
     watch.send(create({ key: bytes('on/b'), watchId: 1 }));
     watch.send(create({ key: bytes('on/b'), rangeEnd: bytes('\0'), watchId: 2 }));
     watch.send(create({ rangeEnd: bytes('\0'), watchId: 3 }));
@@ -126,7 +129,7 @@ function defineEvents(compat: Define): void {
     return seen;
   });
 
-  compat('more history than one response holds comes in order', async (clients, watch, base) => {
+  compat('delivers history that spans several responses in order', async (clients, watch, base) => {
     const count = 1500;
     for (let i = 0; i < count; i += 50) {
       await Promise.all(Array.from({ length: 50 }, (_, j) => clients.set('mo/a', `${i + j}`)));
@@ -138,33 +141,39 @@ function defineEvents(compat: Define): void {
     return events.length;
   });
 
-  compat('a large revision comes in fragments if asked for', async (clients, watch, base) => {
-    // Each write is below the request limit of 1.5 MiB, but the events of one response together far exceed it.
-    const value = bytes('x'.repeat(700_000));
-    for (let i = 0; i < 8; i++) await clients.put({ key: bytes(`fr/${i}`), value });
-    await live(watch, 'fr/', { startRevision: base + 1, fragment: true });
-    const events = await watch.events(8);
-    expect(events.map(({ kv }) => kv?.key.toString())).toEqual(
-      Array.from({ length: 8 }, (_, i) => `fr/${i}`),
-    );
-    const sizes = watch.received.map((response) =>
-      response.events.reduce((sum, { kv }) => sum + (kv?.value.length ?? 0), 0),
-    );
-    expect(Math.max(...sizes)).toBeLessThan(1.5 * 1024 * 1024 + 512 * 1024);
-    expect(watch.received.at(-1)?.fragment).toBe(false);
-    return events.length;
-  });
+  compat(
+    'keeps responses below the size limit if fragmentation is requested',
+    async (clients, watch, base) => {
+      // Each write is below the request limit of 1.5 MiB, but the events of one response together far exceed it.
+      const value = bytes('x'.repeat(700_000));
+      for (let i = 0; i < 8; i++) await clients.put({ key: bytes(`fr/${i}`), value });
+      await live(watch, 'fr/', { startRevision: base + 1, fragment: true });
+      const events = await watch.events(8);
+      expect(events.map(({ kv }) => kv?.key.toString())).toEqual(
+        Array.from({ length: 8 }, (_, i) => `fr/${i}`),
+      );
+      const sizes = watch.received.map((response) =>
+        response.events.reduce((sum, { kv }) => sum + (kv?.value.length ?? 0), 0),
+      );
+      expect(Math.max(...sizes)).toBeLessThan(1.5 * 1024 * 1024 + 512 * 1024);
+      expect(watch.received.at(-1)?.fragment).toBe(false);
+      return events.length;
+    },
+  );
 }
 
 function defineControl(compat: Define): void {
-  compat('ids: automatic, chosen, taken', async (_clients, watch) => {
-    const key = bytes('id/a');
-    for (const watchId of [0, 7, 0, 7, 2, 0]) watch.send(create({ key, watchId }));
-    const responses = await watch.responses(6);
-    expect(responses.map(({ watchId }) => watchId)).toEqual([0, 7, 1, -1, 2, 3]);
-    expect(responses[3]).toMatchObject({ created: true, canceled: true });
-    return responses.map(control);
-  });
+  compat(
+    'assigns IDs automatically, accepts chosen IDs, and rejects an ID in use',
+    async (_clients, watch) => {
+      const key = bytes('id/a');
+      for (const watchId of [0, 7, 0, 7, 2, 0]) watch.send(create({ key, watchId }));
+      const responses = await watch.responses(6);
+      expect(responses.map(({ watchId }) => watchId)).toEqual([0, 7, 1, -1, 2, 3]);
+      expect(responses[3]).toMatchObject({ created: true, canceled: true });
+      return responses.map(control);
+    },
+  );
 
   compat('cancel: no event after it, an unknown id is ignored', async (clients, watch) => {
     await live(watch, 'ca/');
@@ -178,7 +187,7 @@ function defineControl(compat: Define): void {
     return responses.map(control);
   });
 
-  compat('an empty range is refused', async (_clients, watch) => {
+  compat('rejects an empty range', async (_clients, watch) => {
     watch.send(create({ key: bytes('b'), rangeEnd: bytes('a') }));
     watch.send(create({ key: bytes('b'), rangeEnd: bytes('b') }));
     const responses = await watch.responses(2);
@@ -187,7 +196,7 @@ function defineControl(compat: Define): void {
     return responses.map(({ watchId }) => watchId);
   });
 
-  compat('a requested progress notification', async (clients, watch) => {
+  compat('responds to a progress request with the current revision', async (clients, watch) => {
     await live(watch, 'pr/');
     await clients.set('pr/a', '1');
     await watch.events(1);
@@ -199,17 +208,20 @@ function defineControl(compat: Define): void {
     return responses[2];
   });
 
-  compat('a compacted start is created, then cancelled', async (clients, watch) => {
-    for (const value of ['1', '2', '3']) await clients.set('co/a', value);
-    const revision = await clients.revision();
-    await clients.compact(revision);
-    await live(watch, 'co/', { startRevision: revision - 1 });
-    const responses = await watch.responses(2);
-    expect(responses[1]).toMatchObject({ watchId: 0, canceled: true, compactRevision: revision });
-    await clients.set('co/a', '4');
-    watch.send(create({ key: bytes('co/a'), startRevision: revision + 1 }));
-    const events = await watch.events(1);
-    expect(events).toHaveLength(1);
-    return [responses.map(control), events];
-  });
+  compat(
+    'creates and then cancels a watch whose start revision is compacted',
+    async (clients, watch) => {
+      for (const value of ['1', '2', '3']) await clients.set('co/a', value);
+      const revision = await clients.revision();
+      await clients.compact(revision);
+      await live(watch, 'co/', { startRevision: revision - 1 });
+      const responses = await watch.responses(2);
+      expect(responses[1]).toMatchObject({ watchId: 0, canceled: true, compactRevision: revision });
+      await clients.set('co/a', '4');
+      watch.send(create({ key: bytes('co/a'), startRevision: revision + 1 }));
+      const events = await watch.events(1);
+      expect(events).toHaveLength(1);
+      return [responses.map(control), events];
+    },
+  );
 }

@@ -31,7 +31,7 @@ async function sums(clients: GrpcClients): Promise<unknown[]> {
 
 // Both members start empty and receive the same requests, so their hashes must be equal.
 compatSuite('HashKV', [], (compat) => {
-  compat('of an empty store, and of what is not there yet', (target) =>
+  compat('matches etcd for an empty store, and rejects a future revision', (target) =>
     withClients(target, async (clients) => [
       await sums(clients),
       await failure(clients.hashKv(99)),
@@ -39,7 +39,7 @@ compatSuite('HashKV', [], (compat) => {
     ]),
   );
 
-  compat('of puts, deletions, transactions and leases', (target) =>
+  compat('matches etcd after puts, deletes, transactions and leases', (target) =>
     withClients(target, async (clients) => {
       await clients.grant(0x1234n, 600);
       await clients.set('a', '1');
@@ -55,7 +55,7 @@ compatSuite('HashKV', [], (compat) => {
     }),
   );
 
-  compat('after compactions', (target) =>
+  compat('matches etcd after compactions', (target) =>
     withClients(target, async (clients) => {
       const answers: unknown[] = [];
       for (let i = 0; i < 5; i++) {
@@ -71,7 +71,7 @@ compatSuite('HashKV', [], (compat) => {
     }),
   );
 
-  compat('after everything was deleted', (target) =>
+  compat('matches etcd after all keys are deleted', (target) =>
     withClients(target, async (clients) => {
       await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
       const deleted = await sums(clients);
@@ -83,7 +83,7 @@ compatSuite('HashKV', [], (compat) => {
     }),
   );
 
-  compat('Hash answers a sum of its own', (target) =>
+  compat('Hash is stable until the next write', (target) =>
     withClients(target, async (clients) => {
       const ask = () =>
         call<{ hash: number }>((...rest) =>
@@ -101,7 +101,7 @@ let cluster: TestCluster | undefined;
 afterEach(() => cluster?.dispose());
 
 test(
-  'three members of ours have the same sums, before and after a compaction',
+  'three Raftdeck members have equal hashes at revisions retained by a compaction',
   inFull,
   async () => {
     cluster = await TestCluster.start({ count: 3 });

@@ -252,7 +252,7 @@ function masked(text: string): unknown {
 
 const start = async (command: Command) => new Target(await startMember('etcd', [], { command }));
 
-test('there is a request for every route', () => {
+test('the test requests cover every JSON gateway route', () => {
   const asked = new Set(STEPS.map(({ path }) => path));
   expect(HTTP_ROUTES.map(([path]) => path).filter((path) => !asked.has(path))).toEqual([]);
 });
@@ -273,7 +273,7 @@ const PROBES = [
 describe.each([
   ['the installed etcd', hasEtcd ? ETCD : undefined, {}],
   ['etcd 3.7.4', builtEtcd('3.7.4'), inFull],
-] as const)('beside %s', (_, path, options) => {
+] as const)('the JSON gateway compared with %s', (_, path, options) => {
   const isNew = options === inFull;
   let ours: Target;
   let etcd: Target | undefined;
@@ -285,13 +285,13 @@ describe.each([
   });
   afterAll(() => Promise.all([ours, etcd].map((target) => target?.etcd.dispose())));
 
-  test.skipIf(isNew)('every route refuses half a body at once', options, async () => {
+  test.skipIf(isNew)('every route rejects a truncated body with status 400', options, async () => {
     const answers = HTTP_ROUTES.map(([route]) => ours.answer(bad(route, '{"')));
     const refused = { status: 400, codes: [3] };
     expect(await Promise.all(answers)).toEqual(HTTP_ROUTES.map(() => refused));
   });
 
-  test.skipIf(isNew)('a page of another site is refused, however short its call is', async () => {
+  test.skipIf(isNew)('rejects a cross-origin request, even with a small body', async () => {
     const ask = async (headers: Record<string, string>) => {
       const call = { method: 'POST', body: '{"key":"YQ=="}', headers };
       return (await fetch(`${ours.etcd.clientUrl}/v3/kv/range`, call)).status;
@@ -299,7 +299,7 @@ describe.each([
     expect([await ask({}), await ask({ origin: 'http://evil.example' })]).toEqual([200, 403]);
   });
 
-  test.skipIf(path === undefined)('every answer is that of etcd', options, async () => {
+  test.skipIf(path === undefined)('returns the same responses as etcd', options, async () => {
     for (const one of STEPS) {
       const [mine, theirs] = await Promise.all([ours.answer(one), etcd?.answer(one)]);
       const request = `${one.path} ${JSON.stringify(one.body).slice(0, 200)}`;
@@ -309,7 +309,7 @@ describe.each([
   });
 
   test.skipIf(!isNew || path === undefined).each(PROBES)(
-    '%s is as in etcd',
+    '%s returns the same response as etcd',
     options,
     async (probe) => {
       const ask = async (target: Target | undefined) => {

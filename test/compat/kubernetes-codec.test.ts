@@ -206,7 +206,7 @@ describe.skipIf(!hasKubernetes || !has('etcd', 'etcdctl'))(
     });
 
     test.each(Object.entries(PROVIDERS))(
-      'names %s encrypted with %s, and rejects a wrong key',
+      'detects %s encrypted with %s, and rejects a wrong key',
       async (resource, provider) => {
         const [{ key, value }] = (await stored(`/registry/${resource}/shop/`)) as [KeyValue];
         expect(describeEncryption(value)).toEqual({ provider, version: 'v1', keyName: 'k1' });

@@ -38,7 +38,7 @@ describe.skipIf(!hasKubernetes || !hasPostgres)(
     });
     defineTests(() => kubernetes);
 
-    test('goes on when one node after the other is killed', async () => {
+    test('keeps working while the nodes are killed one at a time', async () => {
       for (const member of cluster.members) {
         await member.kill();
         const name = `without-${member.name}`;
@@ -62,7 +62,7 @@ describe.skipIf(!hasKubernetes || !hasPostgres)(
 );
 
 function defineTests(running: () => TestKubernetes): void {
-  test('takes the node for one that tells progress', () => {
+  test('does not report a feature of the node as unsupported', () => {
     expect(running().log).not.toContain('feature is not supported');
   });
 
@@ -81,7 +81,7 @@ function defineTests(running: () => TestKubernetes): void {
     expect(reads.filter((line) => line.includes('fallback="true"'))).toEqual([]);
   });
 
-  test('streams a list, and says where it ends', async () => {
+  test('streams the initial list and ends it with a bookmark', async () => {
     const query = 'watch=1&sendInitialEvents=true&allowWatchBookmarks=true&timeoutSeconds=2';
     const said = await running().ask('GET', `${MAPS}?${query}&resourceVersionMatch=NotOlderThan`);
     const events = said

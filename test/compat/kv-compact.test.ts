@@ -7,7 +7,7 @@ import { bytes, type DefineCase, get, grpcCases, prefix, put } from './support/o
 
 // This needs its own suite, because it requires a store that has never been compacted.
 compatSuite('the first compaction', [], (compat) => {
-  grpcCases(compat)('of nothing: 0 is taken once, a negative one never', async (clients) => {
+  grpcCases(compat)('accepts revision 0 once, and rejects a negative revision', async (clients) => {
     const at = (revision: number) =>
       clients.txn({ success: [get('no/a', '', { revision }), put('no/b')] });
     await clients.set('no/a', '1');
@@ -33,7 +33,7 @@ compatSuite(
   (compat) => {
     defineAnswers(grpcCases(compat));
     defineReads(grpcCases(compat));
-    compat('a tombstone at the compact revision stays for those who watch from there', (target) =>
+    compat('keeps a tombstone at the compact revision for watchers that start there', (target) =>
       withClients(target, async (clients) => {
         await clients.set('to/a', '1');
         const { header } = await clients.deleteRange({ key: bytes('to/a') });
@@ -80,7 +80,7 @@ const FUTURE = {
 };
 
 function defineAnswers(compat: DefineCase): void {
-  compat('taken, taken again, older, future, 0 and negative', async (clients) => {
+  compat('rejects a repeated, older, future, zero or negative revision', async (clients) => {
     for (const value of ['1', '2', '3', '4', '5']) await clients.set('an/a', value);
     const now = await clients.revision();
     const answers: unknown[] = [];
@@ -97,7 +97,7 @@ function defineAnswers(compat: DefineCase): void {
     return answers;
   });
 
-  compat('a revision that is all deleted does not go back', async (clients) => {
+  compat('keeps the current revision after all keys are deleted and compacted', async (clients) => {
     await clients.set('al/a', '1');
     await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
     const now = await clients.revision();
@@ -137,19 +137,22 @@ function defineReads(compat: DefineCase): void {
     return answers;
   });
 
-  compat('what is overwritten goes, what is newest stays, whatever its age', async (clients) => {
-    await clients.set('ol/kept', 'old');
-    for (const value of ['1', '2', '3']) await clients.set('ol/a', value);
-    const now = await clients.revision();
-    await clients.compact(now, true);
-    return [
-      await clients.range({ ...prefix('ol/'), revision: now }),
-      await eventsFrom(clients, 'ol/', now),
-      await failure(clients.range({ key: bytes('ol/kept'), revision: now - 1 })),
-    ];
-  });
+  compat(
+    'removes overwritten versions, and keeps the latest version of every key',
+    async (clients) => {
+      await clients.set('ol/kept', 'old');
+      for (const value of ['1', '2', '3']) await clients.set('ol/a', value);
+      const now = await clients.revision();
+      await clients.compact(now, true);
+      return [
+        await clients.range({ ...prefix('ol/'), revision: now }),
+        await eventsFrom(clients, 'ol/', now),
+        await failure(clients.range({ key: bytes('ol/kept'), revision: now - 1 })),
+      ];
+    },
+  );
 
-  compat('the value before an event is missing once it is compacted', async (clients) => {
+  compat('omits the previous value of an event once that value is compacted', async (clients) => {
     for (const value of ['1', '2', '3']) await clients.set('pv/a', value);
     const now = await clients.revision();
     await clients.compact(now - 1, true);

@@ -15,7 +15,7 @@ import {
   versionIs,
 } from './support/ops.ts';
 
-compatSuite('limits of requests, with the flags as they come', [], (compat) => {
+compatSuite('default request limits', [], (compat) => {
   defineOperations(grpcCases(compat));
   defineSizes(grpcCases(compat));
 });
@@ -38,36 +38,39 @@ async function verdict(clients: GrpcClients, request: Parameters<GrpcClients['tx
 }
 
 function defineOperations(compat: DefineCase): void {
-  compat('128 operations or compares on a path are taken, 129 are not', async (clients) => {
-    const verdicts: unknown[] = [];
-    for (const count of [MAX_TXN_OPS, MAX_TXN_OPS + 1]) {
-      const puts = many(count, (i) => put(`mo/${i}`));
-      for (const request of [
-        { success: puts },
-        { failure: puts },
-        { success: many(count, (i) => get(`mo/${i}`)) },
-        { success: many(count, () => del('mo/none')) },
-        { compare: many(count, (i) => versionIs(`mo/none/${i}`, 0)) },
-        { compare: many(count, () => versionIs('mo/none', 0)), success: [put('mo/0')] },
-        { success: [nested({ success: puts.slice(1) })] },
-        { success: [nested({ failure: puts.slice(1) }), put('mo/last')] },
-        { success: [nested({ compare: many(count - 1, () => versionIs('mo/none', 0)) })] },
-        { success: [nested({ success: [nested({ success: puts.slice(2) })] })] },
-        // The branches are counted separately.
-        { success: puts, failure: puts },
-      ]) {
-        verdicts.push(await verdict(clients, request));
+  compat(
+    'accepts 128 operations or comparisons per transaction branch, and rejects 129',
+    async (clients) => {
+      const verdicts: unknown[] = [];
+      for (const count of [MAX_TXN_OPS, MAX_TXN_OPS + 1]) {
+        const puts = many(count, (i) => put(`mo/${i}`));
+        for (const request of [
+          { success: puts },
+          { failure: puts },
+          { success: many(count, (i) => get(`mo/${i}`)) },
+          { success: many(count, () => del('mo/none')) },
+          { compare: many(count, (i) => versionIs(`mo/none/${i}`, 0)) },
+          { compare: many(count, () => versionIs('mo/none', 0)), success: [put('mo/0')] },
+          { success: [nested({ success: puts.slice(1) })] },
+          { success: [nested({ failure: puts.slice(1) }), put('mo/last')] },
+          { success: [nested({ compare: many(count - 1, () => versionIs('mo/none', 0)) })] },
+          { success: [nested({ success: [nested({ success: puts.slice(2) })] })] },
+          // The branches are counted separately.
+          { success: puts, failure: puts },
+        ]) {
+          verdicts.push(await verdict(clients, request));
+        }
       }
-    }
-    expect(verdicts[0]).toBe(MAX_TXN_OPS);
-    expect(verdicts[11]).toMatchObject({
-      code: status.INVALID_ARGUMENT,
-      message: 'etcdserver: too many operations in txn request',
-    });
-    return verdicts;
-  });
+      expect(verdicts[0]).toBe(MAX_TXN_OPS);
+      expect(verdicts[11]).toMatchObject({
+        code: status.INVALID_ARGUMENT,
+        message: 'etcdserver: too many operations in txn request',
+      });
+      return verdicts;
+    },
+  );
 
-  compat('what is deep takes from what is wide', async (clients) => {
+  compat('counts nesting levels against the operation limit', async (clients) => {
     const deep = (levels: number, inner: Op[]): Op[] =>
       levels === 0 ? inner : [nested({ success: deep(levels - 1, inner) })];
     const verdicts = [];
@@ -81,32 +84,35 @@ function defineOperations(compat: DefineCase): void {
 }
 
 function defineSizes(compat: DefineCase): void {
-  compat('requests a little below the limit and above it', async (clients) => {
-    const key = bytes('si/a');
-    // etcd's log entry adds 17 or 18 bytes, depending on the member ID.
-    const overhead = (request: Parameters<typeof PutRequest.fromPartial>[0]) =>
-      PutRequest.encode(PutRequest.fromPartial(request)).finish().length;
-    const fixed = overhead({ key, value: Buffer.alloc(MAX_REQUEST_BYTES) }) - MAX_REQUEST_BYTES;
-    const ofSize = (encoded: number) => ({ key, value: Buffer.alloc(encoded - fixed) });
-    const outcomes: unknown[] = [];
-    for (const encoded of [MAX_REQUEST_BYTES - 18, MAX_REQUEST_BYTES - 16]) {
-      expect(overhead(ofSize(encoded))).toBe(encoded);
-      const answer = clients.put(ofSize(encoded));
-      outcomes.push(
-        await answer.then(
-          () => 'taken',
-          () => failure(answer),
-        ),
-      );
-    }
-    expect(outcomes).toEqual([
-      'taken',
-      { code: status.INVALID_ARGUMENT, message: 'etcdserver: request is too large' },
-    ]);
-    return [outcomes, (await clients.range({ key })).kvs[0]?.value.length];
-  });
+  compat(
+    'accepts a put just below the size limit, and rejects one just above it',
+    async (clients) => {
+      const key = bytes('si/a');
+      // etcd's log entry adds 17 or 18 bytes, depending on the member ID.
+      const overhead = (request: Parameters<typeof PutRequest.fromPartial>[0]) =>
+        PutRequest.encode(PutRequest.fromPartial(request)).finish().length;
+      const fixed = overhead({ key, value: Buffer.alloc(MAX_REQUEST_BYTES) }) - MAX_REQUEST_BYTES;
+      const ofSize = (encoded: number) => ({ key, value: Buffer.alloc(encoded - fixed) });
+      const outcomes: unknown[] = [];
+      for (const encoded of [MAX_REQUEST_BYTES - 18, MAX_REQUEST_BYTES - 16]) {
+        expect(overhead(ofSize(encoded))).toBe(encoded);
+        const answer = clients.put(ofSize(encoded));
+        outcomes.push(
+          await answer.then(
+            () => 'taken',
+            () => failure(answer),
+          ),
+        );
+      }
+      expect(outcomes).toEqual([
+        'taken',
+        { code: status.INVALID_ARGUMENT, message: 'etcdserver: request is too large' },
+      ]);
+      return [outcomes, (await clients.range({ key })).kvs[0]?.value.length];
+    },
+  );
 
-  compat('transactions and deletes a little below the limit and above it', async (clients) => {
+  compat('applies the size limit to transactions and deletes', async (clients) => {
     const verdicts: unknown[] = [];
     for (const encoded of [MAX_REQUEST_BYTES - 18, MAX_REQUEST_BYTES - 16]) {
       const txn = (length: number) => ({
@@ -128,7 +134,7 @@ function defineSizes(compat: DefineCase): void {
     return verdicts;
   });
 
-  compat('reads are limited by the wire alone', async (clients) => {
+  compat('limits read requests only by the gRPC message size', async (clients) => {
     const below = bytes('r'.repeat(MAX_REQUEST_BYTES + WIRE_OVERHEAD_BYTES - 100));
     const above = bytes('r'.repeat(MAX_REQUEST_BYTES + WIRE_OVERHEAD_BYTES + 1));
     const cut = [
@@ -143,7 +149,7 @@ function defineSizes(compat: DefineCase): void {
     return cut;
   });
 
-  compat('an answer may be larger than any request', async (clients) => {
+  compat('allows a response larger than the request limit', async (clients) => {
     const value = Buffer.alloc(1_000_000, 'v');
     for (let i = 0; i < 12; i++) await clients.put({ key: bytes(`la/${i}`), value });
     const { kvs } = await clients.range({ key: bytes('la/'), rangeEnd: bytes('la0') });

@@ -77,7 +77,7 @@ function defineSorts(compat: DefineCase): void {
     inFull,
   );
 
-  compat('sorts leave out values where only keys are wanted', async (clients) => {
+  compat('sorted keys-only ranges omit the values', async (clients) => {
     await fill(clients, 'ko/');
     const answers = [];
     for (const sortTarget of TARGETS) {
@@ -144,46 +144,62 @@ function defineFilters(compat: DefineCase): void {
     return answers;
   });
 
-  compat('serializable reads answer as linearizable ones', async (clients, base) => {
-    await fill(clients, 'se/');
-    for (const request of [
-      {},
-      { limit: 2 },
-      { revision: base + 3 },
-      { countOnly: true },
-      { keysOnly: true, sortTarget: Sort.VALUE, sortOrder: Order.DESCEND },
-    ]) {
-      const linear = await clients.range({ ...prefix('se/'), ...request });
-      const local = await clients.range({ ...prefix('se/'), ...request, serializable: true });
-      expect(local).toEqual(linear);
-    }
-    const future = { ...prefix('se/'), revision: base + 100, serializable: true };
-    return failure(clients.range(future));
-  });
+  compat(
+    'serializable reads return the same results as linearizable ones',
+    async (clients, base) => {
+      await fill(clients, 'se/');
+      for (const request of [
+        {},
+        { limit: 2 },
+        { revision: base + 3 },
+        { countOnly: true },
+        { keysOnly: true, sortTarget: Sort.VALUE, sortOrder: Order.DESCEND },
+      ]) {
+        const linear = await clients.range({ ...prefix('se/'), ...request });
+        const local = await clients.range({ ...prefix('se/'), ...request, serializable: true });
+        expect(local).toEqual(linear);
+      }
+      const future = { ...prefix('se/'), revision: base + 100, serializable: true };
+      return failure(clients.range(future));
+    },
+  );
 }
 
 /** Two such keys in one request are just below the transport limit. */
 const HUGE_KEY_BYTES = 1_000_000;
 
 function defineBounds(compat: DefineCase): void {
-  compat('one key, from a key on, up to a key, the whole space', async (clients) => {
-    await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
-    const keys = ['\0', '\0\0', 'a', 'a\0', 'a\xff', 'b', '\xff', '\xff\xff'];
-    for (const key of keys) await clients.put({ key: bytes(key), value: bytes(`v${key}`) });
-    const answers = [];
-    for (const key of ['\0', '\0\0', '\x01', 'a', 'a\0', 'b\0', '\xff', '\xff\xff', '\xff\xff\0']) {
-      for (const rangeEnd of ['', '\0', '\0\0', 'a', 'a\0', 'b', '\xff', '\xff\xff']) {
-        const range = { key: bytes(key), rangeEnd: bytes(rangeEnd) };
-        answers.push(await clients.range(range));
-        answers.push((await clients.range({ ...range, countOnly: true })).count);
+  compat(
+    'single keys, open-ended ranges, bounded ranges and the entire key space',
+    async (clients) => {
+      await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
+      const keys = ['\0', '\0\0', 'a', 'a\0', 'a\xff', 'b', '\xff', '\xff\xff'];
+      for (const key of keys) await clients.put({ key: bytes(key), value: bytes(`v${key}`) });
+      const answers = [];
+      for (const key of [
+        '\0',
+        '\0\0',
+        '\x01',
+        'a',
+        'a\0',
+        'b\0',
+        '\xff',
+        '\xff\xff',
+        '\xff\xff\0',
+      ]) {
+        for (const rangeEnd of ['', '\0', '\0\0', 'a', 'a\0', 'b', '\xff', '\xff\xff']) {
+          const range = { key: bytes(key), rangeEnd: bytes(rangeEnd) };
+          answers.push(await clients.range(range));
+          answers.push((await clients.range({ ...range, countOnly: true })).count);
+        }
       }
-    }
-    const whole = await clients.range({ key: bytes('\0'), rangeEnd: bytes('\0') });
-    expect(whole.kvs.map(({ key }) => key.toString('latin1'))).toEqual(keys);
-    return answers;
-  });
+      const whole = await clients.range({ key: bytes('\0'), rangeEnd: bytes('\0') });
+      expect(whole.kvs.map(({ key }) => key.toString('latin1'))).toEqual(keys);
+      return answers;
+    },
+  );
 
-  compat('a prefix of bytes 0xff ends where the key space does', async (clients) => {
+  compat('a prefix of 0xff bytes extends to the end of the key space', async (clients) => {
     for (const key of ['\xfe\xff', '\xff', '\xff\xff', '\xff\xffx', '\xff\xff\xff']) {
       await clients.put({ key: bytes(key) });
     }
@@ -199,7 +215,7 @@ function defineBounds(compat: DefineCase): void {
     return answers;
   });
 
-  compat('a key of all 256 bytes, and its neighbours', async (clients) => {
+  compat('a key that contains all 256 byte values, and its neighbours', async (clients) => {
     const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     const under = Buffer.concat([bytes('al/'), all]);
     for (const last of ['', '\0', '\x01', '\xff']) {

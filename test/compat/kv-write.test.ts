@@ -57,14 +57,14 @@ function defineSingle(compat: DefineCase): void {
     return answers;
   });
 
-  compat('put: an empty value is a value', async (clients) => [
+  compat('put: stores an empty value', async (clients) => [
     await clients.put({ key: bytes('em/a') }),
     await clients.put({ key: bytes('em/a'), prevKv: true }),
     await clients.put({ key: bytes('em/a'), ignoreValue: true, prevKv: true }),
     await clients.range({ key: bytes('em/a') }),
   ]);
 
-  compat('delete: over ranges, with what was there before', async (clients) => {
+  compat('delete: deletes ranges and returns the previous values', async (clients) => {
     const answers: unknown[] = [];
     for (const [key, end] of [
       ['de/b', ''],
@@ -85,7 +85,7 @@ function defineSingle(compat: DefineCase): void {
     return answers;
   });
 
-  compat('delete: a deleted key begins anew', async (clients, base) => {
+  compat('delete: a re-created key starts again at version 1', async (clients, base) => {
     await clients.grant(7203n, 600);
     await clients.put({ key: bytes('an/a'), value: bytes('1'), lease: 7203n });
     await clients.set('an/a', '2');
@@ -124,24 +124,26 @@ async function watched(clients: GrpcClients, at: string, txns: Op[][], events: n
 }
 
 function defineTxns(compat: DefineCase): void {
-  compat('txn: sub-revisions come in order, to watchers and from history', (clients) =>
-    watched(
-      clients,
-      'su/',
-      [
-        [put('su/c', '1'), put('su/a', '1'), put('su/b', '1')],
-        [put('su/a', '2'), del('su/b'), del('su/none'), put('su/d', '2')],
-        [del('su/', 'su0', true), put('other', '')],
+  compat(
+    'txn: events of one revision keep their order, live and replayed from history',
+    (clients) =>
+      watched(
+        clients,
+        'su/',
         [
-          put('su/a', '3'),
-          nested({ success: [put('su/b', '3'), nested({ success: [put('su/c')] })] }),
+          [put('su/c', '1'), put('su/a', '1'), put('su/b', '1')],
+          [put('su/a', '2'), del('su/b'), del('su/none'), put('su/d', '2')],
+          [del('su/', 'su0', true), put('other', '')],
+          [
+            put('su/a', '3'),
+            nested({ success: [put('su/b', '3'), nested({ success: [put('su/c')] })] }),
+          ],
+          // The nested delete follows the nested put, which etcd allows.
+          [nested({ success: [put('su/x', '4')] }), nested({ success: [del('su/x', '', true)] })],
+          [nested({ success: [put('su/a', '5')] }), nested({ success: [del('su/', 'su0', true)] })],
         ],
-        // The nested delete follows the nested put, which etcd allows.
-        [nested({ success: [put('su/x', '4')] }), nested({ success: [del('su/x', '', true)] })],
-        [nested({ success: [put('su/a', '5')] }), nested({ success: [del('su/', 'su0', true)] })],
-      ],
-      3 + 3 + 3 + 3 + 2 + 4,
-    ),
+        3 + 3 + 3 + 3 + 2 + 4,
+      ),
   );
 
   compat(
@@ -171,7 +173,7 @@ function defineTxns(compat: DefineCase): void {
     },
   );
 
-  compat('txn: one that reads alone, local or not', async (clients, base) => {
+  compat('txn: read-only transactions, serializable and linearizable', async (clients, base) => {
     await clients.set('ro/a', '1');
     return [
       await clients.txn({ success: [get('ro/a'), get('ro/', 'ro0', { countOnly: true })] }),
@@ -185,7 +187,7 @@ function defineTxns(compat: DefineCase): void {
   });
 
   compat(
-    'txn: a branch that is not taken is checked for its form alone',
+    'txn: a branch that is not taken is validated only syntactically',
     async (clients, base) => {
       const bad = [
         get('nt/a', '', { revision: base + 99 }),
@@ -209,7 +211,7 @@ function defineTxns(compat: DefineCase): void {
   );
 
   compat(
-    'txn: the first fault along the path decides, and nothing is written',
+    'txn: the first error on the executed path is returned, and nothing is written',
     async (clients, base) => {
       await clients.set('ff/a', '1');
       const future = get('ff/a', '', { revision: base + 99 });
@@ -239,28 +241,31 @@ function defineTxns(compat: DefineCase): void {
     { currentOnly: true },
   );
 
-  compat('txn: nested ones compare the state before the first write', async (clients) => {
-    const then = (name: string): Op[] => [put(`nc/${name}`, 'then')];
-    const otherwise = (name: string): Op[] => [put(`nc/${name}`, 'else')];
-    const branch = (name: string, version: number) =>
-      nested({
-        compare: [versionIs('nc/a', version)],
-        success: then(name),
-        failure: otherwise(name),
-      });
-    return [
-      await clients.txn({ success: [put('nc/a', '1'), branch('x', 0), branch('y', 1)] }),
-      await clients.txn({
-        compare: [versionIs('nc/a', 1)],
-        success: [
-          branch('p', 1),
-          nested({ success: [branch('q', 2), nested({ failure: then('r') })] }),
-          nested({ compare: [versionIs('nc/a', 5)], success: then('s') }),
-        ],
-      }),
-      await clients.range({ ...prefix('nc/') }),
-    ];
-  });
+  compat(
+    'txn: nested transactions compare against the state before the first write',
+    async (clients) => {
+      const then = (name: string): Op[] => [put(`nc/${name}`, 'then')];
+      const otherwise = (name: string): Op[] => [put(`nc/${name}`, 'else')];
+      const branch = (name: string, version: number) =>
+        nested({
+          compare: [versionIs('nc/a', version)],
+          success: then(name),
+          failure: otherwise(name),
+        });
+      return [
+        await clients.txn({ success: [put('nc/a', '1'), branch('x', 0), branch('y', 1)] }),
+        await clients.txn({
+          compare: [versionIs('nc/a', 1)],
+          success: [
+            branch('p', 1),
+            nested({ success: [branch('q', 2), nested({ failure: then('r') })] }),
+            nested({ compare: [versionIs('nc/a', 5)], success: then('s') }),
+          ],
+        }),
+        await clients.range({ ...prefix('nc/') }),
+      ];
+    },
+  );
 }
 
 const TARGETS = {
@@ -272,32 +277,35 @@ const TARGETS = {
 } as const;
 
 function defineCompares(compat: DefineCase): void {
-  compat('compares of the target with nothing, or with another kind', async (clients) => {
-    await clients.set('co/a', '');
-    const answers = [];
-    for (const target of Object.values(TARGETS)) {
-      for (const $case of [undefined, ...(Object.keys(TARGETS) as (keyof typeof TARGETS)[])]) {
-        for (const key of ['co/a', 'co/none']) {
-          for (const result of Object.values(Result)) {
-            const targetUnion =
-              $case === 'value' ? { $case, value: bytes('1') } : $case && { $case, value: 1n };
-            const compare = {
-              key: bytes(key),
-              target,
-              result,
-              ...(targetUnion && { targetUnion }),
-            };
-            answers.push((await clients.txn({ compare: [compare] })).succeeded);
+  compat(
+    'txn: comparisons with a missing operand or an operand of another type',
+    async (clients) => {
+      await clients.set('co/a', '');
+      const answers = [];
+      for (const target of Object.values(TARGETS)) {
+        for (const $case of [undefined, ...(Object.keys(TARGETS) as (keyof typeof TARGETS)[])]) {
+          for (const key of ['co/a', 'co/none']) {
+            for (const result of Object.values(Result)) {
+              const targetUnion =
+                $case === 'value' ? { $case, value: bytes('1') } : $case && { $case, value: 1n };
+              const compare = {
+                key: bytes(key),
+                target,
+                result,
+                ...(targetUnion && { targetUnion }),
+              };
+              answers.push((await clients.txn({ compare: [compare] })).succeeded);
+            }
           }
         }
       }
-    }
-    expect(new Set(answers).size).toBe(2);
-    return answers.map((held) => (held ? 1 : 0)).join('');
-  });
+      expect(new Set(answers).size).toBe(2);
+      return answers.map((held) => (held ? 1 : 0)).join('');
+    },
+  );
 
   compat(
-    'compares below, at and above, over one key, ranges and nothing',
+    'txn: comparisons with lower, equal and higher operands, on a key, a range and an empty range',
     async (clients, base) => {
       await clients.grant(7204n, 600);
       await clients.put({ key: bytes('cr/a'), value: bytes('m'), lease: 7204n });
@@ -346,7 +354,7 @@ function defineCompares(compat: DefineCase): void {
 }
 
 function defineDuplicates(compat: DefineCase): void {
-  compat('a key may be written once on any path, by etcd’s reckoning', async (clients) => {
+  compat('txn: detects duplicate writes to a key by the same rules as etcd', async (clients) => {
     const p = (key = 'du/a') => put(key, 'v');
     const answers: unknown[] = [];
     for (const success of [

@@ -107,7 +107,7 @@ async function withoutQuorum(kind: Engine): Promise<unknown> {
 }
 
 test.runIf(raftdeckWanted)(
-  'streams that require a leader end when the member has none',
+  'streams that require a leader fail when the member has none',
   inFull,
   async ({ skip }) => {
     const both = [withoutQuorum('raftdeck'), ...(etcdWanted ? [withoutQuorum('etcd')] : [])];

@@ -17,7 +17,7 @@ compatSuite('leases over gRPC', ELECTIONS, (compat) => {
   defineGrants(grpcCases(compat));
   defineKeys(grpcCases(compat));
   defineExpiry(grpcCases(compat));
-  compat('keep-alive: one stream, many leases, in the order of the questions', (target) =>
+  compat('keep-alive: one stream renews many leases, and responds in request order', (target) =>
     withClients(target, async (clients) => {
       for (const id of [7411n, 7412n, 7413n]) await clients.grant(id, 600);
       const stream = clients.lease.leaseKeepAlive();
@@ -65,7 +65,7 @@ function stable({ ID, TTL, grantedTTL, keys }: LeaseTimeToLiveResponse) {
 }
 
 function defineGrants(compat: DefineCase): void {
-  compat('every kind of id and TTL', async (clients) => {
+  compat('grant: handles duplicate, negative and extreme IDs and TTLs', async (clients) => {
     const answers: unknown[] = [];
     const largest = 9_000_000_000;
     for (const [id, ttl] of [
@@ -95,7 +95,7 @@ function defineGrants(compat: DefineCase): void {
     return [ids, await leases(clients), answers];
   });
 
-  compat('ids of the server’s choice are positive and never the same', async (clients) => {
+  compat('grant: server-assigned IDs are positive and unique', async (clients) => {
     const granted = await Promise.all(Array.from({ length: 50 }, () => clients.grant(0n, 600)));
     const ids = new Set(granted.map(({ ID }) => ID));
     expect(ids.size).toBe(50);
@@ -105,48 +105,54 @@ function defineGrants(compat: DefineCase): void {
     return leases(clients);
   });
 
-  compat('a grant and a revocation of no keys take no revision', async (clients, base) => {
-    const { header } = await clients.grant(7410n, 600);
-    const revoked = await clients.revoke(7410n);
-    expect(header?.revision).toBe(base);
-    return [header, revoked, await clients.range({ key: bytes('none') })];
-  });
+  compat(
+    'granting and revoking a lease without keys does not advance the revision',
+    async (clients, base) => {
+      const { header } = await clients.grant(7410n, 600);
+      const revoked = await clients.revoke(7410n);
+      expect(header?.revision).toBe(base);
+      return [header, revoked, await clients.range({ key: bytes('none') })];
+    },
+  );
 }
 
 function defineKeys(compat: DefineCase): void {
-  compat('keys: attached, moved, detached, kept', async (clients) => {
-    await clients.grant(7421n, 600);
-    await clients.grant(7422n, 600);
-    const key = (name: string) => bytes(`ke/${name}`);
-    const states: unknown[] = [];
-    const note = async () => {
-      states.push(stable(await timeToLive(clients, 7421n)));
-      states.push(stable(await timeToLive(clients, 7422n)));
-      states.push(await clients.range(prefix('ke/')));
-    };
-    for (const name of ['a', 'b', 'c', 'd', 'e']) {
-      await clients.put({ key: key(name), value: bytes(name), lease: 7421n });
-    }
-    await note();
-    // Overwrites with no lease, another lease, the same lease, and the current lease.
-    await clients.put({ key: key('a'), value: bytes('2') });
-    await clients.put({ key: key('b'), value: bytes('2'), lease: 7422n });
-    await clients.put({ key: key('c'), value: bytes('2'), lease: 7421n });
-    await clients.put({ key: key('d'), value: bytes('2'), ignoreLease: true });
-    await clients.put({ key: key('e'), ignoreValue: true });
-    await note();
-    await clients.deleteRange({ key: key('c') });
-    await clients.txn({
-      success: [put('ke/f', '', { lease: 7422n }), put('ke/d', '', { lease: 7422n })],
-    });
-    await note();
-    await clients.revoke(7422n);
-    await note();
-    await clients.revoke(7421n);
-    await note();
-    expect(states.at(-1)).toMatchObject({ count: 2 });
-    return states;
-  });
+  compat(
+    'keys are attached, moved and detached by writes, and deleted only with their current lease',
+    async (clients) => {
+      await clients.grant(7421n, 600);
+      await clients.grant(7422n, 600);
+      const key = (name: string) => bytes(`ke/${name}`);
+      const states: unknown[] = [];
+      const note = async () => {
+        states.push(stable(await timeToLive(clients, 7421n)));
+        states.push(stable(await timeToLive(clients, 7422n)));
+        states.push(await clients.range(prefix('ke/')));
+      };
+      for (const name of ['a', 'b', 'c', 'd', 'e']) {
+        await clients.put({ key: key(name), value: bytes(name), lease: 7421n });
+      }
+      await note();
+      // Overwrites with no lease, another lease, the same lease, and the current lease.
+      await clients.put({ key: key('a'), value: bytes('2') });
+      await clients.put({ key: key('b'), value: bytes('2'), lease: 7422n });
+      await clients.put({ key: key('c'), value: bytes('2'), lease: 7421n });
+      await clients.put({ key: key('d'), value: bytes('2'), ignoreLease: true });
+      await clients.put({ key: key('e'), ignoreValue: true });
+      await note();
+      await clients.deleteRange({ key: key('c') });
+      await clients.txn({
+        success: [put('ke/f', '', { lease: 7422n }), put('ke/d', '', { lease: 7422n })],
+      });
+      await note();
+      await clients.revoke(7422n);
+      await note();
+      await clients.revoke(7421n);
+      await note();
+      expect(states.at(-1)).toMatchObject({ count: 2 });
+      return states;
+    },
+  );
 
   compat('a revocation deletes in key order, in one revision, in one response', async (clients) => {
     await clients.grant(7423n, 600);
@@ -163,7 +169,7 @@ function defineKeys(compat: DefineCase): void {
     return watch.received;
   });
 
-  compat('time to live: with and without keys, of none', async (clients) => {
+  compat('time to live: with and without keys, and for an unknown lease', async (clients) => {
     await clients.grant(7424n, 600);
     await clients.put({ key: bytes('tl/a'), lease: 7424n });
     const answers = [
@@ -180,26 +186,33 @@ function defineKeys(compat: DefineCase): void {
 }
 
 function defineExpiry(compat: DefineCase): void {
-  compat('expiry: one revision, one response, and the least TTL holds', async (clients) => {
-    const watch = new WatchCall(clients);
-    watch.create({ ...prefix('xp/'), prevKv: true, filters: [0] });
-    await watch.responses(1);
-    const started = performance.now();
-    const granted = await clients.grant(7431n, 1);
-    for (const name of ['c', 'a', 'b']) {
-      await clients.put({ key: bytes(`xp/${name}`), value: bytes(name), lease: 7431n });
-    }
-    await watch.events(3);
-    // 1.5 election timeouts of one second, rounded up.
-    expect(performance.now() - started).toBeGreaterThan(2_000);
-    watch.close();
-    expect(watch.received).toHaveLength(2);
-    expect(granted.TTL).toBe(2);
-    return [granted, watch.received.map(({ events }) => events), await timeToLive(clients, 7431n)];
-  });
+  compat(
+    'expiry: enforces the minimum TTL, and deletes all keys in one watch response',
+    async (clients) => {
+      const watch = new WatchCall(clients);
+      watch.create({ ...prefix('xp/'), prevKv: true, filters: [0] });
+      await watch.responses(1);
+      const started = performance.now();
+      const granted = await clients.grant(7431n, 1);
+      for (const name of ['c', 'a', 'b']) {
+        await clients.put({ key: bytes(`xp/${name}`), value: bytes(name), lease: 7431n });
+      }
+      await watch.events(3);
+      // 1.5 election timeouts of one second, rounded up.
+      expect(performance.now() - started).toBeGreaterThan(2_000);
+      watch.close();
+      expect(watch.received).toHaveLength(2);
+      expect(granted.TTL).toBe(2);
+      return [
+        granted,
+        watch.received.map(({ events }) => events),
+        await timeToLive(clients, 7431n),
+      ];
+    },
+  );
 
   compat(
-    'expiry: a lease that is kept alive lives, its neighbour does not',
+    'expiry: a renewed lease survives while another lease expires',
     async (clients) => {
       await clients.grant(7432n, 2);
       await clients.grant(7433n, 2);
@@ -225,7 +238,7 @@ function defineExpiry(compat: DefineCase): void {
   );
 
   compat(
-    'keep-alive around the end: told TTL 0, a client finds the keys deleted',
+    'keep-alive near expiry: a response with TTL 0 implies that the keys are deleted',
     async (clients) => {
       const COUNT = 40;
       const ids = Array.from({ length: COUNT }, (_, i) => BigInt(7_500 + i));
@@ -257,7 +270,7 @@ function defineExpiry(compat: DefineCase): void {
   );
 
   compat(
-    'expiry under load: every key goes, no other one',
+    'expiry under load: deletes all leased keys and keeps unleased keys',
     async (clients) => {
       const LEASES = 400;
       await Promise.all(

@@ -16,11 +16,11 @@ const eventually = (member: TestMember, name: string) =>
   expect.poll(() => metric(member, name), { timeout: 30_000 });
 
 compatSuite(
-  'counted events',
+  'event metrics',
   ['--metrics', 'extensive'],
   (compat) => {
     compat(
-      'leases that are granted, renewed, revoked and expire',
+      'count granted, renewed, revoked and expired leases',
       async (target) => {
         const { clients } = target;
         for (const id of [1n, 2n, 3n]) await clients.grant(id, 600);
@@ -37,7 +37,7 @@ compatSuite(
       { skip: !has('etcdctl') },
     );
 
-    compat('the durations of calls, with their labels and buckets', async (target) => {
+    compat('record call durations with etcd’s labels and buckets', async (target) => {
       await target.clients.set('a', '1');
       await failure(target.clients.set('', '1'));
       const lines = (await scrape(target))
@@ -53,7 +53,7 @@ compatSuite(
 );
 
 test(
-  'a paused leader counts late heartbeats, and a lost peer fails its reads',
+  'a paused leader counts late heartbeats, and counts failed reads after losing its peer',
   inFull,
   async () => {
     const cluster = await TestCluster.start({ count: 2, fastElections: true });

@@ -51,14 +51,17 @@ const happened = (lines: string[]) =>
   );
 
 compatSuite('/metrics', [], (compat) => {
-  compat('has what etcd’s dashboards read, with its types, labels and buckets', async (target) => {
-    await withClients(target, (clients) => clients.set('a', '1'));
-    const found = shapes(await scrape(target));
-    expect(JSON.stringify(found)).not.toContain('"labels":[]');
-    return found;
-  });
+  compat(
+    'exposes the metrics of etcd’s dashboards with the same types, labels and buckets',
+    async (target) => {
+      await withClients(target, (clients) => clients.set('a', '1'));
+      const found = shapes(await scrape(target));
+      expect(JSON.stringify(found)).not.toContain('"labels":[]');
+      return found;
+    },
+  );
 
-  compat('counts operations on keys, those within transactions too', async (target) => {
+  compat('counts key operations, including those in transactions', async (target) => {
     const names = /^etcd_(?:mvcc_(?:put|delete|range|txn)|debugging_mvcc_keys)_total /;
     const counts = async () =>
       new Map(
@@ -80,7 +83,7 @@ compatSuite('/metrics', [], (compat) => {
     return Object.fromEntries(more);
   });
 
-  compat('counts calls and messages by method, and how calls ended', async (target) => {
+  compat('counts calls and messages by method, and completed calls by status', async (target) => {
     await withClients(target, async (clients) => {
       await clients.set('b', '1');
       await clients.set('b', '2');

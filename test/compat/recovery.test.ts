@@ -65,7 +65,7 @@ async function restoredCluster(engine: Engine, file: string, count: number): Pro
 }
 
 describe.skipIf(!has('etcd') || !has('etcdctl'))('a folder from `snapshot restore`', () => {
-  it('starts the cluster that the restore named, and restarts it', async () => {
+  it('starts and restarts with the members given to the restore', async () => {
     const cluster = await restoredCluster('raftdeck', (await snapshotWithKey()).file, 3);
     await cluster.at(1).client.put('later', 'yes');
     await cluster.at(2).kill();
@@ -95,7 +95,7 @@ describe.skipIf(!has('etcd') || !has('etcdctl'))('a folder from `snapshot restor
     expect(await value(member, 'saved')).toBe('yes');
   });
 
-  it('is found under the default name of etcd', inFull, async () => {
+  it('is found under etcd’s default directory name', inFull, async () => {
     const { file, dir } = await snapshotWithKey();
     await etcdctlAlone(['snapshot', 'restore', file, '--data-dir', join(dir, 'default.etcd')]);
     const { clientUrl, peerUrl, client } = (await prepare({})).at(0);

@@ -39,7 +39,7 @@ async function hash(target: TestMember, revision: number): Promise<number> {
   return JSON.parse(text)[0].HashKV.hash;
 }
 
-describe.skipIf(!has('etcd') || !has('etcdctl'))('a node that begins with a snapshot', () => {
+describe.skipIf(!has('etcd') || !has('etcdctl'))('a node restored from a snapshot', () => {
   const ways: [Engine, Engine, TestOptions][] = [
     ['etcd', 'raftdeck', {}],
     ['raftdeck', 'raftdeck', {}],
@@ -47,7 +47,7 @@ describe.skipIf(!has('etcd') || !has('etcdctl'))('a node that begins with a snap
     ['database', 'raftdeck', inFull],
   ];
   for (const [from, to, options] of ways) {
-    const title = `on ${to} of ${from} has its keys, history, leases and sums, and goes on`;
+    const title = `on ${to} keeps the keys, history, leases and hashes from ${from}, and accepts writes`;
     const isPossible = hasPostgres || ![from, to].includes('database');
     it.runIf(isPossible)(title, options, async () => {
       const source = await start(from);
@@ -80,7 +80,7 @@ describe.skipIf(!has('etcd') || !has('etcdctl'))('a node that begins with a snap
     });
   }
 
-  it('is refused with a file that is damaged, and says so', async () => {
+  it('fails to start with a clear error if the file is corrupt', async () => {
     const file = join(dir, 'damaged.db');
     writeFileSync(file, Buffer.alloc(65_536, 7));
     await expect(start('raftdeck', ['--experimental-restore-from', file])).rejects.toThrow(

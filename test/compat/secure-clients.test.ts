@@ -93,7 +93,7 @@ for (const [engine, wanted] of TARGETS) {
     });
 
     it.skipIf(PYTHON === undefined)(
-      'the Python package etcd3 has keys, leases and watches',
+      'the Python package etcd3 uses keys, leases and watches',
       async () => {
         const cert = { ca_cert: caFile, cert_cert: program.path, cert_key: program.path };
         const login = { user: user.username, password: user.password };

@@ -127,13 +127,13 @@ async function proveRestored(
 
 const here = has('etcd') && has('etcdctl');
 
-describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by etcd', () => {
-  it('of an empty store', inFull, async () => {
+describe.skipIf(!here)('a Raftdeck snapshot, restored by etcdctl and served by etcd', () => {
+  it('works for an empty store', inFull, async () => {
     const ours = await startOurs();
     await proveRestored(ours, [0, 1]);
   });
 
-  it('has keys of any bytes, old revisions, deletions, leases and large values', async () => {
+  it('preserves binary keys, old revisions, deletions, leases and large values', async () => {
     const ours = await startOurs();
     await withClients(ours, async (clients) => {
       await clients.grant(0x77n, 5_000); // no revision
@@ -166,7 +166,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
     });
   });
 
-  it('has what a compaction left, and refuses what it took', async () => {
+  it('preserves the revisions after a compaction, and rejects reads of compacted ones', async () => {
     const ours = await startOurs();
     await withClients(ours, async (clients) => {
       for (let i = 0; i < 10; i++) await clients.set(`k${i % 4}`, `${i}`); // 2 to 11
@@ -179,7 +179,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
     await proveRestored(ours, [0, 12, 13, 14], (clients) => history(clients, 13, 2));
   });
 
-  it('keeps the revision when all that is newest was compacted away', inFull, async () => {
+  it('keeps the current revision when all keys were deleted and compacted', inFull, async () => {
     const ours = await startOurs();
     await withClients(ours, async (clients) => {
       await clients.set('a', '1');
@@ -193,7 +193,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
     });
   });
 
-  it('of thousands of keys, while the removal of compacted revisions runs', inFull, async () => {
+  it('preserves thousands of keys when taken during a background compaction', inFull, async () => {
     const ours = await startOurs();
     const revisions = await withClients(ours, async (clients) => {
       for (const value of ['first', 'second', 'third']) await fill(clients, 20_000, value);
@@ -217,7 +217,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
     });
   });
 
-  it('is refused by etcdctl if one byte of it is wrong', async () => {
+  it('is rejected by etcdctl if one byte is corrupt', async () => {
     const ours = await startOurs();
     await withClients(ours, (clients) => clients.set('a', '1'));
     const path = await saveSnapshot(ours, dir);
@@ -228,7 +228,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
   });
 });
 
-describe('the stream of a snapshot', () => {
+describe('the snapshot stream', () => {
   async function large(): Promise<TestMember> {
     const ours = await startOurs();
     await withClients(ours, async (clients) => {
@@ -237,7 +237,7 @@ describe('the stream of a snapshot', () => {
     return ours;
   }
 
-  it('counts down in chunks of 32 KiB and ends with its digest', async () => {
+  it('sends 32 KiB chunks with the remaining byte count, and ends with the SHA-256 digest', async () => {
     const ours = await startOurs();
     await withClients(ours, async (clients) => {
       await clients.set('large', 'v'.repeat(300_000));
@@ -260,7 +260,7 @@ describe('the stream of a snapshot', () => {
   });
 
   it(
-    'waits for a slow client, refuses a third one, and cleans up behind those that go away',
+    'waits for slow clients, rejects a third download, and removes its files on cancellation',
     inFull,
     async () => {
       const ours = await large();
@@ -286,16 +286,20 @@ describe('the stream of a snapshot', () => {
     },
   );
 
-  it('leaves nothing for good if the node is killed in the middle of it', inFull, async () => {
-    const ours = await large();
-    await withClients(ours, async (clients) => {
-      const stream = clients.maintenance.snapshot(SnapshotRequest.create());
-      stream.on('error', () => {});
-      stream.pause();
-      await until('a snapshot', () => (leftovers(ours).length === 1 ? true : undefined));
-      await ours.kill();
-      await ours.start();
-    });
-    expect(leftovers(ours)).toEqual([]);
-  });
+  it(
+    'leaves no temporary file after the node is killed mid-download and restarted',
+    inFull,
+    async () => {
+      const ours = await large();
+      await withClients(ours, async (clients) => {
+        const stream = clients.maintenance.snapshot(SnapshotRequest.create());
+        stream.on('error', () => {});
+        stream.pause();
+        await until('a snapshot', () => (leftovers(ours).length === 1 ? true : undefined));
+        await ours.kill();
+        await ours.start();
+      });
+      expect(leftovers(ours)).toEqual([]);
+    },
+  );
 });

@@ -114,12 +114,16 @@ async function outcomeOf(command: Command, setup: Setup): Promise<object | 'reje
   return { names: (members as { name: string }[]).map(({ name }) => name), dbSizeQuota };
 }
 
-describe.skipIf(ETCD === undefined)('as etcd 3.7', inFull, () => {
-  test.each(Object.entries(SETUPS))('%s', async (_, setup) => {
-    const expected = await outcomeOf([ETCD as string], setup);
-    expect(await outcomeOf(OUR_NODE, setup)).toEqual(expected);
-  });
-});
+describe.skipIf(ETCD === undefined)(
+  'startup configuration is handled as by etcd 3.7',
+  inFull,
+  () => {
+    test.each(Object.entries(SETUPS))('%s', async (_, setup) => {
+      const expected = await outcomeOf([ETCD as string], setup);
+      expect(await outcomeOf(OUR_NODE, setup)).toEqual(expected);
+    });
+  },
+);
 
 test("--version has Raftdeck's version and then etcd's line", () => {
   const [program, ...args] = OUR_NODE;

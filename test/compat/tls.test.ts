@@ -34,15 +34,18 @@ const LOCAL = { hosts: ['127.0.0.1'], days: 2, issuer: authority };
 
 /** Each kind of client, and whether the server accepts it. */
 const CLIENTS = {
-  'of the authority': { shows: makeCertificate(good), comesIn: true },
+  'with a certificate from the trusted CA': { shows: makeCertificate(good), comesIn: true },
   'without a certificate': { shows: undefined, comesIn: false },
-  'of another authority': { shows: makeCertificate({ ...good, issuer: stranger }), comesIn: false },
-  'with one that has run out': {
+  'with a certificate from another CA': {
+    shows: makeCertificate({ ...good, issuer: stranger }),
+    comesIn: false,
+  },
+  'with an expired certificate': {
     shows: makeCertificate({ ...good, from: new Date(Date.now() - 3 * DAY_MS) }),
     comesIn: false,
   },
-  'with one that is revoked': { shows: revoked, comesIn: false },
-  'with one for another name': {
+  'with a revoked certificate': { shows: revoked, comesIn: false },
+  'with a certificate for another host name': {
     shows: makeCertificate({ ...good, hosts: ['other.example'] }),
     comesIn: false,
   },
@@ -106,14 +109,17 @@ function checkClients(engine: Engine): void {
   });
   afterAll(() => member.dispose());
 
-  it.each(Object.entries(CLIENTS))('a client %s', async (_, { shows, comesIn }) => {
-    const identity = shows && { cert: shows.certPem, key: shows.keyPem };
-    const context = { ...identity, ca: authority.certPem };
-    expect(await health(port, context)).toBe(comesIn ? 200 : undefined);
-    expect(await status(port, context)).toBe(comesIn);
-  });
+  it.each(Object.entries(CLIENTS))(
+    'accepts or rejects a client %s',
+    async (_, { shows, comesIn }) => {
+      const identity = shows && { cert: shows.certPem, key: shows.keyPem };
+      const context = { ...identity, ca: authority.certPem };
+      expect(await health(port, context)).toBe(comesIn ? 200 : undefined);
+      expect(await status(port, context)).toBe(comesIn);
+    },
+  );
 
-  it('a client of TLS 1.2, and none of 1.1', async () => {
+  it('accepts TLS 1.2 and rejects TLS 1.1', async () => {
     const { certPem: cert, keyPem: key } = makeCertificate(good);
     const context = { cert, key, ca: authority.certPem, ciphers: 'ALL@SECLEVEL=0' };
     const version = (is: SecureVersion) => ({ ...context, minVersion: is, maxVersion: is });
@@ -122,7 +128,7 @@ function checkClients(engine: Engine): void {
   });
 }
 
-describe('flags that do not fit are refused at the start, as by etcd', inFull, () => {
+describe('invalid TLS flags are rejected at startup, as by etcd', inFull, () => {
   const [, cert = '', , key = ''] = certFlags('', undefined, 'start-');
   const other = file('other.pem', makeCertificate(LOCAL).keyPem);
   const pair = ['--cert-file', cert, '--key-file', key];
@@ -151,7 +157,7 @@ describe('flags that do not fit are refused at the start, as by etcd', inFull, (
   });
 });
 
-describe('members', () => {
+describe('members with peer TLS', () => {
   let cluster: TestCluster;
   /** The certificate of all members except the last. */
   const shared = certFlags('peer-', undefined, 'shared-');
@@ -170,7 +176,7 @@ describe('members', () => {
   });
   afterAll(() => cluster.dispose());
 
-  it('lose one and get it back, also when all certificates are new', async () => {
+  it('let a restarted member rejoin after all certificates and the CA are replaced', async () => {
     const last = cluster.at(2);
     await last.kill();
     await cluster.at(0).client.put('while', 'away');
@@ -183,7 +189,7 @@ describe('members', () => {
     expect((await last.client.get('while')).kvs[0]?.value.toString()).toBe('away');
   });
 
-  it('refuse one of another authority, and both sides say why', async () => {
+  it('reject a member with a certificate from another CA, and both sides log the failure', async () => {
     const last = cluster.at(2);
     await last.kill();
     certFlags('peer-', makeCertificate(LOCAL), 'own-');

@@ -20,7 +20,7 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
   });
   afterAll(() => cluster.dispose());
 
-  it('gives names that rise with time, whoever asks where', async () => {
+  it('gives unique, increasing in-order keys to concurrent POSTs through all members', async () => {
     const nodes: Node[] = [];
     const post = async (client: V2Client) => {
       for (let i = 0; i < 10; i++) {
@@ -35,7 +35,7 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
     expect(keys).toEqual([...keys].sort());
   });
 
-  it('takes the largest values at every member', async () => {
+  it('accepts a value of the maximum size through every member', async () => {
     const value = 'x'.repeat(10 * 1024 * 1024 - 'value='.length);
     for (const client of clients) {
       // Retries, because a write this large can cause an election on a slow machine.
@@ -43,7 +43,7 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
     }
   });
 
-  it('ends times to live also after the leader is killed, and tells whoever waits', async () => {
+  it('expires TTL keys and notifies waiters after the leader is killed', async () => {
     const leader = await cluster.leader();
     const [other] = cluster.others(leader).map((member) => new V2Client(member));
     if (other === undefined) throw new Error('the leader is alone');

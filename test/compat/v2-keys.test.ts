@@ -163,8 +163,8 @@ const TABLES = {
   files: FILES,
   'compare and swap, compare and delete': COMPARED,
   directories: DIRECTORIES,
-  'names in order': IN_ORDER,
-  'times to live': LIVES,
+  'in-order keys': IN_ORDER,
+  'keys with a TTL': LIVES,
   'bad fields': BAD,
 };
 
@@ -183,7 +183,7 @@ const WAITS: Readonly<Record<string, Wait>> = {
       ['DELETE', '/w', { recursive: true }],
     ],
   },
-  'for what has happened': {
+  'for past events': {
     before: [
       ['PUT', '/h', { value: '1' }],
       ['PUT', '/h', { value: '2', ttl: 500 }],
@@ -200,7 +200,7 @@ const WAITS: Readonly<Record<string, Wait>> = {
     ],
     meanwhile: [],
   },
-  'for what is over, hidden or gone with its directory': {
+  'for past events of hidden keys and deleted directories': {
     before: [
       ['PUT', '/g/dir/_a/b', { value: '1' }],
       ['DELETE', '/g/dir', { recursive: true }],
@@ -218,7 +218,7 @@ const WAITS: Readonly<Record<string, Wait>> = {
       ['PUT', '/y/b', { value: '2' }],
     ],
   },
-  'for more than one': {
+  'for a stream of events': {
     waits: [['/s', { recursive: true, stream: true }, 3]],
     meanwhile: [
       ['PUT', '/s/a', { value: '1', ttl: 500 }],
@@ -227,7 +227,7 @@ const WAITS: Readonly<Record<string, Wait>> = {
       ['POST', '/s', { value: '3' }],
     ],
   },
-  'for the end of a time to live': {
+  'for a TTL to expire': {
     before: [
       ['PUT', '/e/dir/a', { value: '1', ttl: 900 }],
       ['PUT', '/e/dir', { prevExist: true, ttl: 1 }],
@@ -317,7 +317,7 @@ compatSuite(
     for (const [name, steps] of Object.entries(TABLES)) {
       compat(name, (member) => answersTo(member, steps));
     }
-    compat('odd requests', async (member) => {
+    compat('malformed escapes and unusual characters in requests', async (member) => {
       const client = new V2Client(member);
       const answers: unknown[] = [];
       for (const [method, target, form] of RAW) {
@@ -326,7 +326,7 @@ compatSuite(
       }
       return answers;
     });
-    compat('the largest values', async (member) => {
+    compat('values up to and above the size limit', async (member) => {
       const client = new V2Client(member);
       const put = async (bytes: number) => {
         const form = `value=${'x'.repeat(bytes - 'value='.length)}`;
@@ -342,10 +342,14 @@ compatSuite(
       return answers;
     });
     for (const seed of SEEDS) {
-      compat(`seed ${seed}`, (member) => answersTo(member, randomSteps(seed)), inFull);
+      compat(
+        `random requests with seed ${seed}`,
+        (member) => answersTo(member, randomSteps(seed)),
+        inFull,
+      );
     }
     compat(
-      'the last thousand changes are there for those who come late',
+      'a wait for an index older than the last 1,000 events responds as etcd does',
       async (member) => {
         const client = new V2Client(member);
         const first = (await client.ask(['PUT', '/many', { value: 'first' }])).headers;
@@ -378,7 +382,7 @@ compatSuite(
     }
     if (V2_PYTHON === undefined) it.skip('SKIPPED: Python has no package etcd here (python3-etcd)');
     else compat('python-etcd', ({ address }) => runOverV2(address));
-    compat('figures', async (member) => {
+    compat('statistics endpoints', async (member) => {
       const client = new V2Client(member);
       // Compares only the shape, because times and counters differ between the servers.
       const shapes = ['self', 'leader', 'store'].map(async (name) => {
@@ -391,7 +395,7 @@ compatSuite(
         client.askOther('POST', 'stats/self'),
       ]);
     });
-    compat('users, of which there are none', async (member) => {
+    compat('auth endpoints without any users', async (member) => {
       const client = new V2Client(member);
       const paths = [
         'enable',
@@ -410,7 +414,7 @@ compatSuite(
       );
       return Promise.all([...answers, ...refused]);
     });
-    compat('members', async (member) => {
+    compat('member endpoints', async (member) => {
       const client = new V2Client(member);
       const peerURLs = [member.peerUrl];
       const requests: [method: string, path: string, body?: unknown, type?: string][] = [

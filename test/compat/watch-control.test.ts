@@ -5,10 +5,10 @@ import { compatSuite } from './support/compat.ts';
 import { WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, grpcCases, prefix } from './support/ops.ts';
 
-compatSuite('the life of watchers', [], (compat) => {
+compatSuite('watcher lifecycle', [], (compat) => {
   defineIds(grpcCases(compat));
   defineCompaction(grpcCases(compat));
-  compat('progress is never ahead of what is still to be delivered', (target) =>
+  compat('a progress notification never precedes undelivered events', (target) =>
     withClients(target, async (clients) => {
       const base = await clients.revision();
       const value = Buffer.alloc(20_000, 'v');
@@ -46,7 +46,7 @@ function control({ watchId, created, canceled, cancelReason, compactRevision }: 
 }
 
 function defineIds(compat: DefineCase): void {
-  compat('ids: chosen, automatic, taken, negative, used again', async (clients) => {
+  compat('handles chosen, automatic, duplicate, negative and reused IDs', async (clients) => {
     const watch = new WatchCall(clients);
     const key = bytes('id/a');
     let expected = 0;
@@ -69,7 +69,7 @@ function defineIds(compat: DefineCase): void {
     return [watch.received.slice(0, expected).map(control), ids.sort()];
   });
 
-  compat('cancel: unknown ids and what says nothing are passed over', async (clients) => {
+  compat('cancel: unknown IDs and empty requests are ignored', async (clients) => {
     const watch = new WatchCall(clients);
     watch.cancel(5);
     watch.send({});
@@ -87,7 +87,7 @@ function defineIds(compat: DefineCase): void {
     return watch.received.map((response) => [control(response), response.events]);
   });
 
-  compat('headers name the revision at hand', async (clients) => {
+  compat('response headers carry the current revision', async (clients) => {
     const watch = new WatchCall(clients);
     await clients.set('he/a', '1');
     watch.create({ key: bytes('he/a'), watchId: 1 });
@@ -106,7 +106,7 @@ function defineIds(compat: DefineCase): void {
   });
 
   compat(
-    'progress: each request is answered, unless there is no watcher',
+    'progress: each request gets a response, unless there is no watcher',
     async (clients) => {
       const watch = new WatchCall(clients);
       watch.requestProgress();
@@ -126,20 +126,23 @@ function defineIds(compat: DefineCase): void {
 }
 
 function defineCompaction(compat: DefineCase): void {
-  compat('a compacted start is told once, and another watcher goes on', async (clients) => {
-    for (const value of ['1', '2', '3']) await clients.set('cs/a', value);
-    const revision = await clients.revision();
-    await clients.compact(revision);
-    const watch = new WatchCall(clients);
-    watch.create({ key: bytes('cs/a'), watchId: 4, startRevision: revision - 2 });
-    await watch.responses(2);
-    watch.create({ key: bytes('cs/a'), watchId: 5, startRevision: revision });
-    await watch.events(1);
-    watch.close();
-    return watch.received.map((response) => [control(response), response.events]);
-  });
+  compat(
+    'a compacted start revision is reported once, and another watcher on the stream works',
+    async (clients) => {
+      for (const value of ['1', '2', '3']) await clients.set('cs/a', value);
+      const revision = await clients.revision();
+      await clients.compact(revision);
+      const watch = new WatchCall(clients);
+      watch.create({ key: bytes('cs/a'), watchId: 4, startRevision: revision - 2 });
+      await watch.responses(2);
+      watch.create({ key: bytes('cs/a'), watchId: 5, startRevision: revision });
+      await watch.events(1);
+      watch.close();
+      return watch.received.map((response) => [control(response), response.events]);
+    },
+  );
 
-  compat('watchers that are up to date do not notice a compaction', async (clients) => {
+  compat('up-to-date watchers are unaffected by a compaction', async (clients) => {
     const watch = new WatchCall(clients);
     watch.create({ ...prefix('un/'), prevKv: true });
     await watch.responses(1);
@@ -153,16 +156,19 @@ function defineCompaction(compat: DefineCase): void {
     return events.map(({ kv }) => kv);
   });
 
-  compat('a future start that is compacted before it comes is no matter', async (clients) => {
-    const now = await clients.revision();
-    const watch = new WatchCall(clients);
-    watch.create({ ...prefix('fc/'), startRevision: now + 3 });
-    await watch.responses(1);
-    for (const value of ['1', '2', '3', '4']) await clients.set('fc/a', value);
-    await clients.compact(now + 4);
-    await clients.set('fc/a', '5');
-    const events = await watch.events(3);
-    watch.close();
-    return events;
-  });
+  compat(
+    'a watcher with a future start revision is unaffected by a later compaction',
+    async (clients) => {
+      const now = await clients.revision();
+      const watch = new WatchCall(clients);
+      watch.create({ ...prefix('fc/'), startRevision: now + 3 });
+      await watch.responses(1);
+      for (const value of ['1', '2', '3', '4']) await clients.set('fc/a', value);
+      await clients.compact(now + 4);
+      await clients.set('fc/a', '5');
+      const events = await watch.events(3);
+      watch.close();
+      return events;
+    },
+  );
 }

@@ -13,7 +13,7 @@ compatSuite(
   'progress notifications',
   ['--experimental-watch-progress-notify-interval', `${INTERVAL_MS}ms`],
   (compat) => {
-    compat('come to those who asked for them, with the revision at hand', (target) =>
+    compat('are sent only to watchers that requested them, with the current revision', (target) =>
       withClients(target, async (clients) => {
         const base = await clients.revision();
         return mask(await notifications(clients, base, target.engine), base);

@@ -7,13 +7,13 @@ import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, del, grpcCases, prefix, put } from './support/ops.ts';
 
 compatSuite(
-  'where a watch starts and what it gets',
+  'watch start revisions and events',
   [],
   (compat) => {
     defineStarts(grpcCases(compat));
     defineEvents(grpcCases(compat));
     defineFragments(grpcCases(compat));
-    compat('a negative start is refused', (target) =>
+    compat('rejects a negative start revision', (target) =>
       withClients(target, async (clients) => {
         const watch = new WatchCall(clients);
         watch.create({ key: bytes('ng/a'), startRevision: -1 });
@@ -52,52 +52,58 @@ async function untilEnd(watch: WatchCall, ids: number[]): Promise<void> {
 }
 
 function defineStarts(compat: DefineCase): void {
-  compat('at each revision of the past, now, next and later', async (clients, base) => {
-    for (const value of ['1', '2', '3']) await clients.set('st/a', value);
-    const now = base + 3;
-    const watch = new WatchCall(clients);
-    const starts = [0, base + 1, base + 2, now, now + 1, now + 2, now + 4];
-    starts.forEach((startRevision, i) => {
-      watch.create({ ...prefix('st/'), startRevision, watchId: 10 + i, prevKv: true });
-    });
-    await watch.responses(starts.length);
-    for (const value of ['4', '5', '6', '7']) await clients.set('st/a', value);
-    await clients.set('st/end', '');
-    const ids = starts.map((_, i) => 10 + i);
-    await untilEnd(watch, ids);
-    watch.close();
-    const counts = ids.map((id) => watch.eventsOf(id).length);
-    expect(counts).toEqual([5, 8, 7, 6, 5, 4, 2]);
-    return ids.map((id) => watch.eventsOf(id));
-  });
+  compat(
+    'starts at each past revision, the current one, and future ones',
+    async (clients, base) => {
+      for (const value of ['1', '2', '3']) await clients.set('st/a', value);
+      const now = base + 3;
+      const watch = new WatchCall(clients);
+      const starts = [0, base + 1, base + 2, now, now + 1, now + 2, now + 4];
+      starts.forEach((startRevision, i) => {
+        watch.create({ ...prefix('st/'), startRevision, watchId: 10 + i, prevKv: true });
+      });
+      await watch.responses(starts.length);
+      for (const value of ['4', '5', '6', '7']) await clients.set('st/a', value);
+      await clients.set('st/end', '');
+      const ids = starts.map((_, i) => 10 + i);
+      await untilEnd(watch, ids);
+      watch.close();
+      const counts = ids.map((id) => watch.eventsOf(id).length);
+      expect(counts).toEqual([5, 8, 7, 6, 5, 4, 2]);
+      return ids.map((id) => watch.eventsOf(id));
+    },
+  );
 
-  compat('one key, ranges, from a key on, all keys, no key', async (clients) => {
-    const watch = new WatchCall(clients);
-    const ranges = [
-      ['ra/b', ''],
-      ['ra/b', 'ra/c'],
-      ['ra/b', '\0'],
-      ['', ''],
-      ['', '\0'],
-      ['\0', '\0'],
-      ['', 'ra/b'],
-      ['ra/none', ''],
-    ] as const;
-    ranges.forEach(([key, end], i) => {
-      watch.create({ key: bytes(key), rangeEnd: bytes(end), watchId: 1 + i });
-    });
-    await watch.responses(ranges.length);
-    for (const key of ['ra/a', 'ra/b', 'ra/bb', 'ra/c', '\0', '\xff']) {
-      await clients.put({ key: bytes(key), value: bytes(key) });
-    }
-    await clients.deleteRange({ key: bytes('ra/b'), rangeEnd: bytes('\0') });
-    // The event counts of watchers 1 to 7.
-    await watch.events(2 + 4 + 8 + 1 + 10 + 10 + 2);
-    watch.close();
-    return ranges.map((_, i) => watch.eventsOf(1 + i));
-  });
+  compat(
+    'watches single keys, ranges, open-ended ranges, all keys and the empty key',
+    async (clients) => {
+      const watch = new WatchCall(clients);
+      const ranges = [
+        ['ra/b', ''],
+        ['ra/b', 'ra/c'],
+        ['ra/b', '\0'],
+        ['', ''],
+        ['', '\0'],
+        ['\0', '\0'],
+        ['', 'ra/b'],
+        ['ra/none', ''],
+      ] as const;
+      ranges.forEach(([key, end], i) => {
+        watch.create({ key: bytes(key), rangeEnd: bytes(end), watchId: 1 + i });
+      });
+      await watch.responses(ranges.length);
+      for (const key of ['ra/a', 'ra/b', 'ra/bb', 'ra/c', '\0', '\xff']) {
+        await clients.put({ key: bytes(key), value: bytes(key) });
+      }
+      await clients.deleteRange({ key: bytes('ra/b'), rangeEnd: bytes('\0') });
+      // The event counts of watchers 1 to 7.
+      await watch.events(2 + 4 + 8 + 1 + 10 + 10 + 2);
+      watch.close();
+      return ranges.map((_, i) => watch.eventsOf(1 + i));
+    },
+  );
 
-  compat('ranges that hold nothing are refused', async (clients) => {
+  compat('rejects empty ranges', async (clients) => {
     const watch = new WatchCall(clients);
     for (const [key, end] of [
       ['b', 'a'],
@@ -114,7 +120,7 @@ function defineStarts(compat: DefineCase): void {
 }
 
 function defineEvents(compat: DefineCase): void {
-  compat('filters alone and together, from the past and live', async (clients, base) => {
+  compat('applies filters alone and combined, to past and live events', async (clients, base) => {
     const change = async () => {
       await clients.set('fi/a', '1');
       await clients.txn({ success: [put('fi/b', '2'), del('fi/a', '', true)] });
@@ -164,7 +170,7 @@ function defineEvents(compat: DefineCase): void {
   });
 
   compat(
-    'many watchers of one stream each get their own, in order',
+    'many watchers on one stream each get the events of their own range',
     async (clients) => {
       const watch = new WatchCall(clients);
       const COUNT = 300;
@@ -216,7 +222,7 @@ function parts(responses: WatchResponse[]) {
 }
 
 function defineFragments(compat: DefineCase): void {
-  compat('a revision beyond the limit comes in marked parts if asked for', async (clients) => {
+  compat('splits an oversized revision into marked fragments if requested', async (clients) => {
     const watch = new WatchCall(clients);
     watch.create({ ...prefix('fr/'), prevKv: true, fragment: true, filters: [0] });
     await watch.responses(1);
@@ -242,19 +248,22 @@ function defineFragments(compat: DefineCase): void {
     return live;
   });
 
-  compat('and in one response if not', async (clients) => {
-    const watch = new WatchCall(clients);
-    watch.create({ ...prefix('nf/'), prevKv: true, filters: [0] });
-    await watch.responses(1);
-    const revision = await largeRevision(clients, 'nf/');
-    await watch.events(8);
-    watch.create({ ...prefix('nf/'), startRevision: revision, prevKv: true, watchId: 9 });
-    await watch.events(16);
-    watch.close();
-    const all = parts(watch.received);
-    expect(all).toHaveLength(2);
-    return all;
-  });
+  compat(
+    'sends an oversized revision in one response unless fragments are requested',
+    async (clients) => {
+      const watch = new WatchCall(clients);
+      watch.create({ ...prefix('nf/'), prevKv: true, filters: [0] });
+      await watch.responses(1);
+      const revision = await largeRevision(clients, 'nf/');
+      await watch.events(8);
+      watch.create({ ...prefix('nf/'), startRevision: revision, prevKv: true, watchId: 9 });
+      await watch.events(16);
+      watch.close();
+      const all = parts(watch.received);
+      expect(all).toHaveLength(2);
+      return all;
+    },
+  );
 
   compat('small revisions are never split', async (clients) => {
     const watch = new WatchCall(clients);

@@ -103,7 +103,7 @@ async function hangLeases(caller: AnyCaller, count: number, root?: string): Prom
   }
 }
 
-it('there is a row for every method that a node serves', () => {
+it('the permission table has a row for every method that a node serves', () => {
   const deps = {
     logger: silentLogger,
     clock: new FakeClock(),
@@ -117,10 +117,10 @@ it('there is a row for every method that a node serves', () => {
 });
 
 describe.each([
-  ['the edges that matter most', ROWS, {}],
-  ['all edges in all places', ALL_ROWS, inFull],
+  ['permissions in the main boundary cases', ROWS, {}],
+  ['permissions in all boundary cases and transaction positions', ALL_ROWS, inFull],
 ] as const)('%s', (_, rows, options) => {
-  it('everybody gets what etcd answers', options, async ({ skip }) => {
+  it('every principal gets the same outcome as on etcd', options, async ({ skip }) => {
     const [ours, theirs] = await Promise.all([
       askOurs(rows),
       NEW_ETCD === undefined ? undefined : askEtcd(NEW_ETCD, rows),

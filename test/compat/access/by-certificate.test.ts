@@ -65,14 +65,21 @@ async function outcomes(engine: Engine): Promise<Record<string, string>> {
   return found;
 }
 
-it('has the rights of the user of its name', inFull, async ({ skip }) => {
-  const [ours, theirs] = await Promise.all([outcomes('raftdeck'), etcdWanted && outcomes('etcd')]);
-  expect(ours).toMatchObject({
-    'reader of a key reads k': 'ok',
-    'reader of a key reads b': '7 etcdserver: permission denied',
-    'ghost reads k': '7 etcdserver: permission denied',
-    'a gateway of root': '3 etcdserver: user name is empty',
-  });
-  skip(!theirs, NOT_COMPARED);
-  expect(ours).toEqual(theirs);
-});
+it(
+  'a client certificate has the permissions of the user named by its common name',
+  inFull,
+  async ({ skip }) => {
+    const [ours, theirs] = await Promise.all([
+      outcomes('raftdeck'),
+      etcdWanted && outcomes('etcd'),
+    ]);
+    expect(ours).toMatchObject({
+      'reader of a key reads k': 'ok',
+      'reader of a key reads b': '7 etcdserver: permission denied',
+      'ghost reads k': '7 etcdserver: permission denied',
+      'a gateway of root': '3 etcdserver: user name is empty',
+    });
+    skip(!theirs, NOT_COMPARED);
+    expect(ours).toEqual(theirs);
+  },
+);

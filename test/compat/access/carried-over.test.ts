@@ -61,7 +61,7 @@ async function snapshotOf(member: TestMember): Promise<string> {
   return file;
 }
 
-it('after a crash everybody has the same rights, and nothing has kept a password or a token', async () => {
+it('permissions survive a crash, no file or log contains a password, and no token is logged', async () => {
   const member = await secured('raftdeck', ['--log-level', 'debug']);
   const caller = new AnyCaller(member.address);
   const token = await logIn(caller, 'root');
@@ -87,7 +87,7 @@ it('after a crash everybody has the same rights, and nothing has kept a password
 });
 
 it.skipIf(!has('etcd'))(
-  'tokens that etcd has signed are good here, and the other way round',
+  'JWTs signed by etcd are accepted by Raftdeck, and vice versa',
   inFull,
   async () => {
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
@@ -112,17 +112,21 @@ it.skipIf(!has('etcd'))(
   },
 );
 
-describe.skipIf(!has('etcd') || !has('etcdctl'))('a snapshot', inFull, () => {
-  it('of etcd is not served to everybody', async () => {
-    const file = await snapshotOf(await secured('etcd'));
-    const restored = await startMember('raftdeck', ['--experimental-restore-from', file]);
-    running.push(restored);
-    await expectSecured(restored);
-  });
+describe.skipIf(!has('etcd') || !has('etcdctl'))(
+  'a snapshot with authentication enabled',
+  inFull,
+  () => {
+    it('from etcd keeps its users and permissions when restored on Raftdeck', async () => {
+      const file = await snapshotOf(await secured('etcd'));
+      const restored = await startMember('raftdeck', ['--experimental-restore-from', file]);
+      running.push(restored);
+      await expectSecured(restored);
+    });
 
-  it('of ours has its users in etcd', async () => {
-    const restored = await startRestored(await snapshotOf(await secured('raftdeck')));
-    running.push(restored);
-    await expectSecured(restored);
-  });
-});
+    it('from Raftdeck keeps its users and permissions when restored on etcd', async () => {
+      const restored = await startRestored(await snapshotOf(await secured('raftdeck')));
+      running.push(restored);
+      await expectSecured(restored);
+    });
+  },
+);

@@ -84,7 +84,7 @@ compatSuite(
       }
       return results;
     };
-    compat('all commands for users, roles and access control', all);
+    compat('user, role and auth commands give the same results as on etcd', all);
 
     const password = async (target: TestMember) => {
       const results = [
@@ -95,7 +95,7 @@ compatSuite(
       expect(results[1]).toMatchObject({ code: 0 });
       return results;
     };
-    compat('a password from the standard input', password);
+    compat('reads a password from standard input', password);
   },
   { needs: ['etcdctl'], options: inFull },
 );

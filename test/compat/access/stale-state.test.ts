@@ -152,7 +152,7 @@ test(
   },
 );
 
-test('a restarted member without a quorum serves only what asks for stale data', async () => {
+test('a restarted member without a quorum serves only probes, its status and stale reads', async () => {
   const cluster = await start({ count: 2 });
   const member = cluster.at(0);
   await cluster.kill();
@@ -186,22 +186,26 @@ test('a crash right after enabling auth does not reopen stale reads', async () =
 test.for([
   ['follower', 'auth is enabled'],
   ['leader', 'a role is revoked'],
-] as const)('a %s that is cut off while %s decides nothing', inFull, async ([role, change]) => {
-  const cluster = await start({ count: 3 });
-  const leader = await cluster.leader();
-  const member = role === 'leader' ? leader : (cluster.others(leader)[0] as TestMember);
-  const login = await secure(member);
-  const enables = change === 'auth is enabled';
-  if (enables) await asRoot(member)(AuthService.authDisable, {});
-  const cut = await linksOf(cluster, member, { cutIncoming: true, cutOutgoing: true });
-  await callerOf(member).call(FaultLabService.set, cut, login.token);
-  const next = await cluster.leader(cluster.others(member));
-  if (enables) await callerOf(next).call(AuthService.authEnable, {});
-  else await asRoot(next)(AuthService.userRevokeRole, { name: 'admin', role: 'root' });
-  // Without a quorum the member cannot catch up when the last calls heal its links.
-  await Promise.all(cluster.others(member).map((other) => other.kill()));
-  await expectServes(member, [...RESTARTED, 'running'], enables ? {} : login);
-});
+] as const)(
+  'a %s that is partitioned while %s does not authorize calls that need current state',
+  inFull,
+  async ([role, change]) => {
+    const cluster = await start({ count: 3 });
+    const leader = await cluster.leader();
+    const member = role === 'leader' ? leader : (cluster.others(leader)[0] as TestMember);
+    const login = await secure(member);
+    const enables = change === 'auth is enabled';
+    if (enables) await asRoot(member)(AuthService.authDisable, {});
+    const cut = await linksOf(cluster, member, { cutIncoming: true, cutOutgoing: true });
+    await callerOf(member).call(FaultLabService.set, cut, login.token);
+    const next = await cluster.leader(cluster.others(member));
+    if (enables) await callerOf(next).call(AuthService.authEnable, {});
+    else await asRoot(next)(AuthService.userRevokeRole, { name: 'admin', role: 'root' });
+    // Without a quorum the member cannot catch up when the last calls heal its links.
+    await Promise.all(cluster.others(member).map((other) => other.kill()));
+    await expectServes(member, [...RESTARTED, 'running'], enables ? {} : login);
+  },
+);
 
 test('a follower that lags behind a change of password rejects the old login', inFull, async () => {
   const slow = ['--election-timeout', '10000', '--heartbeat-interval', '100'];
@@ -228,57 +232,65 @@ test('a member that was down while auth was enabled rejects anonymous calls', in
   expect(await notDenied(member, {})).toEqual([]);
 });
 
-test.runIf(hasPostgres)('a node on a database sees that another enabled auth', inFull, async () => {
-  const cluster = await start({ engine: 'database', count: 2, flags: ['--bcrypt-cost', '4'] });
-  const [first, second] = [cluster.at(0), cluster.at(1)];
-  await second.process.says('serving clients');
-  await secure(first);
-  const [root, anonymous] = [asRoot(first), callerOf(first)];
-  // A node on a database has no fault lab.
-  const served = CALLS.filter(({ path }) => path !== undefined && !path.includes('FaultLab'));
-  // Any one call brings the node up to date, so each needs its own change.
-  for (const call of served) {
-    await root(AuthService.authDisable, {});
-    await second.client.get('k');
-    await anonymous.call(AuthService.authEnable, {});
-    expect(await notDenied(second, {}, [call])).toEqual([]);
-  }
-  await second.process.says(READY);
-});
+test.runIf(hasPostgres)(
+  'a database-backed node enforces auth right after another node enables it',
+  inFull,
+  async () => {
+    const cluster = await start({ engine: 'database', count: 2, flags: ['--bcrypt-cost', '4'] });
+    const [first, second] = [cluster.at(0), cluster.at(1)];
+    await second.process.says('serving clients');
+    await secure(first);
+    const [root, anonymous] = [asRoot(first), callerOf(first)];
+    // A node on a database has no fault lab.
+    const served = CALLS.filter(({ path }) => path !== undefined && !path.includes('FaultLab'));
+    // Any one call brings the node up to date, so each needs its own change.
+    for (const call of served) {
+      await root(AuthService.authDisable, {});
+      await second.client.get('k');
+      await anonymous.call(AuthService.authEnable, {});
+      expect(await notDenied(second, {}, [call])).toEqual([]);
+    }
+    await second.process.says(READY);
+  },
+);
 
-test('a member without users that loses its quorum still gives a snapshot', inFull, async () => {
+test('a member without users still serves a snapshot after it loses quorum', inFull, async () => {
   const cluster = await start({ count: 2 });
   await cluster.at(1).kill();
   await until('no leader', async () => (await cluster.at(0).client.status()).leader === 0n);
   await expectServes(cluster.at(0), [...RESTARTED, 'running', 'open']);
 });
 
-test.runIf(NEW_ETCD)('etcd 3.7 without a quorum differs as the manual says', inFull, async () => {
-  const command = [NEW_ETCD ?? ''] as const;
-  const cluster = await TestCluster.start({
-    engine: 'etcd',
-    count: 2,
-    command,
-    fastElections: true,
-  });
-  onTestFinished(() => cluster.dispose());
-  const [member, other] = [cluster.at(0), cluster.at(1)];
-  await member.client.put('k', 'v');
-  await other.kill();
-  await until('no leader', async () => (await member.client.status()).leader === 0n);
-  const calls = CALLS.filter(({ path }) => path !== undefined && !path.includes('raftdeck'));
-  // etcd also counts a transaction that only compares as serializable.
-  const isLocal = ({ kind, name }: Call) =>
-    !['current', 'login'].includes(kind) || /Txn comparing/.test(name);
-  const allowed = async (some: readonly Call[], ms: number) =>
-    (await decided(member, some, {}, ms)).flatMap(({ name, outcome }) =>
-      outcome === 'ok' ? [name] : [],
-    );
-  const [local, others] = [calls.filter(isLocal), calls.filter((call) => !isLocal(call))];
-  expect(await allowed(local, RESPONSE_MS)).toEqual(local.map(({ name }) => name));
-  expect(await allowed(others, SILENCE_MS)).toEqual([]);
+test.runIf(NEW_ETCD)(
+  'etcd 3.7 without a quorum differs as the manual describes',
+  inFull,
+  async () => {
+    const command = [NEW_ETCD ?? ''] as const;
+    const cluster = await TestCluster.start({
+      engine: 'etcd',
+      count: 2,
+      command,
+      fastElections: true,
+    });
+    onTestFinished(() => cluster.dispose());
+    const [member, other] = [cluster.at(0), cluster.at(1)];
+    await member.client.put('k', 'v');
+    await other.kill();
+    await until('no leader', async () => (await member.client.status()).leader === 0n);
+    const calls = CALLS.filter(({ path }) => path !== undefined && !path.includes('raftdeck'));
+    // etcd also counts a transaction that only compares as serializable.
+    const isLocal = ({ kind, name }: Call) =>
+      !['current', 'login'].includes(kind) || /Txn comparing/.test(name);
+    const allowed = async (some: readonly Call[], ms: number) =>
+      (await decided(member, some, {}, ms)).flatMap(({ name, outcome }) =>
+        outcome === 'ok' ? [name] : [],
+      );
+    const [local, others] = [calls.filter(isLocal), calls.filter((call) => !isLocal(call))];
+    expect(await allowed(local, RESPONSE_MS)).toEqual(local.map(({ name }) => name));
+    expect(await allowed(others, SILENCE_MS)).toEqual([]);
 
-  await member.kill();
-  await member.run().process.says('now serving peer/client/metrics');
-  expect(await allowed(calls, SILENCE_MS)).toEqual([]);
-});
+    await member.kill();
+    await member.run().process.says('now serving peer/client/metrics');
+    expect(await allowed(calls, SILENCE_MS)).toEqual([]);
+  },
+);

@@ -59,17 +59,17 @@ const OTHERWISE_ON_A_DATABASE = new Set([
   ...['range: long keys and values', 'keys of a megabyte'],
   // Nodes join and leave automatically and have no peer URLs.
   'members, status, health, alarms, defragmentation',
-  'memberAdd answers the learner and all members, memberRemove those that are left',
-  'the same URLs added and removed twice give two different members',
-  ...['memberAdd refuses URLs that are none', 'memberAdd refuses URLs in use and a second learner'],
-  'memberPromote refuses a learner that never came, a voter and a stranger',
-  'memberRemove refuses a stranger and the last voter',
-  'memberUpdate changes the URLs, and refuses a stranger and URLs in use',
-  'moveLeader refuses a learner, itself is fine, a stranger is not',
+  'memberAdd returns the learner and all members, and memberRemove returns the remaining ones',
+  're-adding the URLs of a removed member creates a member with a new ID',
+  ...['memberAdd rejects invalid URLs', 'memberAdd rejects URLs in use and a second learner'],
+  'memberPromote rejects a learner that never started, a voter and an unknown member',
+  'memberRemove rejects an unknown member and the last voter',
+  'memberUpdate changes the URLs, and rejects an unknown member and URLs in use',
+  'moveLeader accepts the current leader, and rejects a learner and an unknown member',
   // The hash covers a member's entire state, including its log position.
-  'Hash answers a sum of its own',
+  'Hash is stable until the next write',
   // The number of keys is an estimate.
-  'counts operations on keys, those within transactions too',
+  'counts key operations, including those in transactions',
 ]);
 
 export interface SuiteOptions {

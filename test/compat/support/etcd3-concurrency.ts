@@ -14,7 +14,7 @@ export const NODES = [0, 1, 2];
 export const CALL_TIMEOUT_MS = 30_000;
 
 export function defineLocks(connect: Connect): void {
-  it('let one client in at a time', async () => {
+  it('are held by one client at a time', async () => {
     const counter = connect();
     await counter.put('lo/count').value(0);
     let inside = 0;
@@ -42,7 +42,7 @@ export function defineLocks(connect: Connect): void {
     expect(await counter.get('lo/count').number()).toBe(20);
   });
 
-  it('are lost with their lease', async () => {
+  it('are released when their lease is revoked', async () => {
     const [first, second] = [connect(0), connect(1)];
     const held = await first.lock('lo/lost').ttl(60).acquire();
     await expect(second.lock('lo/lost').acquire()).rejects.toBeInstanceOf(EtcdLockFailedError);
@@ -108,7 +108,7 @@ export function defineElections(connect: Connect, cluster: () => TestCluster): v
     expect(await watcher.leader()).toBeUndefined();
   });
 
-  it('go on when the process that leads is killed', async () => {
+  it('elect the next candidate when the leader process is killed', async () => {
     const { endpoints } = cluster();
     const leader = await spawnLeader(endpoints, 'dead', 'first');
     const client = connect();
@@ -138,24 +138,27 @@ const ISOLATIONS = [
 const STM_RETRIES = 1_000;
 
 export function defineStm(connect: Connect): void {
-  it.each(ISOLATIONS)('counts exactly, %s, with clients on every node', async (_, isolation) => {
-    const key = `stm/count${isolation}`;
-    await connect().put(key).value(0);
-    let attempts = 0;
-    const increment = (client: Etcd3) =>
-      client.stm({ isolation, retries: STM_RETRIES }).transact(async (tx) => {
-        attempts++;
-        const count = await tx.get(key).number();
-        await tx.put(key).value((count ?? 0) + 1);
-      });
-    const work = async (client: Etcd3): Promise<void> => {
-      for (let i = 0; i < 8; i++) await increment(client);
-    };
-    await Promise.all([...NODES, ...NODES].map((node) => work(connect(node))));
-    expect(await connect().get(key).number()).toBe(48);
-    // Without at least one conflict, the test would prove nothing.
-    expect(attempts).toBeGreaterThan(48);
-  });
+  it.each(ISOLATIONS)(
+    'loses no increments under %s isolation, with clients on every node',
+    async (_, isolation) => {
+      const key = `stm/count${isolation}`;
+      await connect().put(key).value(0);
+      let attempts = 0;
+      const increment = (client: Etcd3) =>
+        client.stm({ isolation, retries: STM_RETRIES }).transact(async (tx) => {
+          attempts++;
+          const count = await tx.get(key).number();
+          await tx.put(key).value((count ?? 0) + 1);
+        });
+      const work = async (client: Etcd3): Promise<void> => {
+        for (let i = 0; i < 8; i++) await increment(client);
+      };
+      await Promise.all([...NODES, ...NODES].map((node) => work(connect(node))));
+      expect(await connect().get(key).number()).toBe(48);
+      // Without at least one conflict, the test would prove nothing.
+      expect(attempts).toBeGreaterThan(48);
+    },
+  );
 
   it('moves amounts between keys without losing any', async () => {
     await connect().put('stm/a').value(100);
@@ -179,7 +182,7 @@ export function defineStm(connect: Connect): void {
     expect([a, b]).toEqual([100 - 33 + 15, 100 + 33 - 15]);
   });
 
-  it('gives up with a conflict where it may not try again', async () => {
+  it('fails with a conflict error if retries are disabled', async () => {
     const client = connect();
     await client.put('stm/x').value('0');
     const transaction = client.stm({ retries: 0 }).transact(async (tx) => {

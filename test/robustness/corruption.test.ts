@@ -41,7 +41,7 @@ async function threeWithOneStopped(...flags: string[]): Promise<TestMember> {
 }
 
 test(
-  'a member whose data differs does not start if it is to check, and says what to do',
+  'a member with corrupt data fails the initial corruption check and exits with an explanation',
   inFull,
   async () => {
     const victim = await threeWithOneStopped();
@@ -63,7 +63,7 @@ test(
 );
 
 test.runIf(has('etcdctl'))(
-  'the leader finds a member whose data differs: the CORRUPT alarm stops writes everywhere',
+  'the leader detects a member with corrupt data, and the CORRUPT alarm stops writes everywhere',
   inFull,
   async () => {
     const flags = ['--experimental-corrupt-check-time', '300ms'];

@@ -82,7 +82,7 @@ const says = (stderr: string, message: RegExp, hint: RegExp) => {
   expect(lines.at(-1)).toMatch(hint);
 };
 
-test('a second process is kept out while the first lives, and takes over when it is killed', async () => {
+test('a second process cannot use a locked data folder until the first is killed', async () => {
   const folder = copy('locked');
   const first = start(folder);
   await first.says('serving clients');
@@ -97,7 +97,7 @@ test('a second process is kept out while the first lives, and takes over when it
   await start(folder, flags, base + 2).says('serving clients');
 });
 
-test('of two that start at once on a new folder exactly one runs', async () => {
+test('exactly one of two nodes started concurrently on a new folder runs', async () => {
   const folder = join(dir, 'race');
   const flags = ['--initial-advertise-peer-urls', url(base + 1)];
   const nodes = [start(folder, flags), start(folder, flags, base + 2)];
@@ -108,23 +108,26 @@ test('of two that start at once on a new folder exactly one runs', async () => {
   await winner?.says('serving clients');
 });
 
-test.skipIf(process.platform === 'win32')('folders are 0700 whatever the umask says', async () => {
-  const folder = join(dir, 'deep', 'er', 'modes');
-  // The node inherits this process's umask.
-  const before = process.umask(0);
-  const node = start(folder);
-  process.umask(before);
-  await node.says('serving clients');
-  const folders = readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map((entry) => join(entry.parentPath, entry.name));
-  expect(folders.length).toBeGreaterThanOrEqual(3);
-  for (const path of [folder, ...folders]) expect(statSync(path).mode & 0o777).toBe(0o700);
-  expect(node.stderr).not.toContain('can be read by others');
-});
+test.skipIf(process.platform === 'win32')(
+  'creates folders with mode 0700 regardless of the umask',
+  async () => {
+    const folder = join(dir, 'deep', 'er', 'modes');
+    // The node inherits this process's umask.
+    const before = process.umask(0);
+    const node = start(folder);
+    process.umask(before);
+    await node.says('serving clients');
+    const folders = readdirSync(folder, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map((entry) => join(entry.parentPath, entry.name));
+    expect(folders.length).toBeGreaterThanOrEqual(3);
+    for (const path of [folder, ...folders]) expect(statSync(path).mode & 0o777).toBe(0o700);
+    expect(node.stderr).not.toContain('can be read by others');
+  },
+);
 
 test.skipIf(process.platform === 'win32')(
-  "wider modes are warned of and kept, as etcd's",
+  'warns about wider folder permissions and keeps them, as etcd does',
   async () => {
     const folder = copy('wide');
     chmodSync(folder, 0o755);
@@ -138,17 +141,17 @@ test.skipIf(process.platform === 'win32')(
   },
 );
 
-test('a folder of another member is refused', async () => {
+test('rejects the data folder of another member', async () => {
   const flags = ['--initial-advertise-peer-urls', url(base + 3)];
   says(await refused(copy('other-member'), flags), /belongs to member [0-9a-f]+/, /--data-dir/);
 });
 
-test('a folder of another cluster is refused', async () => {
+test('rejects the data folder of another cluster', async () => {
   const flags = ['--initial-cluster-token', 'another'];
   says(await refused(copy('other-cluster'), flags), /belongs to member/, /cluster token/);
 });
 
-test('a folder that a newer version marked is refused', async () => {
+test('rejects a data folder whose marker has a newer format', async () => {
   const folder = copy('newer-marker');
   const marker = join(folder, 'raftdeck-node.json');
   const text = readFileSync(marker, 'utf8').replace('"format": 1', '"format": 2');
@@ -156,7 +159,7 @@ test('a folder that a newer version marked is refused', async () => {
   says(await refused(folder), /format 2 is not 1/, /newer version/);
 });
 
-test('a log of a newer version is refused', async () => {
+test('rejects a write-ahead log with a newer format', async () => {
   const folder = copy('newer-log');
   const wal = join(folder, 'member', 'wal');
   const segment = join(wal, readdirSync(wal)[0] as string);
@@ -167,7 +170,7 @@ test('a log of a newer version is refused', async () => {
   says(await refused(folder), /is of version 2, this node reads 1/, /Start the newer version/);
 });
 
-test('a state of a newer version is refused', async () => {
+test('rejects a state file with a newer format', async () => {
   const folder = copy('newer-state');
   const path = join(folder, 'member', 'state', 'state-000001.mdb');
   const options = { encoding: 'binary', keyEncoding: 'binary' } as const;
@@ -185,7 +188,7 @@ test('a state of a newer version is refused', async () => {
   );
 });
 
-test("strangers' folders and files are refused", async () => {
+test('rejects a folder with unrelated files, an etcd data folder, and a path that is a file', async () => {
   const thesis = join(dir, 'thesis');
   mkdirSync(thesis);
   writeFileSync(join(thesis, 'thesis.tex'), 'x');
@@ -198,7 +201,7 @@ test("strangers' folders and files are refused", async () => {
   says(await refused(join(file, 'below')), /data folder .*below/, /choose a folder/);
 });
 
-test.skipIf(process.platform === 'win32')('a folder that may only be read is refused', async () => {
+test.skipIf(process.platform === 'win32')('rejects a read-only data folder', async () => {
   const folder = join(dir, 'read-only');
   mkdirSync(folder);
   chmodSync(dir, 0o755);
@@ -216,13 +219,13 @@ test.skipIf(process.platform === 'win32')('a folder that may only be read is ref
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a folder whose log is gone is refused rather than begun anew', async () => {
+test('rejects a data folder without its write-ahead log instead of reinitializing it', async () => {
   const folder = copy('no-log');
   rmSync(join(folder, 'member', 'wal'), { recursive: true });
   says(await refused(folder), /no write-ahead log/, /add it again/);
 });
 
-test('what a crash left half-made is gone after a start', async () => {
+test('removes the temporary files of a crash at startup', async () => {
   const folder = copy('leftovers');
   const left = [
     'member/incoming-12.snapshot',

@@ -68,7 +68,7 @@ async function ownerAt({ client }: TestMember): Promise<[value: string, revision
 }
 
 describe.skipIf(!hasPostgres || !has('etcdctl'))('an asynchronous standby', inFull, () => {
-  test('causes a warning, is refused, and is used after a promotion that loses nothing', async () => {
+  test('causes a warning, is rejected as the database, and is used after a lossless promotion', async () => {
     const { standby, standbyUrl, a, proxies, promote } = await startScene();
     await a.process.says('the database has an asynchronous standby');
 
@@ -84,7 +84,7 @@ describe.skipIf(!hasPostgres || !has('etcdctl'))('an asynchronous standby', inFu
     expect(a.process.stderr).not.toContain(LOSS);
   });
 
-  test('that lacks commits is detected by a late node, and resumed watches fail', async () => {
+  test('that lacks commits is detected by a node that reconnects late, and resumed watches fail', async () => {
     const { standby, a, b, proxies, promote } = await startScene();
     const args = [`--endpoints=${b.clientUrl}`, 'watch', '--rev=1', 'owner'];
     const watch = spawn('etcdctl', args);

@@ -18,7 +18,7 @@ describe.skipIf(!hasPostgres)('a database that fails', inFull, () => {
     await postgres?.dispose();
   });
 
-  test('a failover that lost commits is said, ends all watches, and is gone on from', async () => {
+  test('a failover that lost commits is logged and cancels watches, and the node keeps serving', async () => {
     const { client, process } = cluster.at(0);
     await client.put('kept', '1');
     // Saves the state that a lagging replica would have.
@@ -39,7 +39,7 @@ describe.skipIf(!hasPostgres)('a database that fails', inFull, () => {
     expect((await client.get('lost')).kvs).toEqual([]);
   });
 
-  test('a node lives on without its database, and is not ready', async () => {
+  test('a node stays live but not ready while its database is down, and then recovers', async () => {
     const { client, clientUrl } = cluster.at(0);
     const statusOf = async (path: string) => (await fetch(`${clientUrl}${path}`)).status;
     expect(await statusOf('/readyz')).toBe(200);

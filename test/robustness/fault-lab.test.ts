@@ -49,7 +49,7 @@ async function isolate(member: number, durationMs = 0): Promise<void> {
 }
 
 test(
-  'a leader shows its followers, the way to them and what happened; a follower whom it follows',
+  'Inspect reports progress, peer latency and events on a leader, and the leader on a follower',
   inFull,
   async () => {
     const { leader, others } = await start([]);
@@ -94,7 +94,7 @@ test(
 );
 
 test(
-  'a leader that is cut off is replaced, and follows once the links have healed by themselves',
+  'an isolated leader is replaced, and becomes a follower when the link faults expire',
   inFull,
   async () => {
     const { leader, others } = await start(LAB);
@@ -116,32 +116,36 @@ test(
   },
 );
 
-test('a slow disk delays what is written, and a broken one ends the member', inFull, async () => {
-  const { leader, others } = await start(LAB);
-  for (const i of ALL) await cluster.at(i).client.setFaults({ disk: { syncDelayMs: 200 } });
-  const startedAtMs = performance.now();
-  await cluster.at(leader).client.put('k', 'late');
-  expect(performance.now() - startedAtMs).toBeGreaterThan(190);
-  for (const i of ALL) await cluster.at(i).client.setFaults({});
-  const [broken, full] = others;
-  await cluster.at(broken).client.setFaults({ disk: { error: DiskError.BROKEN } });
-  await cluster.at(leader).client.put('k', 'without it');
-  const { code, stderr } = await cluster.at(broken).process.exit;
-  expect(code).toBe(1);
-  expect(stderr).toMatch(/EIO: i\/o error, fdatasync \(injected fault\)/);
-  cluster.at(broken).run();
-  await until('it is back', async () => {
-    const there = cluster.at(broken).client.get('k', true);
-    const { kvs } = await there.catch(() => ({ kvs: [] }));
-    return kvs[0]?.value.toString() === 'without it';
-  });
-  await cluster.at(full).client.setFaults({ disk: { error: DiskError.FULL } });
-  await cluster.at(leader).client.put('k', 'again');
-  expect((await cluster.at(full).process.exit).stderr).toMatch(/ENOSPC: no space left on device/);
-});
+test(
+  'a slow disk delays writes, and a broken or full disk makes the member exit',
+  inFull,
+  async () => {
+    const { leader, others } = await start(LAB);
+    for (const i of ALL) await cluster.at(i).client.setFaults({ disk: { syncDelayMs: 200 } });
+    const startedAtMs = performance.now();
+    await cluster.at(leader).client.put('k', 'late');
+    expect(performance.now() - startedAtMs).toBeGreaterThan(190);
+    for (const i of ALL) await cluster.at(i).client.setFaults({});
+    const [broken, full] = others;
+    await cluster.at(broken).client.setFaults({ disk: { error: DiskError.BROKEN } });
+    await cluster.at(leader).client.put('k', 'without it');
+    const { code, stderr } = await cluster.at(broken).process.exit;
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/EIO: i\/o error, fdatasync \(injected fault\)/);
+    cluster.at(broken).run();
+    await until('it is back', async () => {
+      const there = cluster.at(broken).client.get('k', true);
+      const { kvs } = await there.catch(() => ({ kvs: [] }));
+      return kvs[0]?.value.toString() === 'without it';
+    });
+    await cluster.at(full).client.setFaults({ disk: { error: DiskError.FULL } });
+    await cluster.at(leader).client.put('k', 'again');
+    expect((await cluster.at(full).process.exit).stderr).toMatch(/ENOSPC: no space left on device/);
+  },
+);
 
 test(
-  'only a member that is to be disturbed can be, and only where it serves loopback alone',
+  'fault injection requires --experimental-fault-lab and loopback client URLs',
   inFull,
   async () => {
     await start([]);
@@ -159,7 +163,7 @@ test(
   },
 );
 
-test('faults that make no sense are refused, and those in force stay', inFull, async () => {
+test('invalid faults are rejected without changing the active faults', inFull, async () => {
   await start(LAB);
   const lasting = { peer: ids[1] as bigint, delayMs: 3 };
   await cluster.at(0).client.setFaults({ links: [lasting] });

@@ -22,7 +22,7 @@ function smallDisk(): string | undefined {
 }
 
 test(
-  'a node on a full disk is read, and written again when there is room',
+  'a node on a full disk serves reads, and accepts writes again once space is freed',
   inFull,
   async ({ skip }) => {
     const dir = smallDisk() ?? skip('only root may mount a disk');

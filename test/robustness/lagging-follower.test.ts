@@ -6,7 +6,7 @@ import { inFull } from '../support/full.ts';
 let cluster: TestCluster;
 afterEach(() => cluster.dispose());
 
-test('a member that missed more than the log holds catches up by a snapshot', inFull, async () => {
+test('a member that missed compacted log entries catches up from a snapshot', inFull, async () => {
   // A low snapshot count makes the others compact away the entries that the member missed.
   cluster = await TestCluster.start({ count: 3, flags: ['--snapshot-count', '40'] });
   const [first, , lagging] = cluster.members as [TestMember, TestMember, TestMember];

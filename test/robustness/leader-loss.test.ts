@@ -100,7 +100,7 @@ async function pids(cluster: Up): Promise<number[]> {
   );
 }
 
-test('a cluster that is killed as a whole comes back with its data on the same folder', async () => {
+test('a cluster whose processes are all killed restarts with its data', async () => {
   const dir = tempDir();
   dirs.push(dir);
   const port = await freeBasePort(6);

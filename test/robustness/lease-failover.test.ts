@@ -102,7 +102,7 @@ async function outlivesPause(cluster: TestCluster, id: bigint): Promise<boolean>
 }
 
 test.concurrent(
-  'a paused leader that comes back does not end a lease that was renewed meanwhile',
+  'a leader that resumes after a pause does not expire a lease that was renewed meanwhile',
   inFull,
   async (context) => {
     const cluster = await start(context);
@@ -115,7 +115,7 @@ test.concurrent(
 );
 
 test.concurrent(
-  'a killed leader’s leases end at the next one, and not before their time',
+  'leases expire under the new leader after a leader is killed, and not before their TTL',
   inFull,
   async (context) => {
     const cluster = await start(context);
@@ -153,33 +153,37 @@ test.concurrent(
 /** Node seconds per real second. Must match support/fast-node.mjs. */
 const SPEED = 60;
 
-test.concurrent('a long lease does not start anew with every leader', inFull, async (context) => {
-  const cluster = await start(context, {
-    main: join(ROOT, 'test/robustness/support/fast-node.mjs'),
-    // These are in node time. The election timeout is half a real second.
-    flags: ['--heartbeat-interval', '3000', '--election-timeout', '30000'],
-  });
-  const TTL = 3_600;
-  const CHECKPOINT_SECONDS = 300;
-  const first = await cluster.leader();
-  await first.clients.grant(7800n, TTL);
-  await first.clients.put({ key: bytes('long'), lease: 7800n });
-  // Waits until the first checkpoint has been written and replicated.
-  const used = CHECKPOINT_SECONDS + SPEED;
-  await until('a checkpoint', async () => (await secondsLeft(first, 7800n)) < TTL - used);
-  await first.kill();
-  const second = await cluster.leader(cluster.others(first));
-  const left = await until('its TTL', () => secondsLeft(second, 7800n).catch(() => undefined));
-  expect(left).toBeLessThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
-  expect(left).toBeGreaterThan(TTL - CHECKPOINT_SECONDS - 20 * SPEED);
+test.concurrent(
+  'a checkpoint keeps a leader change from resetting the TTL of a long lease',
+  inFull,
+  async (context) => {
+    const cluster = await start(context, {
+      main: join(ROOT, 'test/robustness/support/fast-node.mjs'),
+      // These are in node time. The election timeout is half a real second.
+      flags: ['--heartbeat-interval', '3000', '--election-timeout', '30000'],
+    });
+    const TTL = 3_600;
+    const CHECKPOINT_SECONDS = 300;
+    const first = await cluster.leader();
+    await first.clients.grant(7800n, TTL);
+    await first.clients.put({ key: bytes('long'), lease: 7800n });
+    // Waits until the first checkpoint has been written and replicated.
+    const used = CHECKPOINT_SECONDS + SPEED;
+    await until('a checkpoint', async () => (await secondsLeft(first, 7800n)) < TTL - used);
+    await first.kill();
+    const second = await cluster.leader(cluster.others(first));
+    const left = await until('its TTL', () => secondsLeft(second, 7800n).catch(() => undefined));
+    expect(left).toBeLessThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
+    expect(left).toBeGreaterThan(TTL - CHECKPOINT_SECONDS - 20 * SPEED);
 
-  // A renewal clears the checkpoint before it responds, so the next leader sees the renewal.
-  await first.start();
-  const renewed = () => renew(second.clients, 7800n);
-  expect(await until('a renewal', renewed)).toBe(TTL);
-  await second.kill();
-  const third = await cluster.leader(cluster.others(second));
-  const after = await until('its TTL', () => secondsLeft(third, 7800n).catch(() => undefined));
-  expect(after).toBeGreaterThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
-  expect(await countAt(third, 'long')).toBe(1);
-});
+    // A renewal clears the checkpoint before it responds, so the next leader sees the renewal.
+    await first.start();
+    const renewed = () => renew(second.clients, 7800n);
+    expect(await until('a renewal', renewed)).toBe(TTL);
+    await second.kill();
+    const third = await cluster.leader(cluster.others(second));
+    const after = await until('its TTL', () => secondsLeft(third, 7800n).catch(() => undefined));
+    expect(after).toBeGreaterThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
+    expect(await countAt(third, 'long')).toBe(1);
+  },
+);

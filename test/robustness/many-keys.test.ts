@@ -60,16 +60,19 @@ async function faults(places: Place[], first: number, count: number): Promise<st
   return wrong;
 }
 
-describe.skipIf(!hasEtcd)('operations on many keys and their undoing', () => {
-  it('are right 8 times', async () => {
+describe.skipIf(!hasEtcd)('bulk operations and their undo under faults', () => {
+  it('leave the correct keys in 8 trials', async () => {
     expect(await faults(await open(1), 0, 8)).toEqual([]);
   });
 
-  it('are right many times', { ...inFull, timeout: 900_000 }, async () => {
+  it('leave the correct keys in many trials', { ...inFull, timeout: 900_000 }, async () => {
     expect(await faults(await open(1), 1_000, trials(30))).toEqual([]);
   });
 
-  it('are right 30 times while leaders are killed', { ...inFull, timeout: 300_000 }, async () => {
+  it('leave the correct keys in 30 trials while leaders are killed', {
+    ...inFull,
+    timeout: 300_000,
+  }, async () => {
     expect(await faults(await open(3), 10_000, 30)).toEqual([]);
   });
 });

@@ -32,7 +32,7 @@ async function stateOf(clients: GrpcClients, from: number, head: number) {
 }
 
 test(
-  'members that took the same requests hold the same state, whatever failed on the way',
+  'members have identical state after random concurrent requests, including failed ones',
   inFull,
   async () => {
     const members = await threeNodes();

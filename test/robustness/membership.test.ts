@@ -105,29 +105,33 @@ describe.runIf(has('etcdctl'))('etcdctl member', inFull, () => {
     },
   );
 
-  test('removes the leader: it stops for good, the others go on', inFull, async () => {
-    await startThree();
-    const leader = await cluster.leader();
-    const others = [0, 1, 2].map(node).filter((one) => one !== leader);
-    const id = idOf(leader, leader.name);
-    expect(await member(leader, 'remove', id)).toContain('removed from cluster');
-    expect(await exitCode(leader)).toBe(0);
-    for (const other of others) await put(other, `through ${other.name}`);
-    expect(
-      etcdctl([others[0]?.clientUrl ?? ''], 'member', 'list')
-        .stdout.trim()
-        .split('\n'),
-    ).toHaveLength(2);
+  test(
+    'removes the leader, which exits and cannot restart, while the others keep serving',
+    inFull,
+    async () => {
+      await startThree();
+      const leader = await cluster.leader();
+      const others = [0, 1, 2].map(node).filter((one) => one !== leader);
+      const id = idOf(leader, leader.name);
+      expect(await member(leader, 'remove', id)).toContain('removed from cluster');
+      expect(await exitCode(leader)).toBe(0);
+      for (const other of others) await put(other, `through ${other.name}`);
+      expect(
+        etcdctl([others[0]?.clientUrl ?? ''], 'member', 'list')
+          .stdout.trim()
+          .split('\n'),
+      ).toHaveLength(2);
 
-    leader.run(...of(0, 1, 2));
-    expect(await exitCode(leader)).toBe(2);
-    expect(leader.log).toContain('removed from the cluster');
-    const gone = etcdctl([others[0]?.clientUrl ?? ''], 'member', 'remove', id);
-    expect(gone.stderr).toContain('member not found');
-  });
+      leader.run(...of(0, 1, 2));
+      expect(await exitCode(leader)).toBe(2);
+      expect(leader.log).toContain('removed from the cluster');
+      const gone = etcdctl([others[0]?.clientUrl ?? ''], 'member', 'remove', id);
+      expect(gone.stderr).toContain('member not found');
+    },
+  );
 
   test(
-    'removes one that is down: it learns of it when it comes back, and does not disturb',
+    'removes a stopped member, which exits on its next start without causing an election',
     inFull,
     async () => {
       await startThree();
@@ -144,7 +148,7 @@ describe.runIf(has('etcdctl'))('etcdctl member', inFull, () => {
     },
   );
 
-  test('replaces a lost member by one with an empty folder', inFull, async () => {
+  test('replaces a lost member with one that has an empty data folder', inFull, async () => {
     await startThree();
     await node(2).kill();
     await member(node(0), 'remove', idOf(node(0), 'm2'));
@@ -157,7 +161,7 @@ describe.runIf(has('etcdctl'))('etcdctl member', inFull, () => {
     await put(node(3), 'with the quorum of new and old');
   });
 
-  test('updates peer URLs: the member is reached where it listens next', inFull, async () => {
+  test('updates peer URLs, and the member is reached at its new address', inFull, async () => {
     await startThree();
     const id = idOf(node(0), 'm2');
     expect(await member(node(0), 'update', id, `--peer-urls=${node(4).peerUrl}`)).toContain(
@@ -180,7 +184,7 @@ describe.runIf(has('etcdctl'))('etcdctl member', inFull, () => {
     expect(taken.stderr).toContain('Peer URLs already exists');
   });
 
-  test('refuses what would break the quorum', async () => {
+  test('rejects changes that would put the quorum at risk while a member is down', async () => {
     await startThree();
     const id = idOf(node(0), 'm0');
     await node(2).kill();
@@ -200,8 +204,8 @@ describe.runIf(has('etcdctl'))('etcdctl member', inFull, () => {
   });
 });
 
-describe('a node that wants to join', inFull, () => {
-  test('is told what to do if it was not added, or nobody is there', inFull, async () => {
+describe('a joining node', inFull, () => {
+  test('exits with an explanation if it was not added or no member responds', inFull, async () => {
     node(0).run(...of(0));
     await put(node(0), 'first');
     join(1, of(0, 1));
@@ -213,8 +217,8 @@ describe('a node that wants to join', inFull, () => {
   });
 });
 
-describe('the capability of a fresh cluster', inFull, () => {
-  test('strict: nothing is served before every member was there once, then whoever is lost', async () => {
+describe('the capability check of a new cluster', inFull, () => {
+  test('with --strict-capability, rejects writes until every member has started once', async () => {
     const flags = ['--strict-capability'];
     for (const i of [0, 1]) node(i).run(...of(0, 1, 2), ...flags);
     const refused = await until('a refusal', () =>
@@ -233,7 +237,7 @@ describe('the capability of a fresh cluster', inFull, () => {
     await put(node(0), 'a majority is enough now');
   });
 
-  test('by default a majority is enough', async () => {
+  test('requires only a majority by default', async () => {
     for (const i of [0, 1]) node(i).run(...of(0, 1, 2));
     await put(node(1), 'two of three');
   });

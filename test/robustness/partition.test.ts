@@ -83,61 +83,64 @@ async function expectEqual(): Promise<{ leader: bigint; term: number }> {
 
 const NO_LEADER = { code: status.UNAVAILABLE, details: 'etcdserver: no leader' };
 
+test('a partitioned leader steps down, and the majority continues without it', inFull, async () => {
+  const { leader, followers } = await start();
+  isolate(leader);
+  // These puts reach the leader's log, but are never committed.
+  const lost = Array.from({ length: 5 }, (_, i) =>
+    refusal(cluster.at(leader).client.put(`lost/${i}`, 'v', 20_000)),
+  );
+  const read = refusal(cluster.at(leader).client.get('before', false, 20_000));
+  const isCutOff = async () => (await up(leader)).leader === 0n || undefined;
+  await until('it has stepped down', isCutOff);
+
+  const successor = await leaderOf(followers);
+  const { raftTerm } = await up(successor);
+  for (let i = 0; i < 50; i++)
+    await cluster.at(followers[i % 2] as number).client.put(`new/${i}`, 'v');
+
+  expect(await read).toMatchObject(NO_LEADER);
+  expect((await cluster.at(leader).client.get('before', true)).kvs).toHaveLength(1);
+  expect((await cluster.at(leader).client.get('new/0', true)).kvs).toHaveLength(0);
+  for (const refused of await Promise.all(lost)) {
+    expect(refused).toMatchObject({ code: status.UNAVAILABLE });
+  }
+
+  heal();
+  const after = await expectEqual();
+  expect(after).toEqual({ leader: ids[successor], term: raftTerm });
+  const state = await local(leader);
+  expect([...state.keys()].filter((key) => key.startsWith('lost/'))).toEqual([]);
+  expect([...state.keys()].filter((key) => key.startsWith('new/'))).toHaveLength(50);
+  await cluster.at(leader).client.put('through the former leader', 'v');
+});
+
 test(
-  'a leader that is cut off steps down, and the majority goes on without it',
+  'a partitioned follower rejoins without raising the term or changing the leader',
   inFull,
   async () => {
     const { leader, followers } = await start();
-    isolate(leader);
-    // These puts reach the leader's log, but are never committed.
-    const lost = Array.from({ length: 5 }, (_, i) =>
-      refusal(cluster.at(leader).client.put(`lost/${i}`, 'v', 20_000)),
+    const [follower] = followers;
+    const { raftTerm } = await up(leader);
+    isolate(follower);
+    await until(
+      'it misses its leader',
+      async () => (await up(follower)).leader === 0n || undefined,
     );
-    const read = refusal(cluster.at(leader).client.get('before', false, 20_000));
-    const isCutOff = async () => (await up(leader)).leader === 0n || undefined;
-    await until('it has stepped down', isCutOff);
-
-    const successor = await leaderOf(followers);
-    const { raftTerm } = await up(successor);
-    for (let i = 0; i < 50; i++)
-      await cluster.at(followers[i % 2] as number).client.put(`new/${i}`, 'v');
-
+    const read = refusal(cluster.at(follower).client.get('before', false, 20_000));
     expect(await read).toMatchObject(NO_LEADER);
-    expect((await cluster.at(leader).client.get('before', true)).kvs).toHaveLength(1);
-    expect((await cluster.at(leader).client.get('new/0', true)).kvs).toHaveLength(0);
-    for (const refused of await Promise.all(lost)) {
-      expect(refused).toMatchObject({ code: status.UNAVAILABLE });
-    }
+    expect((await cluster.at(follower).client.get('before', true)).kvs).toHaveLength(1);
+    expect(await refusal(cluster.at(follower).client.put('minority', 'v', 3_000))).toBeDefined();
 
+    // The follower fails several elections meanwhile.
+    await putFor(4 * ELECTION_MS, leader);
+    expect((await up(follower)).raftTerm).toBe(raftTerm);
     heal();
-    const after = await expectEqual();
-    expect(after).toEqual({ leader: ids[successor], term: raftTerm });
-    const state = await local(leader);
-    expect([...state.keys()].filter((key) => key.startsWith('lost/'))).toEqual([]);
-    expect([...state.keys()].filter((key) => key.startsWith('new/'))).toHaveLength(50);
-    await cluster.at(leader).client.put('through the former leader', 'v');
+    expect(await expectEqual()).toEqual({ leader: ids[leader], term: raftTerm });
   },
 );
 
-test('a follower that comes back has raised no term and disturbs nobody', inFull, async () => {
-  const { leader, followers } = await start();
-  const [follower] = followers;
-  const { raftTerm } = await up(leader);
-  isolate(follower);
-  await until('it misses its leader', async () => (await up(follower)).leader === 0n || undefined);
-  const read = refusal(cluster.at(follower).client.get('before', false, 20_000));
-  expect(await read).toMatchObject(NO_LEADER);
-  expect((await cluster.at(follower).client.get('before', true)).kvs).toHaveLength(1);
-  expect(await refusal(cluster.at(follower).client.put('minority', 'v', 3_000))).toBeDefined();
-
-  // The follower fails several elections meanwhile.
-  await putFor(4 * ELECTION_MS, leader);
-  expect((await up(follower)).raftTerm).toBe(raftTerm);
-  heal();
-  expect(await expectEqual()).toEqual({ leader: ids[leader], term: raftTerm });
-});
-
-test('a follower that hears nobody but is heard does not disturb the leader', inFull, async () => {
+test('a follower that can send but not receive does not disrupt the leader', inFull, async () => {
   const { leader, followers } = await start();
   const [deaf, other] = followers;
   const { raftTerm } = await up(leader);
@@ -151,7 +154,7 @@ test('a follower that hears nobody but is heard does not disturb the leader', in
   expect(await expectEqual()).toEqual({ leader: ids[leader], term: raftTerm });
 });
 
-test('a leader that hears nobody steps down, though all hear it', inFull, async () => {
+test('a leader that can send but not receive is replaced', inFull, async () => {
   const { leader, followers } = await start();
   for (const follower of followers) cutOneWay(follower, leader);
   const successor = await leaderOf(followers);
@@ -163,19 +166,23 @@ test('a leader that hears nobody steps down, though all hear it', inFull, async 
   expect((await local(leader)).size).toBe(21);
 });
 
-test('a follower that is not heard keeps up, and its voice is not missed', inFull, async () => {
-  const { leader, followers } = await start();
-  const [mute, other] = followers;
-  const { raftTerm } = await up(leader);
-  cutOneWay(mute, leader);
-  cutOneWay(mute, other);
-  await putFor(3 * ELECTION_MS, leader);
-  expect(await up(mute)).toMatchObject({ leader: ids[leader], raftTerm });
-  heal();
-  expect(await expectEqual()).toEqual({ leader: ids[leader], term: raftTerm });
-});
+test(
+  'a follower that can receive but not send keeps its leader, and writes continue',
+  inFull,
+  async () => {
+    const { leader, followers } = await start();
+    const [mute, other] = followers;
+    const { raftTerm } = await up(leader);
+    cutOneWay(mute, leader);
+    cutOneWay(mute, other);
+    await putFor(3 * ELECTION_MS, leader);
+    expect(await up(mute)).toMatchObject({ leader: ids[leader], raftTerm });
+    heal();
+    expect(await expectEqual()).toEqual({ leader: ids[leader], term: raftTerm });
+  },
+);
 
-test('an election fails no linearizable read', inFull, async () => {
+test('linearizable reads on followers do not fail during an election', inFull, async () => {
   const { leader, followers } = await start();
   let running = true;
   const failures: unknown[] = [];

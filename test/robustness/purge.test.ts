@@ -26,7 +26,7 @@ async function put(lanes: number, count: number, value: string, acknowledged: nu
   );
 }
 
-test('the log stays short on disk however much is written', inFull, async () => {
+test('old WAL segments are purged during sustained writes', inFull, async () => {
   cluster = await TestCluster.start({ count: 1, flags: ['--snapshot-count', '500'] });
   const begun = segments();
   expect(begun).toHaveLength(1);

@@ -105,7 +105,7 @@ const fileBytes = (i: number) => {
 };
 
 test(
-  'a full cluster says so, keeps its data over crashes, and is brought back',
+  'a cluster over its quota raises NOSPACE, keeps its data across crashes, and can be recovered',
   inFull,
   async () => {
     expected.clear();

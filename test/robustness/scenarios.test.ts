@@ -60,7 +60,7 @@ afterAll(async () => {
   removeDir(dataDir);
 });
 
-test('a member that is cut off answers serializable reads alone', inFull, async () => {
+test('a partitioned member serves only serializable reads', inFull, async () => {
   const key = new Uint8Array(Buffer.from('bench'));
   await until('the cluster can be written to', () =>
     client
@@ -115,7 +115,7 @@ describe('scenarios on a real cluster', inFull, () => {
     'lagging-follower',
   ]) {
     const options = { ...(scenario === 'leader-lost' ? {} : inFull), timeout: 300_000 };
-    test(`${scenario} shows what it says, and puts everything right`, options, async () => {
+    test(`${scenario} observes every step and removes its keys`, options, async () => {
       const { state, error, steps, words } = await play(scenario);
       if (error !== null) console.error(JSON.stringify({ steps, words }));
       expect({ state, error }).toEqual({ state: 'done', error: null });
@@ -131,7 +131,7 @@ describe('scenarios on a real cluster', inFull, () => {
     });
   }
 
-  test('a vote that is won at once is held again until it splits', {
+  test('split-vote repeats the election until the vote splits', {
     ...inFull,
     timeout: 300_000,
   }, async () => {
@@ -151,7 +151,7 @@ describe('scenarios on a real cluster', inFull, () => {
     expect(told.at(-1)).toMatchObject({ state: 'done', error: null });
   });
 
-  test('one that is stopped is put right, too, and two do not play at once', async () => {
+  test('a cancelled scenario restarts its nodes, and a concurrent second scenario is rejected', async () => {
     const stream = client.open('scenarios.play', { clusterId, scenario: 'quorum-lost' });
     await until('the quorum is lost', async () =>
       stream.items.some(({ steps }) => steps[2]?.state === 'watching') ? true : undefined,
@@ -168,7 +168,7 @@ describe('scenarios on a real cluster', inFull, () => {
     expect(overview.nodes).toHaveLength(3);
   });
 
-  test('what there is none of is refused by name', async () => {
+  test('an unknown scenario is rejected with NotFound', async () => {
     const stream = client.open('scenarios.play', { clusterId, scenario: 'flood' });
     await until('it is refused', async () => stream.ends.length > 0 || undefined);
     expect(stream.ends[0]).toMatchObject({
@@ -179,8 +179,8 @@ describe('scenarios on a real cluster', inFull, () => {
 });
 
 test.each([
-  ['while it plays', 'watching'],
-  ['while it is put right', 'closed'],
+  ['while a scenario runs', 'watching'],
+  ['while a scenario cleans up', 'closed'],
 ])('closing the app %s leaves no process behind', inFull, async (_when, moment) => {
   const dir = tempDir();
   const launcher = new BuiltNodes();

@@ -39,7 +39,7 @@ class Putter {
 }
 
 test(
-  'a leader that is asked to stop hands over: the others go on without noticing',
+  'a leader transfers leadership on SIGTERM, and no write through the other members fails',
   inFull,
   async () => {
     // The timeout is long enough that an election cannot be mistaken for a leadership transfer, even on a busy machine.
@@ -83,24 +83,28 @@ test(
   },
 );
 
-test('a follower stops at once, and what it was asked before is answered', inFull, async () => {
-  cluster = await TestCluster.start({ count: 3, fastElections: true });
-  const leader = await cluster.leader();
-  const [follower] = cluster.others(leader) as [TestMember];
-  const puts = Array.from({ length: 200 }, (_, i) => follower.client.put(`/last/${i}`, 'v'));
-  await puts[0];
-  const asked = performance.now();
-  expect((await follower.kill('SIGTERM'))?.code).toBe(0);
-  expect(performance.now() - asked).toBeLessThan(DEFAULT_STOP_DEADLINE_MS);
-  const outcomes = await Promise.allSettled(puts);
-  const acknowledged = outcomes.flatMap(({ status }, i) => (status === 'fulfilled' ? [i] : []));
-  expect(acknowledged.length).toBeGreaterThan(0);
-  for (const i of acknowledged) {
-    expect((await leader.client.get(`/last/${i}`)).kvs).toHaveLength(1);
-  }
-});
+test(
+  'a follower stops within the deadline on SIGTERM, and its acknowledged writes are kept',
+  inFull,
+  async () => {
+    cluster = await TestCluster.start({ count: 3, fastElections: true });
+    const leader = await cluster.leader();
+    const [follower] = cluster.others(leader) as [TestMember];
+    const puts = Array.from({ length: 200 }, (_, i) => follower.client.put(`/last/${i}`, 'v'));
+    await puts[0];
+    const asked = performance.now();
+    expect((await follower.kill('SIGTERM'))?.code).toBe(0);
+    expect(performance.now() - asked).toBeLessThan(DEFAULT_STOP_DEADLINE_MS);
+    const outcomes = await Promise.allSettled(puts);
+    const acknowledged = outcomes.flatMap(({ status }, i) => (status === 'fulfilled' ? [i] : []));
+    expect(acknowledged.length).toBeGreaterThan(0);
+    for (const i of acknowledged) {
+      expect((await leader.client.get(`/last/${i}`)).kvs).toHaveLength(1);
+    }
+  },
+);
 
-test('a leader without anybody to hand over to still stops in time', inFull, async () => {
+test('a leader stops within the deadline even if no follower can take over', inFull, async () => {
   cluster = await TestCluster.start({ count: 3, fastElections: true });
   const leader = await cluster.leader();
   for (const other of cluster.others(leader)) other.signal('SIGSTOP');
@@ -110,7 +114,7 @@ test('a leader without anybody to hand over to still stops in time', inFull, asy
   expect(performance.now() - asked).toBeLessThan(DEFAULT_STOP_DEADLINE_MS);
 });
 
-test('a second signal ends it at once', inFull, async () => {
+test('a second signal makes a stopping node exit immediately', inFull, async () => {
   cluster = await TestCluster.start({ count: 3, fastElections: true });
   for (const second of ['SIGTERM', 'SIGINT'] as const) {
     const leader = await cluster.leader();

@@ -12,7 +12,7 @@ afterEach(() => cluster.dispose());
 const MIB = 1024 * 1024;
 
 test(
-  '--auto-compaction-retention in seconds compacts, and what is current stays',
+  'a short --auto-compaction-retention compacts the history and keeps current values',
   inFull,
   async () => {
     const retentionMs = 2_000;
@@ -42,7 +42,7 @@ test(
   },
 );
 
-test('defragment gives room back while reads and writes go on', inFull, async () => {
+test('defragmentation frees disk space while reads and writes continue', inFull, async () => {
   cluster = await TestCluster.start({ count: 1, flags: ['--max-request-bytes', String(2 * MIB)] });
   const client = cluster.at(0).client;
   const value = 'v'.repeat(MIB);

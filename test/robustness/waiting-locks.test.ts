@@ -24,7 +24,7 @@ function connect(member: TestMember): ConcurrencyClients {
   return clients;
 }
 
-test('one queue spans the members, whichever of them a client talks to', inFull, async () => {
+test('clients of different members share one lock queue', inFull, async () => {
   const { members } = await startMembers();
   const leases = [1n, 2n, 3n, 4n, 5n, 6n];
   const via = (index: number) => members[index % members.length] as ConcurrencyClients;
@@ -45,38 +45,42 @@ test('one queue spans the members, whichever of them a client talks to', inFull,
   expect(await via(0).queue('span')).toEqual([]);
 });
 
-test('who waits at a follower goes on waiting when the Raft leader is killed', inFull, async () => {
-  const { cluster, members } = await startMembers();
-  const leader = await cluster.leader();
-  const [one, two] = members.filter((_, i) => cluster.at(i) !== leader);
-  if (one === undefined || two === undefined) throw new Error('a cluster of three has followers');
-  await one.grantAll(1n, 2n, 3n);
-  await one.lock('kill', 1n).answer;
-  const lock = one.lock('kill', 2n, 60_000);
-  await one.queued('kill', 1n, 2n);
-  const campaign = two.campaign('kill', 3n, 'candidate', 60_000);
-  await one.queued('kill', 1n, 2n, 3n);
-  const observer = two.observe('kill');
-  await observer.responses(1);
-  await leader.kill();
-  await until('a write after the election', () =>
-    one.set('after', '1').then(
-      () => true,
-      () => undefined,
-    ),
-  );
-  expect([lock.settled(), campaign.settled()]).toEqual([undefined, undefined]);
-  await two.unlock('kill/1');
-  expect((await lock.answer).key.toString()).toBe('kill/2');
-  expect(campaign.settled()).toBeUndefined();
-  await two.unlock('kill/2');
-  expect((await campaign.answer).leader?.key.toString()).toBe('kill/3');
-  const seen = await observer.responses(3);
-  expect(seen.map(({ kv }) => kv?.key.toString())).toEqual(['kill/1', 'kill/2', 'kill/3']);
-  observer.close();
-});
+test(
+  'lock and election waiters on followers keep waiting when the Raft leader is killed',
+  inFull,
+  async () => {
+    const { cluster, members } = await startMembers();
+    const leader = await cluster.leader();
+    const [one, two] = members.filter((_, i) => cluster.at(i) !== leader);
+    if (one === undefined || two === undefined) throw new Error('a cluster of three has followers');
+    await one.grantAll(1n, 2n, 3n);
+    await one.lock('kill', 1n).answer;
+    const lock = one.lock('kill', 2n, 60_000);
+    await one.queued('kill', 1n, 2n);
+    const campaign = two.campaign('kill', 3n, 'candidate', 60_000);
+    await one.queued('kill', 1n, 2n, 3n);
+    const observer = two.observe('kill');
+    await observer.responses(1);
+    await leader.kill();
+    await until('a write after the election', () =>
+      one.set('after', '1').then(
+        () => true,
+        () => undefined,
+      ),
+    );
+    expect([lock.settled(), campaign.settled()]).toEqual([undefined, undefined]);
+    await two.unlock('kill/1');
+    expect((await lock.answer).key.toString()).toBe('kill/2');
+    expect(campaign.settled()).toBeUndefined();
+    await two.unlock('kill/2');
+    expect((await campaign.answer).leader?.key.toString()).toBe('kill/3');
+    const seen = await observer.responses(3);
+    expect(seen.map(({ kv }) => kv?.key.toString())).toEqual(['kill/1', 'kill/2', 'kill/3']);
+    observer.close();
+  },
+);
 
-test('a node that stops tells those who wait, instead of waiting with them', inFull, async () => {
+test('a stopping node fails pending Lock and Campaign calls with UNAVAILABLE', inFull, async () => {
   const target = await startMember('raftdeck');
   closing.push(() => target.dispose());
   const clients = connect(target);

@@ -128,7 +128,7 @@ async function putLarge(at: string, count: number): Promise<void> {
 }
 
 test(
-  'readers that stop reading hold up nobody, cost little, and miss nothing',
+  'stalled watch clients do not block others, use bounded memory, and miss no events',
   inFull,
   async () => {
     // Warms up, so that the baseline includes the cost of 50 MB of puts.
@@ -196,7 +196,7 @@ test(
 );
 
 test(
-  'a stopped reader whose next revision is compacted is told so, after what it had',
+  'a stalled watcher gets its buffered events, then a cancellation, if its next revision is compacted',
   inFull,
   async () => {
     const own = new GrpcClients(target, true);

@@ -15,12 +15,12 @@ async function outcomeOf(engine: Engine, code: number, details: string) {
 
 const FULL = 'etcdserver: mvcc: database space exceeded';
 
-test('a refusal for want of space has the name by which the oracle knows it', async () => {
+test('a NOSPACE rejection by Raftdeck is recorded as a definite failure with the code NoSpace', async () => {
   const refused = await outcomeOf('raftdeck', status.RESOURCE_EXHAUSTED, FULL);
   expect(refused).toEqual({ ok: false, error: 'definite', code: 'NoSpace' });
 });
 
-test('etcd may say that there is no space for what it has done', async () => {
+test('a NOSPACE rejection by etcd is recorded as unknown, because the write may have been applied', async () => {
   const refused = await outcomeOf('etcd', status.RESOURCE_EXHAUSTED, FULL);
   expect(refused).toEqual({ ok: false, error: 'unknown', code: FULL });
 });
@@ -30,6 +30,6 @@ test.each([
   [status.UNAVAILABLE, 'etcdserver: request timed out', 'unknown'],
   [status.DEADLINE_EXCEEDED, 'Deadline exceeded', 'unknown'],
   [status.NOT_FOUND, 'etcdserver: requested lease not found', 'definite'],
-])('status %i, "%s": whether it may have been done is %s', async (code, details, error) => {
+])('status %i, "%s" is recorded as a failure whose outcome is %s', async (code, details, error) => {
   expect(await outcomeOf('raftdeck', code, details)).toEqual({ ok: false, error, code: details });
 });

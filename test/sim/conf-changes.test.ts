@@ -9,31 +9,31 @@ const change = (index: number, term = 1) => entry(index, term, EntryType.CONF_CH
 const put = (index: number, term = 1) => entry(index, term, EntryType.NORMAL);
 const log = (terms: Record<number, number>) => ({ term: (index: number) => terms[index] });
 
-describe('one change at a time', () => {
-  test('the next one comes when the one before is applied', () => {
+describe('the check for one configuration change at a time', () => {
+  test('accepts a change after the previous one is applied', () => {
     const changes = new ConfChanges();
     expect(changes.taken([put(4), change(5)], log({}), 3)).toBeUndefined();
     expect(changes.taken([change(6)], log({ 5: 1 }), 5)).toBeUndefined();
   });
 
-  test('one that comes earlier is told', () => {
+  test('reports a change before the previous one is applied', () => {
     const changes = new ConfChanges();
     expect(changes.taken([change(5)], log({}), 3)).toBeUndefined();
     expect(changes.taken([put(6), change(7)], log({ 5: 1 }), 4)).toMatch(/change at 7 .* at 5/);
   });
 
-  test('two in one write are told', () => {
+  test('reports two changes in one write', () => {
     expect(new ConfChanges().taken([change(5), change(6)], log({}), 4)).toMatch(/at 6 .* at 5/);
   });
 
-  test('a follower may take both at once, later', () => {
+  test('lets a follower append two already accepted changes in one write', () => {
     const changes = new ConfChanges();
     changes.taken([change(5)], log({}), 4);
     changes.taken([change(6)], log({ 5: 1 }), 5);
     expect(changes.taken([change(5), change(6)], log({}), 4)).toBeUndefined();
   });
 
-  test('one that another leader has replaced does not count', () => {
+  test('ignores a change that another leader has overwritten', () => {
     const changes = new ConfChanges();
     changes.taken([change(5)], log({}), 4);
     expect(changes.taken([put(5, 2), change(6, 2)], log({ 5: 1 }), 4)).toBeUndefined();

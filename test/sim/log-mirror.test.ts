@@ -9,7 +9,7 @@ const entry = (index: number, term: number) => ({
   ...{ index, term, type: EntryType.NORMAL, data: Buffer.from(`${index}`) },
 });
 
-test('holds what is on the disk and was not cut off since', () => {
+test('LogMirror holds only entries that are durable and have not been truncated', () => {
   const mirror = new LogMirror({
     hardState: { term: 1, vote: 0n, commit: 3 },
     confState,

@@ -22,7 +22,7 @@ function listen() {
   };
 }
 
-test('a member votes once in a term, for itself too', () => {
+test('reports a member that votes twice in a term, counting a vote for itself', () => {
   const { say, broken } = listen();
   say(VOTE_RESPONSE, { term: 3, to: 2n });
   say(VOTE_RESPONSE, { term: 3, to: 2n });
@@ -35,7 +35,7 @@ test('a member votes once in a term, for itself too', () => {
   expect(broken).toEqual(['one vote', 'one vote']);
 });
 
-test('it does not come back in an earlier term than it acted in', () => {
+test('reports a member that restarts in an earlier term than it acted in', () => {
   const { say, restart, broken } = listen();
   say(VOTE_RESPONSE, { term: 3, reject: true });
   restart(2, 0);
@@ -47,7 +47,7 @@ test('it does not come back in an earlier term than it acted in', () => {
   expect(broken).toEqual(['kept: term']);
 });
 
-test('it comes back with its vote', () => {
+test('reports a member that loses or changes its vote across a restart', () => {
   const { say, restart, broken } = listen();
   say(VOTE, { term: 3 });
   restart(3, 0, 1n);
@@ -58,7 +58,7 @@ test('it comes back with its vote', () => {
   expect(broken).toEqual(['kept: vote', 'kept: vote']);
 });
 
-test('what it acknowledged is there after a restart, unless a later leader cut it off', () => {
+test('reports acknowledged entries that are lost in a restart, unless a later leader truncated them', () => {
   const { say, restart, broken } = listen();
   say(APPEND_RESPONSE, { term: 3, index: 9 });
   say(APPEND_RESPONSE, { term: 3, index: 7 });
@@ -74,7 +74,7 @@ test('what it acknowledged is there after a restart, unless a later leader cut i
   expect(broken).toHaveLength(2);
 });
 
-test('in its own term a leader does not cut off what was acknowledged to it', () => {
+test('reports a leader that truncates entries acknowledged in its own term', () => {
   const { say, log, broken } = listen();
   say(APPEND_RESPONSE, { term: 3, index: 9 });
   log(3, 9);
@@ -86,7 +86,7 @@ test('in its own term a leader does not cut off what was acknowledged to it', ()
   expect(broken).toEqual(['kept: acknowledged entries', 'kept: acknowledged entries']);
 });
 
-test('a leader commits by counting only what is of its own term', () => {
+test('reports a leader that commits an entry of an earlier term by counting replicas', () => {
   const { say, broken } = listen();
   say(APPEND, { term: 4, commit: 1 });
   say(APPEND, { term: 4, commit: 1 });

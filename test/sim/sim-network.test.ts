@@ -25,7 +25,7 @@ function setUp() {
   };
 }
 
-test('frames of a stalled way wait, snapshots pass', async () => {
+test('a stalled link delays frames but delivers snapshot streams', async () => {
   const { network, arrived, run, frame, piece } = setUp();
   const heal = network.cut('a', 'b', 'stall');
   expect(network.isCut('a', 'b')).toBe(false);
@@ -39,7 +39,7 @@ test('frames of a stalled way wait, snapshots pass', async () => {
   expect(arrived).toEqual(['snapshot', 'first', 'second']);
 });
 
-test('a way that is cut altogether lets nothing pass, stalled or not', async () => {
+test('a link that drops traffic delivers nothing, even if it is also stalled', async () => {
   const { network, arrived, run, frame, piece } = setUp();
   network.cut('a', 'b', 'stall');
   network.cut('a', 'b', 'drop');

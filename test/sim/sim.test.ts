@@ -34,7 +34,7 @@ describe('the simulator', () => {
   afterAll(() => rm(DIR, { recursive: true, force: true }));
 
   test(
-    'finds nothing wrong with fixed seeds',
+    'finds no violations with fixed seeds',
     async () => {
       const { code, output } = await sim('--seeds', SEEDS);
       expect(
@@ -47,7 +47,7 @@ describe('the simulator', () => {
   );
 
   test(
-    'does the same for the same seed, in another process and after another run',
+    'is deterministic for a seed, across processes and after another run',
     async () => {
       const [first, second] = await Promise.all([
         sim('--seeds', '3..4', '--steps', '6000', '--digest'),
@@ -62,7 +62,7 @@ describe('the simulator', () => {
   );
 
   test(
-    'leaves out what it is told to leave out',
+    'limits the injected faults with --only and --faults',
     async () => {
       const common = ['--seed', '3', '--steps', '4000'];
       const none = await sim(...common, '--only', 'none');
@@ -74,8 +74,8 @@ describe('the simulator', () => {
   );
 });
 
-describe('the command', () => {
-  test('that repeats a run says what was left out', () => {
+describe('the simulator command line', () => {
+  test('that reproduces a run includes its options, and parses back to them', () => {
     const options = { steps: 500, without: ['kill', 'pause'], only: [3, 7], mostClients: 1 };
     const command = commandOf({ seed: 9, ...options });
     expect(command).toBe(
@@ -88,12 +88,12 @@ describe('the command', () => {
     expect(bare.options).toEqual({ steps: 500, only: [] });
   });
 
-  test.each(['--seed x', '--seeds 1', '--steps 1.5', '--only a'])('%s is refused', (line) => {
+  test.each(['--seed x', '--seeds 1', '--steps 1.5', '--only a'])('%s is rejected', (line) => {
     expect(() => parseArguments(line.split(' '))).toThrow('usage: npm run sim');
   });
 });
 
-test('what never happened is named', () => {
+test('the coverage report lists the events that never happened', () => {
   const coverage = emptyCoverage();
   expect(describeCoverage(coverage)).toMatch(/never happened: elections, /);
   coverage.set('elections', 3).set('fault: kill', 2);

@@ -3,11 +3,11 @@ import type { MemberObservation, Operation } from '../history.ts';
 import { checkHistory } from './index.ts';
 import { emptyHistory, legalHistory } from './testing/histories.ts';
 
-test('nothing recorded is nothing to complain of', () => {
+test('an empty history has no violations', () => {
   expect(checkHistory(emptyHistory())).toEqual([]);
 });
 
-test('every oracle is asked', () => {
+test('checkHistory runs every oracle', () => {
   const shape = { seed: 4, operations: 150, keys: 3, clients: 4, unknownPercent: 5 };
   const { history } = legalHistory({ ...shape, watched: true });
   expect(checkHistory(history)).toEqual([]);

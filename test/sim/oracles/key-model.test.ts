@@ -21,8 +21,8 @@ const op = (success: Action[], over: Partial<KeyOp> = {}): KeyOp => ({
 const { step, key } = keyModel('absent');
 const put: Action = { kind: 'put', value: 'b' };
 
-describe('a key', () => {
-  test('is created with version 1 and counts on', () => {
+describe('the key model', () => {
+  test('creates a key with version 1, and increments the version on a put', () => {
     expect(step('absent', op([put], { revision: 7 }))).toEqual([
       { value: 'b', mod: 7, create: 7, version: 1 },
     ]);
@@ -31,7 +31,7 @@ describe('a key', () => {
     ]);
   });
 
-  test('is read as it is and no other way', () => {
+  test('accepts only reads that match the state', () => {
     const get = (answer: Held | 'absent') => op([{ kind: 'get', answer }]);
     expect(step(held(), get(held()))).toEqual([held()]);
     expect(step(held(), get('absent'))).toEqual([]);
@@ -41,13 +41,13 @@ describe('a key', () => {
     }
   });
 
-  test('tells what was not known of it', () => {
+  test('fills in unknown fields of the state from a read', () => {
     const state = held({ mod: undefined });
     expect(step(state, op([{ kind: 'get', answer: held() }]))).toEqual([held()]);
     expect(step('any', op([{ kind: 'get', answer: held() }]))).toEqual([held()]);
   });
 
-  test('is deleted if it is there', () => {
+  test('accepts a delete only if its result matches whether the key exists', () => {
     const del = (deleted: boolean | undefined) => op([{ kind: 'delete', deleted }]);
     expect(step(held(), del(true))).toEqual(['absent']);
     expect(step(held(), del(false))).toEqual([]);
@@ -56,7 +56,7 @@ describe('a key', () => {
     expect(step(held(), del(undefined))).toEqual(['absent']);
   });
 
-  test('shows what it held before a put or a delete', () => {
+  test('checks the previous value that a put or a delete returns', () => {
     expect(step(held(), op([{ ...put, before: held({ value: 'x' }) } as Action]))).toEqual([]);
     expect(step(held(), op([{ ...put, before: held() } as Action]))).toHaveLength(1);
     const del: Action = { kind: 'delete', deleted: true, before: held({ mod: 9 }) };
@@ -85,7 +85,7 @@ describe('a guard', () => {
     expect(after).toMatchObject({ value: holds ? 'b' : 'a' });
   });
 
-  test('sees zeros where there is no key, and no value to compare', () => {
+  test('compares with zero on a missing key, and fails a value comparison', () => {
     expect(step('absent', cas({ target: 'create', is: '=', operand: 0 }, true))).toHaveLength(1);
     expect(step('absent', cas({ target: 'value', is: '!=', operand: 'a' }, true))).toEqual([]);
     expect(step('absent', cas({ target: 'value', is: '!=', operand: 'a' }, false))).toEqual([
@@ -93,7 +93,7 @@ describe('a guard', () => {
     ]);
   });
 
-  test('tells what the key held, if it held', () => {
+  test('that holds narrows an unknown field of the state', () => {
     const unsure = held({ mod: undefined });
     const guard: Guard = { target: 'mod', is: '=', operand: 8 };
     const read: Action = { kind: 'get', answer: held({ mod: 8 }) };
@@ -104,14 +104,14 @@ describe('a guard', () => {
     expect(step(unsure, cas(guard, undefined))).toHaveLength(2);
   });
 
-  test('on another key may fail the transaction although those here hold', () => {
+  test('on another key may fail the transaction although the guards on this key hold', () => {
     const guard: Guard = { target: 'mod', is: '=', operand: 5 };
     expect(step(held(), cas(guard, false, { foreignGuards: true }))).toEqual([held()]);
     expect(step(held(), cas(guard, true, { foreignGuards: true }))).toHaveLength(1);
   });
 });
 
-test('two ways of knowing meet or contradict each other', () => {
+test('meet merges two partial states, or returns undefined if they conflict', () => {
   expect(meet('any', 'absent')).toBe('absent');
   expect(meet(held(), 'any')).toEqual(held());
   expect(meet(held(), 'absent')).toBeUndefined();
@@ -119,7 +119,7 @@ test('two ways of knowing meet or contradict each other', () => {
   expect(meet(held(), held({ version: 9 }))).toBeUndefined();
 });
 
-test('states that differ in anything have different names', () => {
+test('distinct states have distinct cache keys', () => {
   const states = ['any', 'absent', held(), held({ value: 'b' }), held({ mod: 6 })] as const;
   const more = [held({ create: 4 }), held({ version: 9 }), held({ mod: undefined })];
   expect(new Set([...states, ...more].map(key)).size).toBe(8);

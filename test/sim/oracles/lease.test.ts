@@ -30,33 +30,48 @@ const gone = (atMs: number, over: Partial<LeaseEvent> = {}): LeaseEvent => ({
   ...over,
 });
 
-describe('never early', () => {
+describe('the lease rule "never early"', () => {
   test.each<[string, Operation[], number, string[]]>([
-    ['its time after the grant', [grant(0)], 5_000, []],
-    ['before its time', [grant(0)], 4_900, ['never early']],
-    ['its time after a keep-alive', [grant(0), keepAlive(3_000)], 8_000, []],
-    ['before, after a keep-alive', [grant(0), keepAlive(3_000)], 7_900, ['never early']],
-    ['a keep-alive that found nothing', [grant(0), keepAlive(4_990, 0)], 5_050, []],
-    ['revoked', [grant(0), revoke(1_000)], 1_050, []],
-    ['perhaps revoked', [grant(0), revoke(1_000, lost)], 3_000, []],
-    ['gone before the revocation was asked for', [grant(0), revoke(2_000)], 1_050, ['never early']],
+    ['allows expiry one TTL after the grant', [grant(0)], 5_000, []],
+    ['reports expiry before the TTL', [grant(0)], 4_900, ['never early']],
+    ['allows expiry one TTL after a keep-alive', [grant(0), keepAlive(3_000)], 8_000, []],
+    [
+      'reports expiry less than one TTL after a keep-alive',
+      [grant(0), keepAlive(3_000)],
+      7_900,
+      ['never early'],
+    ],
+    ['ignores a keep-alive that found no lease', [grant(0), keepAlive(4_990, 0)], 5_050, []],
+    ['allows an early end after a revocation', [grant(0), revoke(1_000)], 1_050, []],
+    [
+      'allows an early end after a revocation with an unknown outcome',
+      [grant(0), revoke(1_000, lost)],
+      3_000,
+      [],
+    ],
+    [
+      'reports an end before the revocation was requested',
+      [grant(0), revoke(2_000)],
+      1_050,
+      ['never early'],
+    ],
   ])('%s', (_, operations, atMs, expected) => {
     expect(rules({ operations, leases: [gone(atMs)] })).toEqual(expected);
   });
 
-  test('a fast clock is allowed for, as far as it is declared', () => {
+  test('tolerates a fast clock within the declared drift', () => {
     const run = { operations: [grant(0)], leases: [gone(4_800)] };
     expect(rules(run)).toEqual(['never early']);
     expect(rules({ ...run, maxClockDrift: 0.05 })).toEqual([]);
   });
 });
 
-describe('eventually', () => {
+describe('the lease rule "eventually"', () => {
   const end = (atMs: number, leases: string[]) => ({
     final: { atMs, revision: 1, kvs: [], leases, hashes: [] },
   });
   const late = 5_100 + 1_000 + EXPIRY_BOUND_MS + 1;
-  test('a lease that nobody keeps alive ends', () => {
+  test('reports an unrenewed lease that outlasts the expiry bound', () => {
     expect(rules({ operations: [grant(0)], ...end(late, ['7']) })).toEqual(['eventually']);
     expect(rules({ operations: [grant(0)], ...end(late - 2, ['7']) })).toEqual([]);
     expect(rules({ operations: [grant(0)], ...end(late, []) })).toEqual([]);
@@ -65,7 +80,7 @@ describe('eventually', () => {
     expect(rules({ operations: kept, ...end(late + 10_000, ['7']) })).toEqual(['eventually']);
   });
 
-  test('a new leader gives it its whole time again', () => {
+  test('allows a full TTL again after a leader change', () => {
     const leader = { atMs: 9_000, role: 'leader', term: 4, member: 'm1' };
     const observations = [leader] as unknown as History['observations'];
     expect(rules({ operations: [grant(0)], observations, ...end(late, ['7']) })).toEqual([]);
@@ -74,38 +89,50 @@ describe('eventually', () => {
   });
 });
 
-describe('dead', () => {
+describe('the lease rule "dead"', () => {
   const ended = { leases: [gone(6_000)] };
   test.each<[string, Operation[], string[]]>([
-    ['a keep-alive that revives it', [keepAlive(9_000)], ['dead']],
-    ['a keep-alive that finds nothing', [keepAlive(9_000, 0)], []],
-    ['time left', [timeToLive(9_000, 3)], ['dead']],
-    ['no time left', [timeToLive(9_000, -1)], []],
-    ['an answer that crossed its end', [timeToLive(6_100, 3)], []],
-    ['granted anew', [grant(8_000), keepAlive(9_000)], []],
-    ['perhaps granted anew', [grant(8_000, lost), keepAlive(9_000)], []],
+    ['reports a keep-alive that revives an ended lease', [keepAlive(9_000)], ['dead']],
+    ['allows a keep-alive that finds no lease', [keepAlive(9_000, 0)], []],
+    ['reports a positive TTL for an ended lease', [timeToLive(9_000, 3)], ['dead']],
+    ['allows a TTL of -1 for an ended lease', [timeToLive(9_000, -1)], []],
+    ['allows a response that raced with the expiry', [timeToLive(6_100, 3)], []],
+    ['allows a keep-alive after a new grant', [grant(8_000), keepAlive(9_000)], []],
+    [
+      'allows a keep-alive after a new grant with an unknown outcome',
+      [grant(8_000, lost), keepAlive(9_000)],
+      [],
+    ],
   ])('%s', (_, operations, expected) => {
     expect(rules({ operations: [grant(0), ...operations], ...ended })).toEqual(expected);
   });
 
-  test('an acknowledged revocation is an end', () => {
+  test('treats an acknowledged revocation as the end of the lease', () => {
     const operations = [grant(0), revoke(1_000), keepAlive(3_000)];
     expect(rules({ operations })).toEqual(['dead']);
     expect(rules({ operations: [grant(0), revoke(1_000, lost), keepAlive(3_000)] })).toEqual([]);
   });
 });
 
-describe('alive', () => {
+describe('the lease rule "alive"', () => {
   test.each<[string, Operation[], string[]]>([
-    ['denied before its time', [grant(0), keepAlive(2_000, 0)], ['alive']],
-    ['no such lease before its time', [grant(0), timeToLive(2_000, -1)], ['alive']],
-    ['denied after its time', [grant(0), keepAlive(5_100, 0)], []],
-    ['denied after it may be revoked', [grant(0), revoke(1_000, lost), keepAlive(2_000, 0)], []],
-    ['asked while the grant was under way', [grant(0), keepAlive(50, 0)], []],
+    ['reports a failed keep-alive before the TTL', [grant(0), keepAlive(2_000, 0)], ['alive']],
+    [
+      'reports a lease that is not found before the TTL',
+      [grant(0), timeToLive(2_000, -1)],
+      ['alive'],
+    ],
+    ['allows a failed keep-alive after the TTL', [grant(0), keepAlive(5_100, 0)], []],
+    [
+      'allows a failed keep-alive after a possible revocation',
+      [grant(0), revoke(1_000, lost), keepAlive(2_000, 0)],
+      [],
+    ],
+    ['allows a failed keep-alive while the grant is in flight', [grant(0), keepAlive(50, 0)], []],
   ])('%s', (_, operations, expected) => expect(rules({ operations })).toEqual(expected));
 });
 
-describe('outlives', () => {
+describe('the lease rule "outlives"', () => {
   const put = (key: string, lease: string, revision: number): KvOperation => ({
     ...{ id: nextId++, kind: 'put', client: 1, member: 'm0', key, input: { value: 'v', lease } },
     ...{
@@ -118,18 +145,23 @@ describe('outlives', () => {
   const attached = [grant(0), put('a', '7', 2), put('b', '7', 3), put('c', '0', 4)];
 
   test.each<[string, Operation[], LeaseEvent, string[]]>([
-    ['takes its keys', attached, expired(['a', 'b'], 5), []],
-    ['leaves one', attached, expired(['a'], 5), ['outlives']],
-    ['leaves all', attached, expired([], 4), ['outlives']],
-    ['takes what is not its own', attached, expired(['a', 'b', 'c'], 5), ['outlives']],
+    ['accepts an expiry that deletes all attached keys', attached, expired(['a', 'b'], 5), []],
+    ['reports an expiry that leaves one key', attached, expired(['a'], 5), ['outlives']],
+    ['reports an expiry that leaves all keys', attached, expired([], 4), ['outlives']],
     [
-      'takes what was attached before',
+      'reports an expiry that deletes an unattached key',
+      attached,
+      expired(['a', 'b', 'c'], 5),
+      ['outlives'],
+    ],
+    [
+      'reports an expiry that deletes a detached key',
       [...attached, put('a', '0', 5)],
       expired(['a', 'b'], 6),
       ['outlives'],
     ],
     [
-      'gets a key when it is gone',
+      'reports a key attached after the expiry',
       [...attached, put('d', '7', 7)],
       expired(['a', 'b'], 5),
       ['outlives'],
@@ -138,13 +170,13 @@ describe('outlives', () => {
     expect(rules({ operations, leases: [event] })).toEqual(expected);
   });
 
-  test('by whatever form of its id', () => {
+  test('matches lease IDs regardless of zero padding', () => {
     const padded = [grant(0), put('a', '0007', 2)];
     expect(rules({ operations: padded, leases: [expired(['a'], 3)] })).toEqual([]);
     expect(rules({ operations: padded, leases: [expired([], 2)] })).toEqual(['outlives']);
   });
 
-  test('at the end no key has a lease that is not there', () => {
+  test('reports a key in the final state whose lease does not exist', () => {
     const kv = { key: 'a', value: 'v', createRevision: 2, modRevision: 2, version: 1, lease: '7' };
     const end = (leases: string[]) => ({
       final: { atMs: 10, revision: 2, kvs: [kv], leases, hashes: [] },

@@ -20,7 +20,7 @@ describe('legal histories', () => {
     }
   });
 
-  test('of which most calls have no answer are decided by what members applied', () => {
+  test('pass when most calls have no response, using the writes that members applied', () => {
     for (let seed = 0; seed < 25; seed++) {
       const unsure = { ...shape, keys: 1 + (seed % 3), unknownPercent: 80, watched: false };
       const { history } = legalHistory({ ...unsure, seed, applied: true });
@@ -75,7 +75,7 @@ const cas = (times: Times, expectedModRevision: number, revision: number, succee
     outcome: { ok: true, output: { revision, succeeded, kv: undefined } },
   }) satisfies KvOperation;
 
-describe('violations', () => {
+describe('linearizability violations', () => {
   test('a read that misses an acknowledged write', () => {
     const write = put(at(1, 0, 10), 'x', 2);
     expect(rules(write, get(at(2, 20, 30), 1, undefined))).toEqual(['stale read', 'search']);
@@ -84,7 +84,7 @@ describe('violations', () => {
     expect(rules(write, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual([]);
   });
 
-  test('a read that goes back', () => {
+  test('a read that returns older state than an earlier read', () => {
     const write = put(at(1, 0, 90), 'x', 2);
     const first = get(at(2, 10, 20), 2, kv('x', 2));
     expect(rules(write, first, get(at(3, 30, 40), 1, undefined))).toEqual(['stale read', 'search']);
@@ -100,12 +100,12 @@ describe('violations', () => {
     expect(rules(cas(at(1, 0, 10), 0, 1, false))).toEqual(['answer', 'search']);
   });
 
-  test('a write whose revision is before one that was answered earlier', () => {
+  test('a write with a lower revision than an earlier acknowledged write', () => {
     const writes = [put(at(1, 0, 10), 'x', 5), put(at(2, 20, 30, 'b'), 'y', 4)];
     expect(rules(...writes)).toEqual(['write order']);
   });
 
-  test('a write that was refused and took effect', () => {
+  test('a rejected write that took effect', () => {
     const write = put(at(1, 0, 10), 'x', refused);
     expect(rules(write, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual(['answer', 'search']);
     // A write without a response may take effect, even after its client gave up.
@@ -114,7 +114,7 @@ describe('violations', () => {
     expect(rules(unsure, get(at(2, 20, 30), 1, undefined))).toEqual([]);
   });
 
-  test('a write without an answer that takes effect twice', () => {
+  test('a write without a response that takes effect twice', () => {
     const history = withOperations([put(at(1, 0, 10), 'x', lost), put(at(2, 20, 30), 'y', 3)]);
     const seen = [kv('x', 2), kv('y', 3, 2, 2), kv('x', 4, 2, 3)];
     const spec = { key: '\0', end: '\0', startRevision: 1, prevKv: false, noPut: false };
@@ -138,7 +138,7 @@ describe('violations', () => {
     expect(origins).toContain('origin');
   });
 
-  describe('of what members applied', () => {
+  describe('found from the writes that members applied', () => {
     const check = (operations: KvOperation[], ...applied: [string, string?][]) => {
       const history = withOperations(operations);
       history.writes = applied.map(([type, value = ''], i) => ({
@@ -156,14 +156,14 @@ describe('violations', () => {
         outcome: lost,
       }) satisfies KvOperation;
 
-    test('a write is what was answered', () => {
+    test('an applied write that differs from the acknowledged one', () => {
       const write = put(at(1, 0, 60), 'x', 2);
       expect(check([write], ['put', 'x'])).toEqual([]);
       expect(check([write], ['put', 'y'])).toEqual(['applied']);
       expect(check([write], ['delete'])).toEqual(['applied']);
     });
 
-    test('every deletion was asked for, as often as it happened and not later', () => {
+    test('an applied deletion without a matching earlier request', () => {
       const writes = [put(at(1, 0, 60), 'x', 2), put(at(2, 0, 70), 'y', 4)];
       const twice: [string, string?][] = [['put', 'x'], ['delete'], ['put', 'y'], ['delete']];
       expect(check([...writes, deletion(3, 10), deletion(4, 20)], ...twice)).toEqual([]);
@@ -173,7 +173,7 @@ describe('violations', () => {
       expect(check([...writes, deletion(3, 52), deletion(4, 52)], ...twice)).toContain('origin');
     });
 
-    test('what nobody applied did not happen', () => {
+    test('a read of a write that no member applied', () => {
       const unsure = put(at(1, 0, 10), 'x', lost);
       const seen = get(at(2, 60, 70), 2, kv('y', 2));
       expect(check([unsure, put(at(3, 0, 55), 'y', 2), seen], ['put', 'y'])).toEqual([]);
@@ -267,7 +267,7 @@ describe('violations', () => {
   });
 });
 
-test('finds what brute force finds in many small histories, and nothing else', inFull, () => {
+test('the checker agrees with brute force on many small histories', inFull, () => {
   const random = seededRandom(11);
   const count = { legal: 0, illegal: 0, unsure: 0, unsureFound: 0, searched: 0 };
   for (let seed = 0; seed < 1_500; seed++) {

@@ -28,18 +28,18 @@ const found = (observations: MemberObservation[], ...operations: Operation[]) =>
 
 const alarm = [seen(10, true)];
 
-test('a put that is asked for after the alarm was seen is refused', () => {
+test('the quota oracle reports a put that succeeds after the alarm was observed', () => {
   expect(found(alarm, put(20, 30))).toEqual([20]);
   expect(found([seen(10, true), seen(11, false, 'm1')], put(20, 30))).toEqual([20]);
   expect(found(alarm, put(20, 30, false))).toEqual([]);
 });
 
-test('one that was under way may have come before it', () => {
+test('the quota oracle allows a put that was in flight when the alarm was observed', () => {
   expect(found(alarm, put(5, 30))).toEqual([]);
   expect(found([seen(10, false)], put(20, 30))).toEqual([]);
 });
 
-test('it counts until somebody asks to disarm it', () => {
+test('the quota oracle enforces the alarm until a disarm is requested', () => {
   expect(found(alarm, put(20, 30), disarm(40, 50))).toEqual([20]);
   expect(found(alarm, put(20, 45), disarm(40, 50))).toEqual([]);
   expect(found(alarm, put(60, 70), disarm(40, 50))).toEqual([]);
@@ -47,14 +47,14 @@ test('it counts until somebody asks to disarm it', () => {
   expect(found(alarm, put(60, 70), disarm(40, 50, refused))).toEqual([60]);
 });
 
-test('a member that lags shows an old alarm, and one that was free of it a new one', () => {
+test('the quota oracle ignores a lagging member’s old alarm, but enforces a newly raised one', () => {
   const lagging = [seen(10, true), seen(55, true, 'm1')];
   expect(found(lagging, put(60, 70), disarm(40, 50))).toEqual([]);
   const anew = [seen(10, true), seen(52, false), seen(55, true)];
   expect(found(anew, put(60, 70), disarm(40, 50))).toEqual([60]);
 });
 
-test('a deletion is not a put', () => {
+test('the quota oracle allows deletes during the alarm', () => {
   const deletion = {
     ...put(20, 30),
     kind: 'delete',
@@ -63,7 +63,7 @@ test('a deletion is not a put', () => {
   expect(found(alarm, deletion)).toEqual([]);
 });
 
-test('once a put is refused for want of space no later one is accepted', () => {
+test('the quota oracle reports a put that succeeds after another was rejected with NoSpace', () => {
   const rules = (...operations: Operation[]) =>
     checkQuota({ ...emptyHistory(), operations }).map((one) => one.rule);
   expect(rules(put(20, 30, false), put(40, 50))).toEqual(['no put past a refusal']);

@@ -39,7 +39,7 @@ const applied = (over: Partial<AppliedEntry> = {}): AppliedEntry => ({
 });
 
 describe('election safety', () => {
-  test('one leader leads several terms, and each term has one', () => {
+  test('allows one leader per term, and reports two', () => {
     const lead = (member: string, term: number) => seen({ member, term, role: 'leader' });
     expect(rules({ observations: [lead('m0', 3), lead('m0', 3)] })).toEqual([]);
     expect(rules({ observations: [lead('m0', 3), lead('m1', 4)] })).toEqual([]);
@@ -51,17 +51,20 @@ describe('election safety', () => {
 
 describe('log matching', () => {
   const one = log(entries(1, 1, 2, 3));
-  test('the same logs, a shorter one, and one that differs at its end', () => {
+  test('accepts equal logs, a shorter log, and a log with a different last entry', () => {
     const others = [entries(1, 1, 2, 3), entries(1, 1), entries(1, 1, 2, 2)];
     expect(rules({ logs: [one, ...others.map((list) => log(list, { member: 'm1' }))] })).toEqual(
       [],
     );
   });
   test.each<[string, LogEntry[]]>([
-    ['other data under one term', entries(1, 1, 2, 3).map((e) => ({ ...e, digest: e.digest + 1 }))],
-    ['another term before the same entry', entries(1, 2, 2, 3)],
-    ['a gap', entries(1, 1, 2, 3).toSpliced(1, 1)],
-    ['a term that goes back', entries(1, 3, 2, 3)],
+    [
+      'reports different data at the same index and term',
+      entries(1, 1, 2, 3).map((e) => ({ ...e, digest: e.digest + 1 })),
+    ],
+    ['reports different terms before a matching entry', entries(1, 2, 2, 3)],
+    ['reports a gap', entries(1, 1, 2, 3).toSpliced(1, 1)],
+    ['reports a decreasing term', entries(1, 3, 2, 3)],
   ])('%s', (_, list) => {
     expect(rules({ logs: [one, log(list, { member: 'm1' })] })).toContain('log matching');
   });
@@ -71,16 +74,16 @@ describe('leader completeness', () => {
   const leader = (list: LogEntry[], term: number) =>
     log(list, { member: 'm1', role: 'leader', term });
   const follower = log(entries(1, 2, 2), { commit: 2 });
-  test('a later leader has what was committed, and may lack what was not', () => {
+  test('accepts a later leader that has the committed entries, even without uncommitted ones', () => {
     expect(rules({ logs: [follower, leader(entries(1, 2, 4), 4)] })).toEqual([]);
     expect(rules({ logs: [follower, leader(entries(1, 2), 4)] })).toEqual([]);
     expect(rules({ logs: [follower, leader(entries(1, 2, 4).slice(2), 4)] })).toEqual([]);
   });
-  test('a later leader lacks it, or has another', () => {
+  test('reports a later leader that lacks a committed entry or has a different one', () => {
     expect(rules({ logs: [follower, leader(entries(1), 4)] })).toEqual(['leader completeness']);
     expect(rules({ logs: [follower, leader(entries(1, 4), 4)] })).toEqual(['leader completeness']);
   });
-  test('a leader of an earlier term need not have it', () => {
+  test('accepts a leader of an earlier term that lacks the entry', () => {
     expect(rules({ logs: [follower, leader(entries(1), 2)] })).toEqual([]);
   });
 });
@@ -97,7 +100,7 @@ describe('state machine safety', () => {
     expect(rules({ applied: [applied(), applied({ ...other, ...over })] })).toEqual(expected);
   });
 
-  test('entries are applied once and in order in one life', () => {
+  test('entries are applied once and in order between restarts', () => {
     const again = applied({ incarnation: 2 });
     expect(rules({ applied: [applied(), again] })).toEqual([]);
     expect(rules({ applied: [applied(), applied()] })).toEqual(['apply order']);
@@ -131,18 +134,22 @@ describe('state machine safety', () => {
   });
 });
 
-describe('counters', () => {
+describe('Raft counter checks', () => {
   test.each<[string, Partial<MemberObservation>, string[]]>([
     ['in order', {}, []],
     ['applied beyond commit', { applied: 8, revision: 5 }, ['order']],
     ['commit beyond the log', { commit: 10 }, ['order']],
-    ['a term that goes back', { term: 2 }, ['never back']],
-    ['a term that goes back over a restart', { term: 2, incarnation: 2 }, []],
-    ['a commit that goes back', { commit: 6 }, ['never back']],
-    ['a commit that goes back over a restart', { commit: 6, incarnation: 2 }, []],
-    ['applied that goes back', { applied: 5, revision: 3 }, ['never back']],
-    ['applied that goes back over a restart', { applied: 5, revision: 3, incarnation: 2 }, []],
-    ['another member of that name', { term: 1, memberId: 'b7' }, []],
+    ['a decreasing term', { term: 2 }, ['never back']],
+    ['a term that decreases across a restart', { term: 2, incarnation: 2 }, []],
+    ['a decreasing commit index', { commit: 6 }, ['never back']],
+    ['a commit index that decreases across a restart', { commit: 6, incarnation: 2 }, []],
+    ['a decreasing applied index', { applied: 5, revision: 3 }, ['never back']],
+    [
+      'an applied index that decreases across a restart',
+      { applied: 5, revision: 3, incarnation: 2 },
+      [],
+    ],
+    ['a new member with the same name', { term: 1, memberId: 'b7' }, []],
     ['a second vote in a term', { vote: 'a2' }, ['one vote']],
     ['a vote in a new term', { vote: 'a2', term: 4 }, []],
   ])('%s', (_, over, expected) => {

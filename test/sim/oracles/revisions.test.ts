@@ -17,18 +17,18 @@ const seen = (atMs: number, over: Partial<MemberObservation>) =>
   }) as MemberObservation;
 
 test.each<[string, Partial<MemberObservation>, string[]]>([
-  ['goes on', { revision: 6, compactRevision: 3 }, []],
-  ['goes back', { revision: 4 }, ['member']],
-  ['goes back over a restart', { revision: 4, incarnation: 2 }, ['member']],
-  ['is behind as long as it has not caught up', { revision: 4, incarnation: 2, applied: 3 }, []],
-  ['is another member', { revision: 1, compactRevision: 0, memberId: 'b0' }, []],
+  ['advances its revision', { revision: 6, compactRevision: 3 }, []],
+  ['decreases its revision', { revision: 4 }, ['member']],
+  ['decreases its revision across a restart', { revision: 4, incarnation: 2 }, ['member']],
+  ['lags while it catches up', { revision: 4, incarnation: 2, applied: 3 }, []],
+  ['was replaced by one with another ID', { revision: 1, compactRevision: 0, memberId: 'b0' }, []],
   ['forgets a compaction', { compactRevision: 1 }, ['compaction']],
-  ['compacts what is not there', { compactRevision: 6 }, ['compaction']],
-])('a member %s', (_, over, expected) => {
+  ['compacts a future revision', { compactRevision: 6 }, ['compaction']],
+])('the revision oracle checks a member that %s', (_, over, expected) => {
   expect(rules({ observations: [seen(0, {}), seen(1, over)] })).toEqual(expected);
 });
 
-test('a member that has caught up is held to what it had before its restart', () => {
+test('the revision oracle reports a restarted member that has caught up but has a lower revision', () => {
   const behind = seen(1, { revision: 4, incarnation: 2, applied: 3 });
   const observations = [seen(0, {}), behind, seen(2, { revision: 4, incarnation: 2 })];
   expect(rules({ observations })).toEqual(['member']);
@@ -44,7 +44,7 @@ const get = (id: number, atMs: number, revision: number, serializable: boolean):
   outcome: { ok: true, output: { revision, kv: undefined } },
 });
 
-test('a client never sees a revision before one that it saw, unless its read may lag', () => {
+test('the revision oracle reports a client whose revision decreases, except in serializable reads', () => {
   const writes = [put(1, 0, 2), put(2, 10, 3)];
   expect(rules({ operations: [...writes, get(3, 20, 3, false)] })).toEqual([]);
   expect(rules({ operations: [...writes, get(3, 20, 2, true)] })).toEqual([]);
@@ -53,7 +53,7 @@ test('a client never sees a revision before one that it saw, unless its read may
   expect(rules({ operations: [put(1, 0, 3), put(2, 10, 2, 1)] })).toEqual([]);
 });
 
-test('every write has a revision of its own, and none is left out', () => {
+test('the revision oracle reports a revision that is shared by two writes or skipped', () => {
   expect(rules({ operations: [put(1, 0, 2), put(2, 0, 2, 1)] })).toEqual(['one per write']);
   expect(rules({ operations: [put(1, 0, 2), put(2, 10, 4)] })).toEqual(['dense']);
   const lost: KvOperation = {
@@ -63,7 +63,7 @@ test('every write has a revision of its own, and none is left out', () => {
   expect(rules({ operations: [put(1, 0, 2), put(2, 10, 4), lost] })).toEqual([]);
 });
 
-test('what was compacted is not read any more, in a transaction neither', () => {
+test('the revision oracle reports a read of a compacted revision, including in a transaction', () => {
   const at = (id: number, atMs: number, revision: number, serializable = false) =>
     ({ ...get(id, atMs, 9, serializable), input: { serializable, revision } }) as KvOperation;
   const found = (...operations: Operation[]) =>

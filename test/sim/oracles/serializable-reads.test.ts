@@ -30,31 +30,31 @@ const rules = (...reads: KvOperation[]) => {
   return checkSerializableReads(history, new Truth(history)).map(({ rule }) => rule);
 };
 
-test('the state of any revision up to now, as a whole', () => {
+test('a serializable read may return the complete state of any revision so far', () => {
   expect(rules(range(100, 5, kv('a', 'a2', 4), kv('b', 'b2', 5)))).toEqual([]);
   expect(rules(range(100, 3, kv('a', 'a1', 2), kv('b', 'b1', 3)))).toEqual([]);
   expect(rules(range(100, 1))).toEqual([]);
 });
 
-test('not two revisions mixed', () => {
+test('a serializable read must not mix two revisions', () => {
   expect(rules(range(100, 5, kv('a', 'a1', 2), kv('b', 'b2', 5)))).toEqual(['mixed']);
   expect(rules(range(100, 4, kv('a', 'a2', 4)))).toEqual(['mixed']);
 });
 
-test('not another revision than its header says', () => {
+test('a serializable read must match the revision in its header', () => {
   expect(rules(range(100, 5, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual(['header']);
   // Data newer than the header counts as mixed, because no revision up to the header contains it.
   expect(rules(range(100, 3, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual(['mixed']);
 });
 
-test('not from before it was written', () => {
+test('a serializable read must not return a write that has not been requested yet', () => {
   expect(rules(range(35, 3, kv('a', 'a1', 2), kv('b', 'b1', 3)))).toEqual([]);
   expect(rules(range(35, 4, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual(['future']);
   // An in-flight write may already be visible.
   expect(rules(range(40, 4, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual([]);
 });
 
-test('not in disorder, twice, or with a wrong count', () => {
+test('a serializable read must not have unsorted keys, duplicate keys or a wrong count', () => {
   expect(rules(range(100, 5, kv('b', 'b2', 5), kv('a', 'a2', 4)))).toEqual(['mixed']);
   const twice = range(100, 5, kv('a', 'a2', 4), kv('a', 'a2', 4), kv('b', 'b2', 5));
   expect(rules(twice)).toEqual(['mixed']);
@@ -65,7 +65,7 @@ test('not in disorder, twice, or with a wrong count', () => {
   expect(rules(miscounted)).toEqual(['mixed']);
 });
 
-test('a read of a past revision shows that one, whatever its header', () => {
+test('a serializable read at a past revision must return that revision, regardless of its header', () => {
   const get = (revision: number, shown: KeyValue | undefined): KvOperation => ({
     ...{ id: 9, kind: 'get', client: 1, member: 'm1', key: 'a', invokedMs: 100, returnedMs: 101 },
     ...{ input: { serializable: true, revision } },

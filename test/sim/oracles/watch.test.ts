@@ -49,7 +49,7 @@ const next = (items: readonly EventsItem[], at: number) => item(items, at).revis
 
 describe('a legal watch passes', () => {
   test.each<[string, Spoil]>([
-    ['as it is', () => {}],
+    ['unmodified', () => {}],
     [
       'with revisions together in a response',
       (items) => {
@@ -72,7 +72,7 @@ describe('a legal watch passes', () => {
       },
     ],
     [
-      'broken off in a fragment and resumed',
+      'interrupted within a fragment and resumed',
       (items) => {
         const at = pair(items);
         const whole = item(items, at);
@@ -83,7 +83,7 @@ describe('a legal watch passes', () => {
     ['resumed', (items) => items.splice(5, 0, resumed(next(items, 4)))],
     ['with progress', (items) => items.splice(5, 0, progress(item(items, 4).revision))],
     [
-      'compacted and restarted further on',
+      'compacted and restarted at a later revision',
       (items) => items.splice(5, 3, compacted(item(items, 7).revision), restarted(next(items, 7))),
     ],
   ])('%s', (_, spoil) => {
@@ -104,7 +104,7 @@ describe('a legal watch passes', () => {
   });
 });
 
-describe('ordered', () => {
+describe('the watch rule "ordered" reports', () => {
   test.each<[string, Spoil]>([
     ['two responses swapped', (items) => items.splice(3, 2, item(items, 4), item(items, 3))],
     [
@@ -119,7 +119,7 @@ describe('ordered', () => {
   ])('%s', (_, spoil) => expect(spoiled(spoil)).toContain('ordered'));
 });
 
-describe('unique', () => {
+describe('the watch rule "unique" reports', () => {
   test.each<[string, Spoil]>([
     ['a response twice', (items) => items.splice(3, 0, item(items, 3))],
     ['an event twice in a response', (items) => item(items, 3).events.push(first(items, 3))],
@@ -127,7 +127,7 @@ describe('unique', () => {
   ])('%s', (_, spoil) => expect(spoiled(spoil)).toContain('unique'));
 });
 
-describe('atomic', () => {
+describe('the watch rule "atomic" reports', () => {
   test.each<[string, Spoil]>([
     [
       'a revision in two responses',
@@ -138,25 +138,28 @@ describe('atomic', () => {
         items.splice(at, 1, { ...whole, events: [one] }, { ...whole, events: [two] });
       },
     ],
-    ['one event of a revision is missing', (items) => item(items, pair(items)).events.pop()],
+    ['a revision with a missing event', (items) => item(items, pair(items)).events.pop()],
   ])('%s', (_, spoil) => expect(spoiled(spoil)).toContain('atomic'));
 });
 
-describe('reliable', () => {
+describe('the watch rule "reliable" reports', () => {
   test.each<[string, Spoil]>([
-    ['a revision is missing', (items) => items.splice(3, 1)],
-    ['the first is missing', (items) => items.shift()],
-    ['the last never comes', (items) => items.pop()],
-    ['another value', (items) => (first(items, 3).kv.value = 'other')],
-    ['put for delete', (items) => (first(items, 3).type = 'delete')],
-    ['ended for a compaction that it was past', (items) => items.push(compacted(5))],
+    ['a missing revision', (items) => items.splice(3, 1)],
+    ['a missing first revision', (items) => items.shift()],
+    ['a missing last revision', (items) => items.pop()],
+    ['a wrong value', (items) => (first(items, 3).kv.value = 'other')],
+    ['a wrong event type', (items) => (first(items, 3).type = 'delete')],
     [
-      'an event that never was',
+      'a cancellation for a compaction that the watch had passed',
+      (items) => items.push(compacted(5)),
+    ],
+    [
+      'an event that never happened',
       (items) => item(items, 3).events.push({ ...first(items, 3), kv: kvOf('k99', items) }),
     ],
   ])('%s', (_, spoil) => expect(spoiled(spoil)).toContain('reliable'));
 
-  test('a last revision that has not come is only missed once the watch had time', () => {
+  test('a missing last revision only after the watch has settled', () => {
     const pop: Spoil = (items, watch) => {
       items.pop();
       watch.settled = false;
@@ -169,9 +172,9 @@ function kvOf(key: string, items: readonly EventsItem[]): KeyValue {
   return { ...first(items, 3).kv, key };
 }
 
-describe('resumable', () => {
+describe('the watch rule "resumable" reports', () => {
   test.each<[string, Spoil]>([
-    ['an event lost in between', (items) => items.splice(5, 1, resumed(next(items, 4)))],
+    ['an event lost during a resume', (items) => items.splice(5, 1, resumed(next(items, 4)))],
     [
       'events from before where it resumed',
       (items) => items.splice(5, 0, resumed(next(items, 4)), item(items, 4)),
@@ -179,11 +182,11 @@ describe('resumable', () => {
   ])('%s', (_, spoil) => expect(spoiled(spoil)).toContain('resumable'));
 });
 
-describe('bookmarkable', () => {
+describe('the watch rule "bookmarkable" reports', () => {
   test.each<[string, Spoil]>([
     ['progress ahead of events', (items) => items.splice(5, 0, progress(next(items, 4)))],
-    ['progress that goes back', (items) => items.splice(5, 0, progress(item(items, 2).revision))],
-    ['progress ahead of all', (items) => items.unshift(progress(next(items, 9)))],
+    ['decreasing progress', (items) => items.splice(5, 0, progress(item(items, 2).revision))],
+    ['progress before the first event', (items) => items.unshift(progress(next(items, 9)))],
     [
       'progress amid fragments',
       (items) => {
@@ -196,24 +199,26 @@ describe('bookmarkable', () => {
   ])('%s', (_, spoil) => expect(spoiled(spoil)).toContain('bookmarkable'));
 });
 
-describe('prev_kv', () => {
+describe('the watch rule "prev_kv"', () => {
   test.each<[string, Spoil, Partial<WatchStream['spec']>]>([
     ['missing', (items) => (putAt(items, (e) => e.prevKv !== undefined).prevKv = undefined), {}],
     [
-      'wrong value',
+      'wrong',
       (items) => ((putAt(items, (e) => e.prevKv !== undefined).prevKv as KeyValue).value = 'z'),
       {},
     ],
     [
-      'older revision',
+      'from an older revision',
       (items) => ((putAt(items, (e) => e.prevKv !== undefined).prevKv as KeyValue).modRevision = 1),
       {},
     ],
-    ['where there was none', (items) => (first(items, 0).prevKv = kvOf('k00', items)), {}],
-    ['not asked for', () => {}, { prevKv: false }],
-  ])('%s', (_, spoil, spec) => expect(spoiled(spoil, spec)).toContain('prev_kv'));
+    ['present for a new key', (items) => (first(items, 0).prevKv = kvOf('k00', items)), {}],
+    ['not requested', () => {}, { prevKv: false }],
+  ])('reports a previous value that is %s', (_, spoil, spec) =>
+    expect(spoiled(spoil, spec)).toContain('prev_kv'),
+  );
 
-  test('may be missing once it is compacted', () => {
+  test('allows a missing previous value after it is compacted', () => {
     const { history, store } = recorded();
     const watch = structuredClone(watchOf(store));
     putAt(watch.items as EventsItem[], (e) => e.prevKv !== undefined).prevKv = undefined;
@@ -235,20 +240,17 @@ describe('prev_kv', () => {
   });
 });
 
-describe('is-create', () => {
+describe('the watch rule "is-create" reports', () => {
   test.each<[string, Spoil]>([
     ['a creation with version 2', (items) => (first(items, 0).kv.version = 2)],
     [
-      'a creation revision of later',
+      'an update with a wrong create revision',
       (items) => {
         const { kv } = putAt(items, ({ kv }) => kv.version > 1);
         kv.createRevision = kv.modRevision;
       },
     ],
-    [
-      'a version that is not counted',
-      (items) => putAt(items, (e) => e.kv.version > 1).kv.version++,
-    ],
+    ['a skipped version', (items) => putAt(items, (e) => e.kv.version > 1).kv.version++],
     [
       'a deletion with a version',
       (items) => {
@@ -258,17 +260,17 @@ describe('is-create', () => {
   ])('%s', (_, spoil) => expect(spoiled(spoil)).toContain('is-create'));
 });
 
-describe('filter', () => {
+describe('the watch rule "filter" reports', () => {
   test.each<[string, Partial<WatchStream['spec']>]>([
     ['puts', { noPut: true }],
     ['deletes', { noDelete: true }],
     ['another key', { key: 'k00', end: '' }],
-  ])('%s come that were not asked for', (_, spec) =>
+  ])('events for %s that the watch did not request', (_, spec) =>
     expect(spoiled(() => {}, spec)).toContain('filter'),
   );
 });
 
-test('every response left out of a random watch is missed', () => {
+test('the watch oracle detects a randomly dropped response', () => {
   const random = seededRandom(3);
   for (let run = 0; run < 50; run++) {
     const lose: Spoil = (items) => items.splice(random.below(items.length), 1);

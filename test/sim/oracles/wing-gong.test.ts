@@ -23,22 +23,22 @@ const read = (invoke: number, complete: number, value: number): Call<Op> => ({
 });
 const outcome = (...calls: Call<Op>[]) => linearize(register, calls).outcome;
 
-describe('the search', () => {
-  test('takes calls one after the other in their order', () => {
+describe('the linearizability search', () => {
+  test('keeps sequential calls in real-time order', () => {
     expect(outcome(write(0, 1, 5), read(2, 3, 5))).toBe('linearizable');
     expect(outcome(write(0, 1, 5), read(2, 3, 0))).toBe('violation');
   });
 
-  test('takes concurrent calls in any order, but one order for all', () => {
+  test('allows any order of concurrent calls, but only one order for all readers', () => {
     expect(outcome(write(0, 9, 5), read(1, 2, 0), read(3, 4, 5))).toBe('linearizable');
     expect(outcome(write(0, 9, 5), read(1, 2, 5), read(3, 4, 0))).toBe('violation');
   });
 
-  test('holds calls that touch at one instant for concurrent', () => {
+  test('treats calls whose intervals touch as concurrent', () => {
     expect(outcome(write(0, 1, 5), read(1, 2, 0))).toBe('linearizable');
   });
 
-  test('lets an unknown outcome take effect late, or never, but once and not before its call', () => {
+  test('lets a call with an unknown outcome take effect at most once, any time after its invocation', () => {
     expect(outcome(write(0, NEVER, 5), read(10, 11, 0), read(12, 13, 5))).toBe('linearizable');
     expect(outcome(write(0, NEVER, 5), read(10, 11, 0))).toBe('linearizable');
     expect(outcome(write(4, NEVER, 5), read(1, 2, 5))).toBe('violation');
@@ -47,20 +47,20 @@ describe('the search', () => {
     ).toBe('violation');
   });
 
-  test('answers an order in which the calls take effect, or as far as it came', () => {
+  test('returns a valid order of the calls, or the longest valid prefix', () => {
     const calls = [write(0, 9, 5), read(1, 2, 0), read(3, 4, 5)];
     expect(linearize(register, calls).order).toEqual([1, 0, 2]);
     const broken = [write(0, 1, 5), read(2, 3, 5), read(4, 5, 0)];
     expect(linearize(register, broken)).toMatchObject({ outcome: 'violation', order: [0, 1] });
   });
 
-  test('gives up at its limit and says so', () => {
+  test('returns "undecided" at its search limit', () => {
     const calls = Array.from({ length: 20 }, (_, i) => write(0, NEVER, i + 1));
     const verdict = linearize(register, [...calls, read(1, 2, 99)], 10);
     expect(verdict.outcome).toBe('undecided');
   });
 
-  test('is not lost in unknown outcomes when a violation shows only at the end', () => {
+  test('finds a late violation despite many unknown outcomes', () => {
     const unknown = Array.from({ length: 60 }, (_, i) => write(i, NEVER, i + 1));
     const reads = Array.from({ length: 60 }, (_, i) => read(100 + 2 * i, 101 + 2 * i, i + 1));
     expect(outcome(...unknown, ...reads)).toBe('linearizable');
@@ -78,7 +78,7 @@ function bruteForce(calls: readonly Call<Op>[], state = register.initial): boole
   });
 }
 
-test('agrees with brute force on thousands of small random histories', () => {
+test('the linearizability search agrees with brute force on thousands of small random histories', () => {
   const random = seededRandom(7);
   let legal = 0;
   const runs = 6_000;

@@ -27,14 +27,14 @@ test('names are unique, and every bug has a recorded catch or a reason why it is
   }
 });
 
-test('the page shows what is recorded', () => {
+test('the README matches the recorded catches', () => {
   const page = readFileSync('test/sim/planted/README.md', 'utf8');
   expect(page).toContain(describeCatches(PLANTED, RECORDED));
 });
 
 const edit = (find: string) => [{ file: 'a.ts', find, replace: 'x' }];
 
-test('an edit that is not there, or there twice, says so', () => {
+test('applyEdits throws if the text to replace is missing or occurs twice', () => {
   expect(applyEdits('bug', 'one two', edit('one'))).toBe('x two');
   expect(() => applyEdits('bug', 'one two', edit('three'))).toThrow(/bug: .*moved on.*\n.*three/s);
   expect(() => applyEdits('bug', 'one one', edit('one'))).toThrow(/there 2 times/);
@@ -62,7 +62,7 @@ describe('the simulator', { ...inFull, timeout: TIMEOUT_MS }, () => {
     expect(bug.violates, found?.violation.detail).toContain(found?.violation.property);
   });
 
-  test('is not built with a bug that cannot be planted', async () => {
+  test('fails to build with a bug that cannot be planted', async () => {
     const rest = { breaks: '', violates: [] };
     const gone = { file: 'src-main/node/raft/log.ts', find: 'nowhere to be found', replace: '' };
     const unused = { file: 'src-main/node/main.ts', find: 'EXIT_OK', replace: '' };

@@ -131,7 +131,7 @@ const CALLS: Record<string, Call> = {
   },
 };
 
-it('enumerates every call of a connection', () => {
+it('the table of calls in this test covers every method of EtcdConnection', () => {
   const methods = Object.getOwnPropertyNames(EtcdConnection.prototype);
   expect(methods.filter((name) => !(name in CALLS))).toEqual(['mayBe']);
 });
@@ -198,7 +198,7 @@ const SERVERS = { installed: hasEtcd ? ETCD : undefined, '3.7': builtEtcd('3.7.4
 
 describe.each(Object.entries(SERVERS))('etcd (%s) of another cluster', (_, path) => {
   it.runIf(path && hasEtcd)(
-    'receives no call and no password, even while the own cluster is down',
+    'receives no call and no password, even while the expected cluster is down',
     async () => {
       const options = { command: [path ?? ''] as const, flags: ['--bcrypt-cost=4'] };
       const [own, other] = await Promise.all([start(options), start(options)]);
@@ -284,7 +284,7 @@ describe.runIf(hasEtcd)('a cluster that is re-created', () => {
 });
 
 describe.runIf(hasEtcd)('two servers with the same IDs', () => {
-  it('are told apart by their revisions, unlike two addresses of one server', async () => {
+  it('are distinguished by their revisions, unlike two addresses of one server', async () => {
     const first = await start();
     const twin = await start({ advertisePeer: async () => first.peerUrl });
     expect(idOf(twin)).toBe(idOf(first));

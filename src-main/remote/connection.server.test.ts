@@ -131,7 +131,7 @@ describe('EtcdConnection', () => {
     });
   });
 
-  it('reaches a server that has started since it refused', async () => {
+  it('connects to a server that started after it refused earlier connections', async () => {
     const at = await closedEndpoint();
     const connection = connect([at]);
     // Each refusal increases the reconnect backoff.
@@ -141,7 +141,7 @@ describe('EtcdConnection', () => {
     expect(counts.put).toBe(1);
   });
 
-  it('tells the revision of each answer', async () => {
+  it('passes the revision of each response header to onRevision', async () => {
     const revisions: number[] = [];
     const onRevision = (revision: number) => revisions.push(revision);
     const connection = connect([(await kvServer()).endpoint], { onRevision });
@@ -150,7 +150,7 @@ describe('EtcdConnection', () => {
     expect(revisions).toEqual([12]);
   });
 
-  it('sends reads and unsent writes to the endpoint that answers', async () => {
+  it('fails over reads and unsent writes to a reachable endpoint', async () => {
     const alive = await kvServer();
     const connection = connect([await closedEndpoint(), await closedEndpoint(), alive.endpoint]);
     for (let i = 0; i < 6; i++) await connection.put({ key });
@@ -158,7 +158,7 @@ describe('EtcdConnection', () => {
     expect(alive.counts).toMatchObject({ put: 6, range: 6 });
   });
 
-  it('that is closed says so, and nothing of a write that may have happened', async () => {
+  it('rejects reads and writes after dispose() with "the connection was closed"', async () => {
     const connection = connect([(await kvServer()).endpoint]);
     connection.dispose();
     for (const ask of ['put', 'range'] as const) {
@@ -167,7 +167,7 @@ describe('EtcdConnection', () => {
     }
   });
 
-  it('asks the endpoint that answered first, after a failure', async () => {
+  it('prefers the reachable endpoint after another one has failed', async () => {
     const alive = await kvServer();
     const connection = connect([await closedEndpoint(), alive.endpoint]);
     await connection.range({ key });
@@ -177,7 +177,7 @@ describe('EtcdConnection', () => {
     for (let i = 0; i < 3; i++) expect(first()).toBe(alive.endpoint);
   });
 
-  it('never repeats a write whose answer was lost, and says that it may have happened', async () => {
+  it('does not retry a write whose response was lost, and reports an unknown outcome', async () => {
     const lost = await kvServer('hang');
     const other = await kvServer();
     const connection = connect([lost.endpoint, other.endpoint]);
@@ -193,7 +193,7 @@ describe('EtcdConnection', () => {
     expect(other.counts.put).toBe(0);
   });
 
-  it('never repeats a write that the server itself left open', async () => {
+  it('does not retry a write that timed out on the server', async () => {
     const failing = await kvServer('fail');
     const other = await kvServer();
     const write = connect([failing.endpoint, other.endpoint]).put({ key });
@@ -201,7 +201,7 @@ describe('EtcdConnection', () => {
     expect(other.counts.put).toBe(0);
   });
 
-  it('never sends a transaction that only reads, since some versions of etcd die of it', async () => {
+  it('sends a read-only transaction as ranges, because it can crash some etcd versions', async () => {
     const { endpoint, counts } = await kvServer();
     const connection = connect([endpoint]);
     const get = (): RequestOp => ({
@@ -215,7 +215,7 @@ describe('EtcdConnection', () => {
     expect(counts.txn).toBe(1);
   });
 
-  it('asks another member when one does not have a revision yet', async () => {
+  it('retries a read on another member if one does not have the revision yet', async () => {
     const behind = await kvServer('answer', { revision: 5 });
     const ahead = await kvServer();
     const connection = connect([behind.endpoint, ahead.endpoint]);
@@ -223,13 +223,13 @@ describe('EtcdConnection', () => {
     expect(ahead.counts.range).toBe(4);
   });
 
-  it('has a member that is behind wait for the others where nobody is ahead', async () => {
+  it('retries a read as linearizable if the only member does not have the revision yet', async () => {
     const behind = await kvServer('answer', { revision: 5 });
     await connect([behind.endpoint]).range({ key, revision: 9, serializable: true });
     expect(behind.counts.range).toBe(2);
   });
 
-  it('says that there is no such revision only when nobody has it', async () => {
+  it('reports a future revision if no member has it', async () => {
     const all = [1, 2].map(() => kvServer('answer', { revision: 5, catchesUp: false }));
     const servers = await Promise.all(all);
     const connection = connect(servers.map(({ endpoint }) => endpoint));
@@ -266,7 +266,7 @@ describe('EtcdConnection', () => {
     });
   });
 
-  it('leaves a hanging endpoint for another when reading', async () => {
+  it('fails over a read from an endpoint that hangs', async () => {
     const hanging = await tcpServer(() => {});
     const alive = await kvServer();
     const connection = connect([hanging, alive.endpoint], { attemptTimeoutMs: 200 });
@@ -274,13 +274,13 @@ describe('EtcdConnection', () => {
     expect(alive.counts.range).toBe(1);
   });
 
-  it('knows a write to be unsent that never got a connection', async () => {
+  it('reports a write as unsent if it times out before connecting', async () => {
     const hanging = await tcpServer(() => {});
     const write = connect([hanging], { timeoutMs: 300 }).put({ key });
     await expect(write).rejects.toMatchObject({ outcome: 'unsent', code: 'Timeout' });
   });
 
-  it('waits as long as the user of the profile wants, and all that waits with it', async () => {
+  it("scales a call's timeout by the timeout of the profile", async () => {
     const hanging = await kvServer('hang');
     // This is 1/250 of the default 5 s, so the 150 s timeout is scaled by the same factor.
     const access = new Access({ timeoutMs: 20 });
@@ -290,7 +290,7 @@ describe('EtcdConnection', () => {
     expect(performance.now() - startedAtMs).toBeGreaterThan(250);
   });
 
-  it('tells a TLS client that the endpoint speaks no TLS', async () => {
+  it('hints at the URL scheme if a TLS client reaches a plaintext endpoint', async () => {
     const plain = await tcpServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
     await expect(connect([`https://${plain}`]).range({ key })).rejects.toMatchObject({
       code: 'Unavailable',
@@ -298,12 +298,12 @@ describe('EtcdConnection', () => {
     });
   });
 
-  it('says that a host name cannot be resolved', async () => {
+  it('reports a call as unsent if the host name does not resolve', async () => {
     const range = connect(['no-such-host.invalid:2379'], { timeoutMs: 4_000 }).range({ key });
     await expect(range).rejects.toMatchObject({ outcome: 'unsent' });
   });
 
-  it('says what an endpoint that is no etcd does not offer', async () => {
+  it('names the method that an endpoint does not implement', async () => {
     const { endpoint } = await kvServer();
     await expect(connect([endpoint]).memberList()).rejects.toMatchObject({
       code: 'Unsupported',
@@ -311,7 +311,7 @@ describe('EtcdConnection', () => {
     });
   });
 
-  it('ends a call when it is aborted', async () => {
+  it('cancels a call when its signal is aborted', async () => {
     const { endpoint } = await kvServer('hang');
     const abort = new AbortController();
     const write = connect([endpoint]).put({ key }, { signal: abort.signal });
@@ -319,7 +319,7 @@ describe('EtcdConnection', () => {
     await expect(write).rejects.toMatchObject({ code: 'Cancelled' });
   });
 
-  it('sends nothing for somebody who has cancelled already, and says so', async () => {
+  it('does not send a write whose signal is already aborted, and reports it as unsent', async () => {
     const { endpoint, counts } = await kvServer();
     const connection = connect([endpoint]);
     const signal = AbortSignal.abort();
@@ -329,13 +329,13 @@ describe('EtcdConnection', () => {
     expect(counts).toMatchObject({ put: 0, range: 1 });
   });
 
-  it('refuses calls once it is disposed', async () => {
+  it('rejects calls after dispose()', async () => {
     const connection = connect([await closedEndpoint()]);
     connection.dispose();
     await expect(connection.range({ key })).rejects.toMatchObject({ code: 'Cancelled' });
   });
 
-  it('closes the connections of endpoints that are dropped', async () => {
+  it('stops using an endpoint that setEndpoints() removed', async () => {
     const alive = await kvServer();
     const connection = connect([alive.endpoint]);
     await connection.range({ key });
@@ -362,20 +362,20 @@ describe('EtcdConnection during an election', () => {
   }
   const patient = { electionWaitMs: 30_000, timeoutMs: 60_000 };
 
-  it.each(['range', 'put'] as const)('waits with a %s for the next leader', async (call) => {
+  it.each(['range', 'put'] as const)('retries a %s until a leader is elected', async (call) => {
     const member = await electing(2);
     await connect([await closedEndpoint(), member.endpoint], patient)[call]({ key });
     expect(member.calls).toBe(3);
   });
 
-  it('sends no write again that the former leader may have taken', async () => {
+  it('does not retry a write that the former leader may have accepted', async () => {
     const member = await electing(1, 'etcdserver: leader changed');
     const put = connect([member.endpoint], patient).put({ key });
     await expect(put).rejects.toMatchObject({ code: 'NoLeader', outcome: 'unknown' });
     expect(member.calls).toBe(1);
   });
 
-  it('waits only once where no leader comes, and again after one was there', async () => {
+  it('stops waiting for a leader after one wait has failed, until a call succeeds', async () => {
     const member = await electing(Number.POSITIVE_INFINITY);
     const connection = connect([member.endpoint], { ...patient, electionWaitMs: 300 });
     const refused = { code: 'NoLeader', outcome: 'unsent' };
@@ -390,7 +390,7 @@ describe('EtcdConnection during an election', () => {
     expect(member.calls).toBe(5);
   });
 
-  it.each(['cancelled', 'closed'])('sends nothing more once it is %s', async (how) => {
+  it.each(['cancelled', 'closed'])('stops retrying once it is %s', async (how) => {
     const member = await electing(Number.POSITIVE_INFINITY);
     const connection = connect([member.endpoint], patient);
     const abort = new AbortController();
@@ -406,7 +406,7 @@ describe('EtcdConnection during an election', () => {
 });
 
 describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
-  it('fails at once where there is no leader, instead of waiting', async () => {
+  it('fails with NoLeader instead of timing out when the quorum is lost', async () => {
     const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
       .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
@@ -425,7 +425,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     await expect(connection.range({ key })).rejects.toMatchObject({ code: 'NoLeader' });
   });
 
-  it('sends nobody to a member that was found to hang, and finds it again', inFull, async () => {
+  it('routes no reads to a hung member, and uses it again after it recovers', inFull, async () => {
     const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
       .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
@@ -457,7 +457,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     );
   });
 
-  it('learns from a member that nobody can log in to that it has no leader', inFull, async () => {
+  it('reports NoLeader if the login is impossible because the quorum is lost', inFull, async () => {
     const members = (await TestCluster.start({ engine: 'etcd', count: 2, fastElections: true }))
       .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
@@ -476,7 +476,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     );
   });
 
-  it('changes a key although a member hangs, connected or not', inFull, async () => {
+  it('writes over new and existing connections while a follower hangs', inFull, async () => {
     const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
       .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
@@ -493,7 +493,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     for (const _ of urls) await old.put({ key });
   });
 
-  it('logs in at the next member where the first one hangs', inFull, async () => {
+  it('logs in at the next member if the first one hangs', inFull, async () => {
     const members = await Promise.all([startMember('etcd'), startMember('etcd')]);
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
     for (const { address } of members) {
@@ -510,36 +510,32 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     }
   });
 
-  it(
-    'answers although a changed network has killed the connection without a word',
-    inFull,
-    async () => {
-      const link = await SlowLink.open({ roundTripMs: 2, bitsPerSecond: 100_000_000 });
-      cleanups.push(() => link.close());
-      const etcd = await startMember('etcd');
-      cleanups.push(() => etcd.dispose());
-      link.leadsTo(etcd.clientUrl);
-      // gRPC keepalive alone would take many minutes to notice.
-      const connection = connect([link.url], { access: new Access({ keepAliveMs: 3_600_000 }) });
-      await connection.put({ key, value: Buffer.from('v') });
-      const limits = { timeoutMs: 60_000 };
-      link.forget();
-      const [{ kvs }, { header }] = await Promise.all([
-        connection.range({ key }, limits),
-        connection.status(link.url, limits),
-      ]);
-      expect(kvs[0]?.value.toString()).toBe('v');
-      expect(header?.revision).toBe(2);
+  it('reconnects if a network change has silently dropped the connection', inFull, async () => {
+    const link = await SlowLink.open({ roundTripMs: 2, bitsPerSecond: 100_000_000 });
+    cleanups.push(() => link.close());
+    const etcd = await startMember('etcd');
+    cleanups.push(() => etcd.dispose());
+    link.leadsTo(etcd.clientUrl);
+    // gRPC keepalive alone would take many minutes to notice.
+    const connection = connect([link.url], { access: new Access({ keepAliveMs: 3_600_000 }) });
+    await connection.put({ key, value: Buffer.from('v') });
+    const limits = { timeoutMs: 60_000 };
+    link.forget();
+    const [{ kvs }, { header }] = await Promise.all([
+      connection.range({ key }, limits),
+      connection.status(link.url, limits),
+    ]);
+    expect(kvs[0]?.value.toString()).toBe('v');
+    expect(header?.revision).toBe(2);
 
-      // Waits, because a write goes unchecked to a member that responded recently.
-      await after(3_100);
-      link.forget();
-      const put = await connection.put({ key }, limits);
-      expect(put.header?.revision).toBe(3);
-    },
-  );
+    // Waits, because a write goes unchecked to a member that responded recently.
+    await after(3_100);
+    link.forget();
+    const put = await connection.put({ key }, limits);
+    expect(put.header?.revision).toBe(3);
+  });
 
-  it('gives a large value the time that a slow link takes for it', inFull, async () => {
+  it('extends the timeout while a large value crosses a slow link', inFull, async () => {
     const link = await SlowLink.open({ roundTripMs: 20, bitsPerSecond: 1_000_000 });
     cleanups.push(() => link.close());
     const etcd = await startMember('etcd');
@@ -555,7 +551,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     etcd.signal('SIGCONT');
   });
 
-  it('asks another member where a learner takes no call', async () => {
+  it('retries on another member if a learner rejects a call', async () => {
     const voter = await startMember('etcd');
     cleanups.push(() => voter.dispose());
     const learner = await addLearner([voter]);
@@ -582,7 +578,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     });
   });
 
-  it('that was idle reaches a server that was restarted meanwhile at its first call', async () => {
+  it('succeeds with the first call after the server restarted while it was idle', async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect([etcd.clientUrl]);
@@ -594,7 +590,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     expect(kvs[0]?.value.toString()).toBe('v');
   });
 
-  it('finds a restarted server again without being told', async () => {
+  it('reconnects automatically after a server restart', async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect([etcd.clientUrl]);

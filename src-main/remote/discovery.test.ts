@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { discover } from './discovery.ts';
 import { type TestDns, testDns } from './testing/dns.ts';
 
-describe('a domain that names its etcd in the DNS', () => {
+describe('DNS SRV discovery', () => {
   let dns: TestDns;
   const found = (domain: string, name?: string) => discover(domain, name, dns.lookUp);
 
@@ -20,7 +20,7 @@ describe('a domain that names its etcd in the DNS', () => {
   });
   afterAll(() => dns.close());
 
-  it('gives the members in their order', async () => {
+  it('orders the endpoints by priority and weight', async () => {
     expect(await found('plain.example')).toEqual([
       'http://first.plain.example:2381',
       'http://second.plain.example:2379',
@@ -28,19 +28,19 @@ describe('a domain that names its etcd in the DNS', () => {
     ]);
   });
 
-  it('is reached with TLS where it can be, and by the name of one of its clusters', async () => {
+  it('prefers the TLS records, and supports a service name', async () => {
     expect(await found('both.example')).toEqual(['https://a.both.example:2379']);
     expect(await found('both.example', 'shop')).toEqual(['https://shop.both.example:2389']);
   });
 
-  it('says which records are missing', async () => {
+  it('names the missing records if the domain has none', async () => {
     await expect(found('none.example')).rejects.toMatchObject({
       code: 'NotFound',
       hint: expect.stringContaining('_etcd-client-ssl._tcp'),
     });
   });
 
-  it('tells a DNS that is silent from one that knows nothing', async () => {
+  it('reports a DNS timeout as Unavailable, not as NotFound', async () => {
     const silent = Object.assign(new Error('no answer'), { code: 'ETIMEOUT' });
     const lookUp = () => Promise.reject(silent);
     await expect(discover('a.example', '', lookUp)).rejects.toMatchObject({ code: 'Unavailable' });

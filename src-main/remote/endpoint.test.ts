@@ -14,18 +14,18 @@ describe('parseEndpoint', () => {
     ['[::1]:2379', 'http://[::1]:2379'],
     ['::1', 'http://[::1]:2379'],
     ['https://[FD00::0001]', 'https://[fd00::1]:2379'],
-  ])('reads %s', (text, url) => {
+  ])('parses %s', (text, url) => {
     expect(parseEndpoint(text)).toMatchObject({ url, secure: url.startsWith('https:') });
   });
 
   it.each(['', '2379', 'host:0', 'host:65536', 'unix://', 'a b:1', 'a:b', '[::1', 'me@host:1'])(
-    'refuses %j',
+    'rejects %j',
     (text) => {
       expect(() => parseEndpoint(text)).toThrow(/is not an endpoint/);
     },
   );
 
-  it('reads a socket, and rejects a path that the system would truncate', () => {
+  it('parses a Unix socket, and rejects a path that the system would truncate', () => {
     expect(parseEndpoint('unixs:/run/x:1')).toEqual({
       url: 'unixs:///run/x:1',
       address: '/run/x:1',
@@ -35,7 +35,7 @@ describe('parseEndpoint', () => {
     expect(() => parseEndpoint(`unix:///${'x'.repeat(107)}`)).toThrow(/longer than 107 bytes/);
   });
 
-  it('knows this machine', () => {
+  it('recognizes loopback addresses, but not a host name that starts like one', () => {
     expect(isLoopback(parseEndpoint('127.0.0.1:1'))).toBe(true);
     expect(isLoopback(parseEndpoint('[::1]:1'))).toBe(true);
     expect(isLoopback(parseEndpoint('127.0.0.1.evil.example:1'))).toBe(false);

@@ -159,20 +159,20 @@ describe('toRemoteError', () => {
     [GrpcStatus.UNIMPLEMENTED, 'unknown service', 'Unsupported', 'refused', false],
     [GrpcStatus.CANCELLED, 'Cancelled on client', 'Cancelled', 'unknown', false],
     [GrpcStatus.UNKNOWN, 'who knows', 'Internal', 'unknown', false],
-  ] as const)('%i %s', (code, details, expected, outcome, elsewhere) => {
+  ] as const)('classifies status %i with "%s"', (code, details, expected, outcome, elsewhere) => {
     const error = toRemoteError(serviceError(code, details), context);
     expect([error.code, error.outcome, error.elsewhere]).toEqual([expected, outcome, elsewhere]);
     expect(error.message).not.toMatch(/^etcdserver|Last error/);
   });
 
-  it('leaves out the time that grpc-js adds to a failed connection', () => {
+  it('omits the timestamp that grpc-js adds to a connection error', () => {
     const details =
       'No connection established. Last error: Failed to connect (2026-12-26T04:55:50.398Z)';
     const error = toRemoteError(serviceError(GrpcStatus.UNAVAILABLE, details), context);
     expect(error.message).toBe('cannot connect to 10.0.0.1:2379: Failed to connect');
   });
 
-  it('names the endpoint and asks whether the node runs when a connection is refused', () => {
+  it('names the endpoint and suggests checking the node when a connection is refused', () => {
     const error = toRemoteError(serviceError(GrpcStatus.UNAVAILABLE, REFUSED), context);
     expect(error.message).toBe('cannot connect to 10.0.0.1:2379: connection refused');
     expect(error.hint).toContain('Check that the node is running');
@@ -184,20 +184,20 @@ describe('toRemoteError', () => {
     expect(error.hint).toContain('Storage view');
   });
 
-  it('says of a write without an answer that it may have happened', () => {
+  it('reports that a write without a response may have been applied', () => {
     const lost = toRemoteError(serviceError(GrpcStatus.UNAVAILABLE, 'Connection dropped'), context);
     expect(withUnknownOutcome(lost).message).toMatch(/may or may not have been applied$/);
     expect(withUnknownOutcome(lost).code).toBe('Unavailable');
   });
 
-  it('says of a write whose answer was too large that it was applied', () => {
+  it('reports that a write with an oversized response was applied', () => {
     const details = 'Received message larger than max (5 vs 4)';
     const lost = toRemoteError(serviceError(GrpcStatus.RESOURCE_EXHAUSTED, details), context);
     expect(lost.aftermath).toBe('applied');
     expect(withUnknownOutcome(lost).message).toMatch(/too large: .*; the write was applied$/);
   });
 
-  it('takes what is no gRPC error as Internal', () => {
+  it('maps a non-gRPC error to Internal', () => {
     expect(toRemoteError(new TypeError('x'), context)).toMatchObject({
       code: 'Internal',
       message: 'x',

@@ -32,7 +32,7 @@ async function start() {
 }
 
 describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
-  it('keeps a lease alive beyond its time, and one that is not kept ends', async () => {
+  it('keeps a lease alive beyond its TTL until it is removed', async () => {
     const { keeper, grant, ttl } = await start();
     const [kept, left] = [await grant(2), await grant(2)];
     keeper.add(kept);
@@ -42,7 +42,7 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
     await until('it ended, too', async () => ((await ttl(kept)) < 0 ? true : undefined));
   });
 
-  it('goes on after a restart of the server', inFull, async () => {
+  it('resumes renewals after a server restart', inFull, async () => {
     const { etcd, keeper, grant, ttl } = await start();
     const kept = await grant(5);
     keeper.add(kept);
@@ -53,7 +53,7 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
     expect(await ttl(kept)).toBeGreaterThan(0);
   });
 
-  it('tells of a lease that was revoked and lets it go', async () => {
+  it('reports a revoked lease and stops renewing it', async () => {
     const { connection, keeper, gone, grant } = await start();
     const kept = await grant(60);
     await connection.leaseRevoke(kept);
@@ -63,7 +63,7 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
     expect(keeper.has(kept)).toBe(false);
   });
 
-  it('renews once, and knows a lease that is gone', async () => {
+  it('renewOnce returns the TTL, and fails with NotFound for a revoked lease', async () => {
     const { connection, grant } = await start();
     const id = await grant(30);
     expect(await renewOnce(connection, id)).toBe(30);
@@ -94,14 +94,14 @@ async function leaseServer(silentStreams: number): Promise<string> {
 }
 
 describe('renewOnce', () => {
-  it('asks another member where one does not answer', async () => {
+  it('retries on another member if one does not respond', async () => {
     const urls = [await leaseServer(Number.POSITIVE_INFINITY), await leaseServer(0)];
     const connection = new EtcdConnection(urls);
     cleanups.push(() => connection.dispose());
     expect(await renewOnce(connection, 1n)).toBe(7);
   });
 
-  it('asks the only endpoint again, as a proxy may have lost the question', async () => {
+  it('retries on the only endpoint, because a proxy may have lost the request', async () => {
     const connection = new EtcdConnection([await leaseServer(1)]);
     cleanups.push(() => connection.dispose());
     expect(await renewOnce(connection, 1n)).toBe(7);
@@ -109,7 +109,7 @@ describe('renewOnce', () => {
 });
 
 describe('LeaseKeeper', () => {
-  it('keeps no more than its limit', async () => {
+  it('rejects more leases than its limit', async () => {
     const connection = new EtcdConnection([await closedEndpoint()]);
     const keeper = new LeaseKeeper(connection, () => {});
     for (let i = 1; i <= MAX_KEPT_LEASES; i++) keeper.add(BigInt(i));

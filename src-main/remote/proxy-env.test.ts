@@ -37,7 +37,7 @@ it.each([
   ['[fd00::1]:2379', 'fd00::/8'],
   ['[fd00::1]:2379', '[fd00::1]:2379'],
   ['anything:1', '*'],
-])('asks no proxy for %s where no_proxy is "%s"', (address, exceptions) => {
+])('bypasses the proxy for %s if no_proxy is "%s"', (address, exceptions) => {
   expect(proxied(address, exceptions)).toBe(false);
 });
 
@@ -46,6 +46,6 @@ it.each([
   ['corp.example:2379', '.corp.example'],
   ['etcd.corp.example:2379', 'corp.example:443'],
   ['10.2.3.4:2379', '10.2.3.0/33, 11.0.0.0/8, fd00::/8'],
-])('asks it for %s where no_proxy is "%s"', (address, exceptions) => {
+])('uses the proxy for %s if no_proxy is "%s"', (address, exceptions) => {
   expect(proxied(address, exceptions)).toBe(true);
 });

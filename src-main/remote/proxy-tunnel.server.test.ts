@@ -10,7 +10,7 @@ import { SecureEtcd } from './testing/secure-etcd.ts';
 /** A name that does not resolve on this machine, and that is in the member's certificate. */
 const INSIDE = 'etcd.inside:2379';
 
-describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () => {
+describe.skipIf(!hasEtcd || !hasOpenssl)('ProxyTunnel', () => {
   let etcd: SecureEtcd;
   let members: Map<string, number>;
   let proxy: TestProxy | undefined;
@@ -37,7 +37,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () 
     }
   }
 
-  it('is reached by its own name, which its certificate must have', async () => {
+  it('reaches a member through HTTP and SOCKS proxies, and verifies its host name', async () => {
     proxy = await httpProxy(members);
     expect(await readThrough(proxy.url)).toBeGreaterThan(0);
     expect(proxy.asked).toContain(INSIDE);
@@ -51,7 +51,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () 
     expect(proxy.asked).toContain(INSIDE);
   });
 
-  it('tells a proxy that refuses from one that is not there', async () => {
+  it("distinguishes a proxy's refusal from an unreachable proxy", async () => {
     proxy = await httpProxy(members, 'word');
     const { url } = proxy;
     await expect(readThrough(url)).rejects.toMatchObject({

@@ -10,8 +10,8 @@ const kv = (key: string, more: Partial<KeyValue> = {}): KeyValue => ({
   ...{ createRevision: 1, modRevision: 2, version: 3, ...more },
 });
 
-describe('the answer to a range', () => {
-  it('is decoded without a loss', () => {
+describe('the RangeResponse decoder', () => {
+  it('round-trips responses without loss', () => {
     const answers: Partial<RangeResponse>[] = [
       {},
       { header: { ...ResponseHeader.create(), ...header }, count: 3_000_000_000, more: true },
@@ -34,7 +34,7 @@ describe('the answer to a range', () => {
     }
   });
 
-  it('may have fields that are not known here', () => {
+  it('skips unknown fields', () => {
     const known = Buffer.from(
       RangeResponse.encode(RangeResponse.fromPartial({ count: 5 })).finish(),
     );
@@ -44,7 +44,7 @@ describe('the answer to a range', () => {
     expect(decode(bytes).count).toBe(5);
   });
 
-  it('is rejected if it is truncated', () => {
+  it('rejects a truncated response', () => {
     const bytes = Buffer.from(
       RangeResponse.encode(RangeResponse.fromPartial({ kvs: [kv('a')] })).finish(),
     );

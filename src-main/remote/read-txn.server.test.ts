@@ -42,8 +42,8 @@ async function start() {
   return { connection, real };
 }
 
-describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () => {
-  it('gets the answer that etcd gives to the real one', async () => {
+describe.skipIf(!hasEtcd)('a read-only transaction against a real etcd', () => {
+  it("returns the same response as etcd's Txn for random requests", async () => {
     const { connection, real } = await start();
     const { ID: lease } = await connection.leaseGrant({ TTL: 600, ID: 77n });
     for (const name of ['a', 'b', 'c', 'a', 'd', 'a']) {
@@ -66,7 +66,7 @@ describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () 
   });
 
   it.each([
-    ['that are all there', (i: number) => i],
+    ['that all exist', (i: number) => i],
     ['with others between', (i: number) => 3 * i],
     ['of which some are missing', (i: number) => 7 * i],
     ['out of order', (i: number) => 100 - i],
@@ -82,7 +82,7 @@ describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () 
     }
   });
 
-  it('is refused where the real one is', async () => {
+  it("fails like etcd's Txn at a compacted or future revision", async () => {
     const { connection, real } = await start();
     for (let i = 0; i < 5; i++) await connection.put({ key: bytes('a') });
     await connection.compact({ revision: 5, physical: true });
@@ -94,7 +94,7 @@ describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () 
     }
   });
 
-  it.runIf(has('openssl'))('serves somebody who may read some keys only', async () => {
+  it.runIf(has('openssl'))('works for a user who may read only some keys', async () => {
     const etcd = await SecureEtcd.start();
     cleanups.push(() => etcd.dispose());
     etcd.enableAuth();
@@ -192,7 +192,7 @@ describe('readTxn', () => {
     success: [get({ key: bytes('a') }), get({ key: bytes('b') })],
   };
 
-  it('begins anew at a newer revision when its own is compacted meanwhile', async () => {
+  it('restarts at a newer revision if its revision is compacted', async () => {
     const revisions: number[] = [];
     const read: ReadRange = async ({ revision }) => {
       revisions.push(revision);
@@ -204,7 +204,7 @@ describe('readTxn', () => {
     expect(revisions).toEqual([0, 10, 0, 20]);
   });
 
-  it('gives up when that never ends', async () => {
+  it('fails with Compacted if every attempt is compacted', async () => {
     const read: ReadRange = async ({ revision }) => {
       if (revision > 0) throw compacted();
       return { header: header(10), kvs: [], more: false, count: 0 };
@@ -212,7 +212,7 @@ describe('readTxn', () => {
     await expect(readTxn(two, read)).rejects.toMatchObject({ code: 'Compacted' });
   });
 
-  it('asks for nothing but the keys that it names', async () => {
+  it('reads only the keys that the transaction names', async () => {
     const asked: string[] = [];
     const read: ReadRange = async ({ key }): Promise<RangeResponse> => {
       asked.push(key.toString());

@@ -1,4 +1,4 @@
-/** Gives another program a port on this machine that leads to a member, through the connection's tunnel and TLS. */
+/** Gives an external client a local port that forwards to a member, through the connection's tunnel and TLS. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, isIP, type Server, type Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';

@@ -29,16 +29,19 @@ async function askedFor(host: string): Promise<unknown> {
   }
 }
 
-it('a server is asked for by name, but not by address', async () => {
+it('sends SNI for a host name, but not for an IP address', async () => {
   expect(await askedFor('etcd.example')).toBe('etcd.example');
   expect(await askedFor('127.0.0.1')).toBe(false);
 });
 
-it.each(['other.example', '127.0.0.2'])('a certificate without %s is refused', async (host) => {
-  await expect(askedFor(host)).rejects.toMatchObject({ code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
-});
+it.each(['other.example', '127.0.0.2'])(
+  'rejects a certificate that is not valid for %s',
+  async (host) => {
+    await expect(askedFor(host)).rejects.toMatchObject({ code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
+  },
+);
 
-it('a server that says nothing keeps no process from ending', async () => {
+it('destroying the connector closes the sockets of handshakes with a silent server', async () => {
   const silent = createTcpServer();
   await once(silent.listen(0, '127.0.0.1'), 'listening');
   const given = { hasAuthority: false, hasCertificate: false };

@@ -11,7 +11,7 @@ import { loadTls, type TlsSettings, tlsStamp } from './tls-material.ts';
 const file = (path: string) => ({ kind: 'file', path }) as const;
 const text = (pem: string) => ({ kind: 'pem', pem }) as const;
 
-describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
+describe.skipIf(!hasOpenssl)('loadTls', () => {
   let dir: string;
   let authority: Authority;
   let client: Pair;
@@ -35,14 +35,14 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
     return file(path);
   };
 
-  it('are read from the home directory if the path starts with ~', () => {
+  it('expands ~ in a path to the home directory', () => {
     const path = `~/${relative(homedir(), authority.ca)}`;
     expect(load({ ca: file(path) }).hasAuthority).toBe(true);
     const stampOf = (ca: string) => tlsStamp({ ca: file(ca), skipVerify: false });
     expect(stampOf(path)).toBe(stampOf(authority.ca));
   });
 
-  it('are taken in any form, and from either field', async () => {
+  it('accepts PEM, DER, base64, encrypted keys and PKCS#12, in either field', async () => {
     const pair = { cert: file(client.cert), key: file(client.key) };
     const all = text(`${key}\n${cert}`);
     const indented = text(cert.replace(/^/gm, '    '));
@@ -80,7 +80,7 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
     expect(load({ ca: file(authority.ca) }).hasCertificate).toBe(false);
   });
 
-  it('that cannot be used are named, with what is wrong', async () => {
+  it('names the unusable certificate or key, and the cause', async () => {
     const pair = { cert: file(client.cert), key: file(client.key) };
     const locked = made(
       'locked-2.key',
@@ -118,7 +118,7 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
     for (const [settings, message] of wrong) expect(() => load(settings)).toThrow(message);
   });
 
-  it('of the issuing authority alone are enough to trust what it signed', async () => {
+  it('trusts a server if only the intermediate CA that signed it is given', async () => {
     const desk = new Authority(dir, 'desk', authority);
     const server = await desk.sign('server', 'DNS:localhost');
     const trusted = (ca: string) => handshake(server, load({ ca: file(ca) }).context);

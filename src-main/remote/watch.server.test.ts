@@ -70,7 +70,7 @@ const opened = (reports: WatchReport[], times = 1) =>
   );
 
 describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
-  it('goes on after a restart of the server without gap or duplicate', async () => {
+  it('resumes after a server restart without gaps or duplicates', async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
@@ -96,7 +96,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     expect(broken).toMatchObject({ nextRevision: (revisions[19] ?? 0) + 1 });
   });
 
-  it('goes on over a new connection once a call finds the old one dead', async () => {
+  it('resumes on a new connection once a call detects that the old one is dead', async () => {
     const link = await SlowLink.open({ roundTripMs: 2, bitsPerSecond: 100_000_000 });
     cleanups.push(() => link.close());
     const etcd = await startMember('etcd');
@@ -116,7 +116,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     await until('the event came', () => eventsOf(reports).length > 0);
   });
 
-  it('reports a compaction and goes on from there', async () => {
+  it('reports a compaction and resumes at the compact revision', async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
@@ -129,7 +129,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     expect(eventsOf(reports).map((event) => event.kv?.modRevision)).toEqual([8, 9, 10, 11]);
   });
 
-  it('tells that the store was restored to an older state, and goes on from there', async () => {
+  it('reports a restore to an older revision, and resumes from there', async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
@@ -153,7 +153,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     expect(reports).toContainEqual({ kind: 'replaced', revision: 2 });
   });
 
-  it('is served by another member than a learner', async () => {
+  it('opens on a voting member instead of a learner', async () => {
     const voter = await startMember('etcd');
     cleanups.push(() => voter.dispose());
     const learner = await addLearner([voter]);
@@ -166,7 +166,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     }
   });
 
-  it('holds events back while paused and loses none', async () => {
+  it('applies backpressure while paused, and loses no events', async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
@@ -183,7 +183,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     expect(names).toEqual(Array.from({ length: 300 }, (_, i) => `k/${i}`));
   });
 
-  it('keeps a large transaction whole and in order', async () => {
+  it('delivers all events of a large transaction with one revision', async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
@@ -270,7 +270,7 @@ function event(name: string, modRevision: number): Event {
 }
 
 describe('WatchSubscription', () => {
-  it('resumes within a revision that a broken stream had cut in two', async () => {
+  it('resumes within a revision that a broken stream delivered only in part', async () => {
     const { endpoint, requests } = await scriptedServer(
       (call) => {
         call.write(response({ created: true }, 4));
@@ -307,7 +307,7 @@ describe('WatchSubscription', () => {
     ]);
   });
 
-  it('resumes after the last progress notice', async () => {
+  it('resumes after the last progress notification', async () => {
     const { endpoint, requests } = await scriptedServer(
       (call) => {
         call.write(response({ created: true }, 4));
@@ -322,7 +322,7 @@ describe('WatchSubscription', () => {
     expect(again?.$case === 'createRequest' && again.value.startRevision).toBe(91);
   });
 
-  it('ends with the reason when the server cancels for good', async () => {
+  it("fails with the server's reason if the server cancels the watch", async () => {
     const { endpoint, requests } = await scriptedServer((call) => {
       const cancelReason = 'rpc error: permission denied';
       call.write(response({ created: true, canceled: true, cancelReason }, 4));
@@ -333,7 +333,7 @@ describe('WatchSubscription', () => {
     expect(requests).toHaveLength(1);
   });
 
-  it('takes a member that lags for no older store', async () => {
+  it('does not mistake a lagging member for a restored store', async () => {
     const { endpoint, store } = await scriptedServer((call) => {
       call.write(response({ created: true }, 4));
       call.write(response({ events: [event('a', 90)] }, 90));
@@ -344,7 +344,7 @@ describe('WatchSubscription', () => {
     expect(kinds(reports)).toEqual(['opened', 'events']);
   });
 
-  it('knows another cluster by its id', async () => {
+  it('reports a replaced cluster if the cluster ID changes', async () => {
     const { endpoint } = await scriptedServer(
       (call) => {
         call.write(response({ created: true }, 4));
@@ -365,7 +365,7 @@ describe('WatchSubscription', () => {
     'rpc error: code = Unauthenticated desc = etcdserver: invalid auth token',
     // etcd 3.5.0 to 3.5.5 report an invalid token like this.
     'rpc error: code = PermissionDenied desc = etcdserver: permission denied',
-  ])('signs in again after "%s"', async (cancelReason) => {
+  ])('logs in again after "%s"', async (cancelReason) => {
     const tokens: unknown[] = [];
     const refuse = (call: WatchCall) => {
       tokens.push(...call.metadata.get('token'));
@@ -382,7 +382,7 @@ describe('WatchSubscription', () => {
     expect(tokens).toEqual(['t1', 't2']);
   });
 
-  it('ends where signing in again changes nothing', async () => {
+  it('fails if permission is still denied after a second login', async () => {
     const cancelReason = 'etcdserver: permission denied';
     const refuse = (call: WatchCall) =>
       call.write(response({ created: true, canceled: true, cancelReason }, 4));
@@ -393,7 +393,7 @@ describe('WatchSubscription', () => {
     expect(signIns.count).toBe(2);
   });
 
-  it('keeps trying while nobody answers', async () => {
+  it('keeps reconnecting while the endpoint is unreachable', async () => {
     const { reports } = watch(connect(await closedEndpoint()));
     await until(
       'it tried twice',
@@ -402,7 +402,7 @@ describe('WatchSubscription', () => {
     expect(kinds(reports)).not.toContain('failed');
   });
 
-  it('is quiet after its end', async () => {
+  it('reports nothing after dispose()', async () => {
     const { endpoint } = await scriptedServer((call) => call.write(response({ created: true }, 4)));
     const { reports, subscription } = watch(connect(endpoint));
     await opened(reports);

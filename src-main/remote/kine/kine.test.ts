@@ -15,7 +15,7 @@ it('refuses to list if a range does not find the keys that every kine has', asyn
   await expect(listAll([])).rejects.toThrow('k3s is an old version of kine');
 });
 
-it('refuses a list that is not in byte order', async () => {
+it('rejects a list that is not in byte order', async () => {
   await expect(listAll(['/B', '/a'])).resolves.toMatchObject({ count: 2 });
   await expect(listAll(['/a', '/B'])).rejects.toThrow('does not sort keys by their bytes');
 });

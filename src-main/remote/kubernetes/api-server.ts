@@ -76,7 +76,7 @@ export class ApiServer implements Disposable {
       const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`;
       const socket = new WebSocket(target(login, 'ws:', path), [PORT_PROTOCOL], {
         agent: login.agent,
-        // ws passes arrays on to Node, although its types do not say so.
+        // ws passes arrays on to Node, although its types do not declare that.
         headers: login.credentials.headers as Record<string, string>,
         handshakeTimeout: TIMEOUT_MS,
         perMessageDeflate: false,

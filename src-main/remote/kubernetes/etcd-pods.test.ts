@@ -17,7 +17,7 @@ const running = (pod: object, podIP: string) =>
     status: { phase: 'Running', podIP, conditions: [{ type: 'Ready', status: 'True' }] },
   });
 
-test('each etcd says in its pod what it is and how it is called', () => {
+test('etcdClusters derives the kind, labels and endpoints of each cluster from its pods', () => {
   const members = [chartEtcd('shop', 'orders'), chartEtcd('shop', 'orders', 1)];
   const found = etcdClusters([
     running(kubeadmEtcd(), NODE_ADDRESS),
@@ -47,7 +47,7 @@ test('each etcd says in its pod what it is and how it is called', () => {
   ]);
 });
 
-test('a member is found by its name or address, and never taken for another', () => {
+test('podAt finds a pod by its DNS name or IP address, and returns none for an unknown host', () => {
   const pods = [0, 1].map((i) => running(chartEtcd('shop', 'orders', i), `10.244.0.${i}`));
   const at = (host: string) => podAt(host, pods)?.metadata.name;
   expect(at('orders-etcd-1.orders-etcd-headless.shop.svc.cluster.local')).toBe('orders-etcd-1');
@@ -57,7 +57,7 @@ test('a member is found by its name or address, and never taken for another', ()
   expect(at('10.244.0.7')).toBeUndefined();
 });
 
-test('the name of a node leads to the etcd on its host network', () => {
+test("podAt resolves a node name to the etcd pod on that node's host network", () => {
   const pods = ['control-1', 'control-2'].map((nodeName, i) => {
     const { metadata, spec } = kubeadmEtcd();
     const pod = {
@@ -69,7 +69,7 @@ test('the name of a node leads to the etcd on its host network', () => {
   expect(podAt('control-2', pods)?.metadata.name).toBe('etcd-control-2');
 });
 
-test('root has the password that the chart made', () => {
+test('loginOf finds the Secret with the root password of a Helm chart', () => {
   const login = { user: 'root', password: { name: 'orders-etcd', key: 'etcd-root-password' } };
   const pod = chartEtcd('shop', 'orders');
   expect(loginOf(running(pod, '10.244.0.7'))).toEqual(login);
@@ -86,7 +86,7 @@ test('root has the password that the chart made', () => {
   expect(loginOf(running(kubeadmEtcd(), NODE_ADDRESS))).toBeNull();
 });
 
-test('files on a node are shown by whoever gets to it', () => {
+test('commandToShow uses ssh, docker or minikube to print the files on a node', () => {
   const pod = running(kubeadmEtcd(), NODE_ADDRESS);
   pod.spec.nodeName = 'control-1';
   const files = nodeFiles(pod) ?? [];

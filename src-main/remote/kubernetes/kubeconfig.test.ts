@@ -22,7 +22,7 @@ function write(name: string, config: object): string {
   return path;
 }
 
-test('several files are one, in which the first that has something wins', () => {
+test('merges the files in KUBECONFIG with the first entry winning, and rejects invalid ones', () => {
   const first = write('config', {
     clusters: [{ name: 'home', cluster: { server: 'localhost:8080' } }],
     contexts: [{ name: 'home', context: { cluster: 'home', user: 'jane', namespace: 'shop' } }],

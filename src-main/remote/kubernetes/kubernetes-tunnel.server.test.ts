@@ -22,7 +22,7 @@ import { KubernetesTunnel } from './kubernetes-tunnel.ts';
 
 const TEAM = '/api/v1/namespaces/team';
 
-describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull, () => {
+describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, () => {
   let kubernetes: TestKubernetes;
   let etcd: SecureEtcd;
   let port: number;
@@ -145,7 +145,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     expect((await find('other')).endpoints).toEqual(['https://127.0.0.1:2379']);
   });
 
-  it('is reached with the certificates of its Secret, as they are now', async () => {
+  it('is reached with the certificates in its Secret, which are reloaded after a change', async () => {
     const cluster = await find('vcluster');
     const { ca, cert, key, refused } = await findCredentials({ ...place(), ...cluster });
     expect([refused, ca?.key, cert?.key, key?.key]).toEqual([
@@ -178,7 +178,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     await until('the Secret is read again', () => later.revision().catch(() => undefined));
   });
 
-  it('is reached by somebody who was refused once the roles are applied that were shown', async () => {
+  it('is found by a user without permissions after the suggested RBAC manifests are applied', async () => {
     const jane = { ...place('jane'), namespace: 'team' };
     const { refused, clusters } = await findEtcd(jane);
     expect([clusters, refused?.message]).toEqual([

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { sshHosts } from './ssh-hosts.ts';
 
-it('names the single hosts of the settings and of those that they include', async () => {
+it('sshHosts lists the hosts of the SSH config and its includes, without patterns', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-ssh-'));
   const file = join(dir, 'config');
   await mkdir(join(dir, 'config.d'));

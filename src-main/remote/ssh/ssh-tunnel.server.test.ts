@@ -10,7 +10,7 @@ import { hasSshd, startSshd, type TestSshd } from '../testing/sshd.ts';
 import { Ssh } from './ssh.ts';
 import { SshTunnel } from './ssh-tunnel.ts';
 
-describe.skipIf(!hasSshd)('a cluster behind a host with SSH', () => {
+describe.skipIf(!hasSshd)('SshTunnel', () => {
   let etcd: TestMember;
   let sshd: TestSshd;
   const { PATH } = process.env;
@@ -35,7 +35,7 @@ describe.skipIf(!hasSshd)('a cluster behind a host with SSH', () => {
     }
   }
 
-  it('asks in the app what ssh asks, and gives up with whoever is asked', async () => {
+  it("forwards ssh's prompts to the app, and fails the login if the user cancels", async () => {
     const seen: SshQuestion[] = [];
     const answering = (answers: Record<string, string>) => {
       const ssh = new Ssh();
@@ -64,7 +64,7 @@ describe.skipIf(!hasSshd)('a cluster behind a host with SSH', () => {
     silent.dispose();
   });
 
-  it('keeps a login whose first connection is ended at once', async () => {
+  it('keeps the login if its first connection is closed immediately', async () => {
     const ssh = new Ssh();
     const asked = new Set<SshQuestion>();
     ssh.questions.follow(([question]) => {
@@ -79,7 +79,7 @@ describe.skipIf(!hasSshd)('a cluster behind a host with SSH', () => {
     ssh.dispose();
   });
 
-  it('is not waited for where nobody could answer', async () => {
+  it('fails on an unknown host key if no UI can show the prompt', async () => {
     const ssh = new Ssh();
     await expect(read('bastion', ssh)).rejects.toMatchObject({
       message: 'the host key of the SSH host bastion has not been accepted',
@@ -87,7 +87,7 @@ describe.skipIf(!hasSshd)('a cluster behind a host with SSH', () => {
     });
   });
 
-  it('says that the host does not reach a member', async () => {
+  it('reports that the SSH host cannot reach a member', async () => {
     const ssh = new Ssh();
     const { questions } = ssh;
     const following = questions.follow(([question]) => {
@@ -100,7 +100,7 @@ describe.skipIf(!hasSshd)('a cluster behind a host with SSH', () => {
     ssh.dispose();
   });
 
-  it('logs in once for all connections', async () => {
+  it('carries several concurrent connections to a member', async () => {
     const ssh = new Ssh();
     const way = new SshTunnel('bastion', ssh);
     const port = Number(new URL(etcd.clientUrl).port);

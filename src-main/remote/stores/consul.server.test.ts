@@ -23,7 +23,7 @@ const open = (address: string, options: Partial<ConsulOptions> = {}) =>
     new ConsulStore({ ...optionsFor(address), ...options }, new FakeClock({ autoAdvance: true })),
   );
 
-describe.skipIf(!hasConsul)('on a server', inFull, () => {
+describe.skipIf(!hasConsul)('ConsulStore with a real server', inFull, () => {
   let consul: TestConsul;
   const asRoot = (options: Partial<ConsulOptions> = {}, address = consul.first.address) =>
     open(address, { token: consul.token, ...options });
@@ -142,7 +142,7 @@ describe.skipIf(!hasConsul)('on a server', inFull, () => {
 });
 
 /** These responses follow the API documentation of releases after the one that the tests install. */
-describe('on a stand-in for a newer agent', () => {
+describe('ConsulStore with a fake newer agent', () => {
   const standIn = async (respond: RequestListener, options?: Partial<ConsulOptions>) =>
     open(await listening(createServer(respond)), options);
 
@@ -167,7 +167,7 @@ describe('on a stand-in for a newer agent', () => {
     expect(await values(store, 'a')).toEqual(['denied']);
   });
 
-  it('waits out a rate limit, but not forever', async () => {
+  it('retries after a rate limit, but not indefinitely', async () => {
     let rejections = 3;
     const store = await standIn((_, response) =>
       response.writeHead(rejections-- > 0 ? 429 : 200).end('["a"]'),

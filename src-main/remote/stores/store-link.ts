@@ -24,7 +24,7 @@ export function isTransient(error: unknown): boolean {
   return error instanceof CodedError && (error.code === 'Unavailable' || error.code === 'Timeout');
 }
 
-/** One server of a store. It opens connections, and words the errors that name the server. */
+/** One server of a store. It opens connections, and builds the errors that name the server. */
 export class StoreLink {
   /** The parameters of the messages that name this server. */
   readonly names: { store: string; address: string };

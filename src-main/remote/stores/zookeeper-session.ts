@@ -261,7 +261,7 @@ export class ZooKeeperSession {
   }
 }
 
-/** The library lacks `sync`, so it is told to expect the response to another request, whose body it ignores. */
+/** The library lacks `sync`, so it is set up to expect the response to another request, whose body it ignores. */
 function syncRequest(): RawRequest {
   const header = { xid: 0, type: OP_SET_WATCHES };
   const toBuffer = (): Buffer => {

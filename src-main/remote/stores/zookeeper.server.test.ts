@@ -23,7 +23,7 @@ const digest = { user: 'ada', password: 'se:cret' };
 const open = (address: string, options: Partial<ZooKeeperOptions> = {}) =>
   closedAfterTest(new ZooKeeperStore({ ...optionsFor(address), chroot: '', ...options }));
 
-describe.skipIf(!hasZooKeeper)('on a server', inFull, () => {
+describe.skipIf(!hasZooKeeper)('ZooKeeperStore with a real server', inFull, () => {
   let server: TestZooKeeper;
   let owner: Client;
 
@@ -129,7 +129,7 @@ describe.skipIf(!hasZooKeeper)('on a server', inFull, () => {
   });
 });
 
-describe.skipIf(!hasZooKeeper)('with faults', inFull, () => {
+describe.skipIf(!hasZooKeeper)('ZooKeeperStore with server failures', inFull, () => {
   it('opens a new session after the server has expired the old one', async () => {
     const server = await TestZooKeeper.start({ settings: ['tickTime=100'] });
     onTestFinished(() => server.dispose());
@@ -182,7 +182,7 @@ describe('a server that is not ZooKeeper', () => {
     await expect(open(address).probe(signal)).rejects.toThrow('does not respond like ZooKeeper');
   });
 
-  it('times out if it is silent', async () => {
+  it('causes a timeout if it does not respond', async () => {
     const address = await listening(createServer((socket) => socket.resume()));
     await expect(open(address, { timeoutMs: 50 }).probe(signal)).rejects.toMatchObject({
       code: 'Timeout',

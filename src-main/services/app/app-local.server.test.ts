@@ -16,7 +16,7 @@ let dir: string;
 let app: App;
 let client: TestClient;
 
-describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
+describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
   beforeAll(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-app-'));
     app = await openApp(join(dir, 'data'));
@@ -29,7 +29,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     await rm(dir, { recursive: true, force: true });
   });
 
-  it('says who it is', async () => {
+  it('returns its host, data folder and version', async () => {
     expect(await client.call('app.info', {})).toMatchObject({
       host: 'browser',
       dataDir: join(dir, 'data'),
@@ -58,7 +58,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     expect(overview.events.some((event) => event.kind === 'leader')).toBe(true);
   });
 
-  it('puts, reads and deletes with compare-and-swap', async () => {
+  it('puts and deletes with compare-and-swap, and reads old revisions', async () => {
     const clusterId = 'dev';
     const key = bytes('cas');
     const first = await client.call('keys.put', {
@@ -137,7 +137,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     expect((await client.call('keys.deleteRange', range)).deleted).toBe(30);
   });
 
-  it('lists an empty prefix and long keys', async () => {
+  it('lists all keys for an empty prefix, including a 40,000-byte key', async () => {
     const clusterId = 'dev';
     const long = new Uint8Array(40_000).fill(0xff);
     await client.call('keys.put', { clusterId, key: long, value: bytes('v') });
@@ -238,7 +238,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     stream.close();
   });
 
-  it('survives the death of the leader, and so does a watch', async () => {
+  it('reports a new leader after the old one is killed, and keeps a watch running', async () => {
     const clusterId = 'dev';
     const before = await client.overviewWhere('dev', hasLeader, 'there is a leader');
     const watch = client.open('watch.open', { clusterId, key: bytes('w/'), rangeEnd: bytes('w0') });
@@ -281,7 +281,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     }
   });
 
-  it('says so when the quorum is lost', async () => {
+  it('reports a lost quorum, and still reads keys from the remaining member', async () => {
     const clusterId = 'dev';
     await client.call('nodes.kill', { clusterId, node: 'n1' });
     await client.call('nodes.kill', { clusterId, node: 'n2' });
@@ -329,26 +329,30 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     list.close();
   });
 
-  it('refuses a second app on the same data folder', async () => {
+  it('rejects a second app on the same data folder', async () => {
     await expect(openApp(join(dir, 'data'))).rejects.toMatchObject({ code: 'DataDirInUse' });
   });
 
-  it('starts what ran when it was closed, with its data', inFull, async () => {
-    const clusterId = 'dev';
-    await client.call('keys.put', { clusterId, key: bytes('kept'), value: bytes('v') });
-    await app.close();
-    app = await openApp(join(dir, 'data'));
-    client = new TestClient(app);
-    expect(await client.call('clusters.list', {})).toMatchObject([
-      { id: 'dev', health: 'stopped' },
-    ]);
-    await app.startDefault();
-    await client.overviewWhere('dev', (o) => o.cluster.health === 'healthy', 'dev is healthy');
-    expect(text((await client.call('keys.get', { clusterId, key: bytes('kept') }))?.value)).toBe(
-      'v',
-    );
-    await client.call('clusters.stop', { clusterId });
-    const running = JSON.parse(await readFile(join(dir, 'data', 'running.json'), 'utf8'));
-    expect(running.clusterIds).toEqual([]);
-  });
+  it(
+    'restarts the clusters that were running when it was closed, with their data',
+    inFull,
+    async () => {
+      const clusterId = 'dev';
+      await client.call('keys.put', { clusterId, key: bytes('kept'), value: bytes('v') });
+      await app.close();
+      app = await openApp(join(dir, 'data'));
+      client = new TestClient(app);
+      expect(await client.call('clusters.list', {})).toMatchObject([
+        { id: 'dev', health: 'stopped' },
+      ]);
+      await app.startDefault();
+      await client.overviewWhere('dev', (o) => o.cluster.health === 'healthy', 'dev is healthy');
+      expect(text((await client.call('keys.get', { clusterId, key: bytes('kept') }))?.value)).toBe(
+        'v',
+      );
+      await client.call('clusters.stop', { clusterId });
+      const running = JSON.parse(await readFile(join(dir, 'data', 'running.json'), 'utf8'));
+      expect(running.clusterIds).toEqual([]);
+    },
+  );
 });

@@ -20,7 +20,7 @@ let app: App;
 let client: TestClient;
 let remote: TestMember;
 
-describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
+describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
   beforeAll(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-app-'));
     remote = await startMember('etcd', ['--quota-backend-bytes', '16777216']);
@@ -33,7 +33,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     await rm(dir, { recursive: true, force: true });
   });
 
-  it('tests endpoints before anything is added', async () => {
+  it('tests reachable and unreachable endpoints before a connection is added', async () => {
     const endpoint = remote.clientUrl.replace('http://', '');
     const nobody = await closedEndpoint();
     const [good, bad] = await client.call('clusters.testEndpoints', {
@@ -48,7 +48,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     });
   });
 
-  it('has the first keys within two seconds over a slow link', async () => {
+  it('lists the first keys within two seconds over a slow link', async () => {
     const link = await SlowLink.open({ roundTripMs: 200, bitsPerSecond: 1_000_000 });
     link.leadsTo(remote.clientUrl);
     const far = { name: 'far', endpoints: [link.url] };
@@ -65,7 +65,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     link.close();
   });
 
-  it('adds it, finds its members, and remembers it', async () => {
+  it('adds the connection, discovers its members, and keeps it across a restart', async () => {
     const added = await client.call('clusters.addRemote', {
       name: 'staging',
       endpoints: [remote.clientUrl],
@@ -87,7 +87,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     ]);
   });
 
-  it('reaches the quota, says what to do, and recovers', async () => {
+  it('reports an exceeded quota with a hint, and recovers after compacting and defragmenting', async () => {
     const [cluster] = await client.call('clusters.list', {});
     const clusterId = cluster?.id ?? '';
     const storage = client.open('storage.follow', { clusterId });
@@ -118,7 +118,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     storage.close();
   });
 
-  it('tells where the space goes, what a compaction removes, and saves a checked snapshot', async () => {
+  it('reports space usage and the effect of a compaction, and saves a verified snapshot', async () => {
     const [cluster] = await client.call('clusters.list', {});
     const clusterId = cluster?.id ?? '';
     const follow = client.open('storage.follow', { clusterId });
@@ -170,7 +170,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     follow.close();
   });
 
-  it('is unreachable when it is gone, and comes back by itself', async () => {
+  it('reports a killed cluster as unreachable, and reconnects automatically', async () => {
     const [cluster] = await client.call('clusters.list', {});
     const id = cluster?.id ?? '';
     await client.overviewWhere(id, hasLeader, 'there is a leader');
@@ -190,7 +190,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
   });
 
   it(
-    'follows thousands of leases, and reads the keys of those that are looked at',
+    'follows thousands of leases, and reads keys only for the leases in view',
     inFull,
     async () => {
       // The second tier runs this test without the earlier ones, so it adds its own connection.

@@ -19,7 +19,7 @@ async function tempDir(): Promise<string> {
   return dir;
 }
 
-it('the zip holds what it lists, and none of the secrets that the app knows', async () => {
+it('the diagnostics zip contains the listed files, and no secrets', async () => {
   const dataDir = await tempDir();
   const app = await createApp({ dataDir, hostKind: 'browser', logger: silentLogger });
   onTestFinished(() => app.close());
@@ -66,7 +66,7 @@ it('the zip holds what it lists, and none of the secrets that the app knows', as
   });
 });
 
-it('the log of the app goes on after a restart', async () => {
+it('the app log keeps its earlier lines after a restart', async () => {
   const dir = await tempDir();
   (await AppLog.open(dir, silentLogger)).error('it fell', { code: 1 });
   const log = await AppLog.open(dir, silentLogger);

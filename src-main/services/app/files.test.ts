@@ -13,7 +13,7 @@ beforeEach(async () => {
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
 describe('SettingsService', () => {
-  it('begins with defaults and keeps what is set', async () => {
+  it('starts with the defaults and persists changes', async () => {
     const settings = await SettingsService.open(dir, silentLogger);
     expect(settings.get()).toEqual(DEFAULT_SETTINGS);
     await settings.set({ theme: 'dark', language: undefined });
@@ -35,14 +35,14 @@ describe('SettingsService', () => {
     expect(await readFile(join(dir, 'settings.json.broken.1'), 'utf8')).toBe('first');
   });
 
-  it('lets the last of many writes win', async () => {
+  it('keeps the last of concurrent writes', async () => {
     const settings = await SettingsService.open(dir, silentLogger);
     await Promise.all([settings.set({ theme: 'dark' }), settings.set({ theme: 'light' })]);
     expect((await SettingsService.open(dir, silentLogger)).get().theme).toBe('light');
     expect(await readdir(dir)).toEqual(['settings.json']);
   });
 
-  it('says which file cannot be written', async () => {
+  it('names the file that it cannot write, and keeps the old settings', async () => {
     const settings = await SettingsService.open(dir, silentLogger);
     await rm(dir, { recursive: true });
     await expect(settings.set({ theme: 'dark' })).rejects.toMatchObject({

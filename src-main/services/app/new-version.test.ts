@@ -21,13 +21,13 @@ it.each([
   ['v0.8.9', null],
   ['nightly', null],
   [null, null],
-])('0.9.0 is told of %s: %s', async (newest, told) => {
+])('findNewer in 0.9.0, with the latest release %s, finds %s', async (newest, told) => {
   const releases = await repositoryWith(newest);
   const found = await findNewer(releases, '0.9.0');
   expect(found).toEqual(told === null ? null : { version: told, url: releases });
 });
 
-it('only a package that GitHub built has somewhere to ask', () => {
+it('releasesOf returns a URL only for a GitHub repository', () => {
   expect(releasesOf('https://github.com/raft/deck')).toBe(
     'https://github.com/raft/deck/releases/latest',
   );

@@ -3,7 +3,7 @@ import { REDACTED, Redactor } from './redact.ts';
 
 const PEM = '-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBg\n-----END PRIVATE KEY-----';
 
-describe('texts', () => {
+describe('Redactor.text', () => {
   it.each([
     ['dial http://ada:s3cret@10.0.0.1:2379/v3: refused', 's3cret', 'ada'],
     ['dial https://ada@etcd.example.com', 'ada'],
@@ -21,14 +21,14 @@ describe('texts', () => {
     ['open /Users/ada/Library', 'ada'],
     ['open C:\\Users\\ada\\AppData', 'ada'],
     ['data in /srv/people/eve/raftdeck', 'eve'],
-  ])('%s', (text, ...secrets) => {
+  ])('redacts %s', (text, ...secrets) => {
     const redactor = new Redactor('/srv/people/eve');
     const result = redactor.text(text);
     for (const secret of secrets) expect(result).not.toContain(secret);
     expect(redactor.count).toBeGreaterThan(0);
   });
 
-  it('leaves what is harmless as it is', () => {
+  it('keeps harmless text, and replaces the home directory with ~', () => {
     const redactor = new Redactor('/home/eve');
     const text = 'became leader at term 4, listening on http://127.0.0.1:24790, /var/lib/etcd';
     expect(redactor.text(text)).toBe(text);
@@ -37,8 +37,8 @@ describe('texts', () => {
   });
 });
 
-describe('data', () => {
-  it('loses its secret fields at any depth, and keeps the others', () => {
+describe('Redactor.data', () => {
+  it('redacts secret fields at any depth, and keeps the others', () => {
     const redactor = new Redactor('/home/eve');
     const data = {
       name: 'dev',

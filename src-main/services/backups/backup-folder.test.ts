@@ -44,7 +44,7 @@ it('keeps the new backup and later ones if the clock went back or another run fi
   expect(await folder.expired(await add(folder, 5), 1)).toEqual([old]);
 });
 
-it('keeps labels apart that differ only in unsafe characters', async () => {
+it('uses different file names for labels that differ only in unsafe characters', async () => {
   const one = await add(new BackupFolder(dir, '../a:1', 'aa'), 1);
   const other = await add(new BackupFolder(dir, '../a/1', 'aa'), 1);
   expect((await readdir(dir)).sort()).toEqual([basename(one), basename(other)].sort());

@@ -118,7 +118,7 @@ describe.each([
     });
     afterAll(() => cluster?.dispose());
 
-    it('are offered for a remote cluster of these nodes', async () => {
+    it('are available for a remote cluster of Raftdeck nodes', async () => {
       await client.overviewWhere(clusterId, (now) => can(now.cluster, 'clients'), 'the capability');
     });
 
@@ -313,7 +313,7 @@ describe.each([
   });
 });
 
-describe.skipIf(!has('etcdctl'))('with authentication', () => {
+describe.skipIf(!has('etcdctl'))('the request recorder with authentication', () => {
   it('needs root, names missing permissions, and keeps no password or token', async () => {
     const member = await startMember('raftdeck', ['--bcrypt-cost=4', '--log-level=debug']);
     const url = member.clientUrl;

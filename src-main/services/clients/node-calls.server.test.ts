@@ -7,7 +7,7 @@ import { createH2Server } from '../../node/rpc/h2/server.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { NodeCalls } from './node-calls.ts';
 
-it('asks for a restart of a node that identifies as Raftdeck but has no recorder', async () => {
+it('suggests restarting a node that identifies as Raftdeck but has no recorder', async () => {
   const server = createH2Server({
     services: [healthService()],
     listen: [{ host: '127.0.0.1', port: 0 }],

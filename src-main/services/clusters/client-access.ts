@@ -1,4 +1,4 @@
-/** Lends a connection to another program: its own addresses and files if that program can use them, or else relays. */
+/** Shares a connection with an external client: its addresses and files if the client can use them, or else relays. */
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import type { StreamSink } from '../session/stream.ts';
 import { makeScratchFolder } from '../shared/scratch-folder.ts';
 import type { Cluster } from './cluster.ts';
 
-/** The certificates of a relay are useless once it has closed, so they only have to outlast the program. */
+/** The certificates of a relay are useless once it has closed, so they only have to outlast the client. */
 const RELAY_CERTIFICATE_DAYS = 365;
 
 /** Throws FailedPrecondition if the certificates cannot be used, and the errors of a Kubernetes tunnel. */

@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-it('colours and groups are kept, and forgotten with their cluster', async () => {
+it('colours and groups are persisted, and can be cleared', async () => {
   const looks = await ClusterAppearances.open(dir, silentLogger);
   await looks.set('a', { color: 'teal', group: 'prod' });
   await looks.set('b', { color: null, group: 'lab' });
@@ -21,7 +21,7 @@ it('colours and groups are kept, and forgotten with their cluster', async () => 
   expect(again.of('b')).toEqual({ color: null, group: null });
 });
 
-it('the order is kept, and new clusters come last', async () => {
+it('the cluster order is persisted, and new clusters come last', async () => {
   const looks = await ClusterAppearances.open(dir, silentLogger);
   const list = ['a', 'b', 'c', 'd'].map((id) => ({ id }));
   expect(looks.arranged(list)).toEqual(list);
@@ -30,7 +30,7 @@ it('the order is kept, and new clusters come last', async () => {
   expect(again.arranged(list).map(({ id }) => id)).toEqual(['c', 'a', 'b', 'd']);
 });
 
-it('what cannot be written did not change', async () => {
+it('an appearance stays unchanged if it cannot be saved', async () => {
   const looks = await ClusterAppearances.open(dir, silentLogger);
   await rm(dir, { recursive: true });
   const setting = looks.set('a', { color: 'red', group: null });

@@ -13,7 +13,7 @@ let dir = '';
 let app: App;
 let client: TestClient;
 
-describe.skipIf(!hasEtcd)('a clone', () => {
+describe.skipIf(!hasEtcd)('a cloned cluster', () => {
   beforeAll(async () => {
     dir = await mkdtemp(join(tmpdir(), 'clone, #?%20-'));
     app = await openApp(dir);
@@ -34,7 +34,7 @@ describe.skipIf(!hasEtcd)('a clone', () => {
     return client.call('keys.get', { clusterId, key: bytes('k') });
   };
 
-  it('has the settings and, if asked, the data, and goes its own way from there', async () => {
+  it('has the settings and data of the original, and is independent of it', async () => {
     const clone = { clusterId: 'dev', name: 'Twin', withData: true };
     const { id, nodeCount } = await client.call('clusters.clone', clone);
     expect([id, nodeCount]).toEqual(['twin', 3]);
@@ -54,21 +54,17 @@ describe.skipIf(!hasEtcd)('a clone', () => {
     await client.call('clusters.remove', { clusterId: id, deleteData: true });
   });
 
-  it(
-    'without its data is empty, and is all there is of a cluster that is stopped',
-    inFull,
-    async () => {
-      await client.call('clusters.stop', { clusterId: 'dev' });
-      const clone = { clusterId: 'dev', name: 'empty' };
-      const refused = client.call('clusters.clone', { ...clone, withData: true });
-      await expect(refused).rejects.toMatchObject({ code: 'Unavailable' });
-      expect(await readdir(join(dir, 'clusters'))).toEqual(['dev']);
-      const { id } = await client.call('clusters.clone', { ...clone, withData: false });
-      expect(await get(id)).toBeNull();
-    },
-  );
+  it('of a stopped cluster can be created only without data, and is empty', inFull, async () => {
+    await client.call('clusters.stop', { clusterId: 'dev' });
+    const clone = { clusterId: 'dev', name: 'empty' };
+    const refused = client.call('clusters.clone', { ...clone, withData: true });
+    await expect(refused).rejects.toMatchObject({ code: 'Unavailable' });
+    expect(await readdir(join(dir, 'clusters'))).toEqual(['dev']);
+    const { id } = await client.call('clusters.clone', { ...clone, withData: false });
+    expect(await get(id)).toBeNull();
+  });
 
-  it('can be made of a database that was copied from a data folder', async () => {
+  it("can be created from the database file in a node's data folder", async () => {
     const restoreFrom = join(dir, 'clusters', 'dev', 'nodes', 'n1', 'data', 'member', 'snap', 'db');
     const copy = { name: 'copy', nodes: 1, restoreFrom } as const;
     const checked = client.call('clusters.createLocal', { ...copy, checkedOnly: true });

@@ -61,7 +61,7 @@ describe.runIf(hasEtcd)('the cluster ID of a connection', () => {
     expect(ctl(a, 'get', '/k') + ctl(b, 'get', '/k')).toBe('');
   });
 
-  it('is remembered, so that another cluster does not take over while the own one is down', async () => {
+  it('is persisted, so that another cluster is not used while the expected one is down', async () => {
     await b.kill();
     const clusterId = await add(a.address, b.address);
     await Promise.all([a.kill(), b.start(), reopen()]);

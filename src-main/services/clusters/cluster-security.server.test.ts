@@ -34,7 +34,7 @@ afterEach(async () => {
 });
 
 describe.skipIf(!hasEtcd)('a local cluster', () => {
-  it('is secured with its data, and opened again', async () => {
+  it('keeps its data when TLS and authentication are enabled and disabled again', async () => {
     await client.createDev();
     await client.overviewWhere(clusterId, ({ cluster }) => cluster.health === 'healthy', 'healthy');
     await client.call('keys.put', { clusterId, key, value: bytes('1'), expectModRevision: 0 });
@@ -115,7 +115,7 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     );
   });
 
-  it('has access control switched off by unsecure even if it has no TLS', async () => {
+  it('has authentication disabled by clusters.unsecure even if it has no TLS', async () => {
     await client.call('clusters.createLocal', { name: clusterId, nodes: 1 });
     await client.overviewWhere(clusterId, ({ cluster }) => cluster.health === 'healthy', 'healthy');
     await client.call('users.enable', { clusterId, password: 'secret' });
@@ -123,11 +123,11 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     expect(await client.call('users.table', { clusterId })).toMatchObject({ enabled: false });
   });
 
-  it('lets its owner in as root where it was restored with users', inFull, () =>
+  it('gives its owner root access after a restore from a snapshot with users', inFull, () =>
     restoreWithUsers(),
   );
   it.skipIf(TELLS_NOTHING === undefined)(
-    'lets its owner in also where etcd tells strangers nothing, not even who leads',
+    'gives its owner root access after a restore even if etcd requires a login for Status',
     inFull,
     () => restoreWithUsers(TELLS_NOTHING),
   );
@@ -156,7 +156,7 @@ async function restoreWithUsers(etcd?: string): Promise<void> {
   expect(await client.call('users.table', { clusterId: copy })).toMatchObject({
     ...{ enabled: true, me: 'root' },
   });
-  // The certificate for other clients grants no access by itself.
+  // The certificate for other clients grants no access without a login.
   const { ca, program } = certificateFiles(join(dir, 'clusters', copy));
   const files = ['--cacert', ca, '--cert', program, '--key', program];
   const stranger = () => etcdctl('--endpoints', endpoints.join(), ...files, 'get', '/k');

@@ -14,7 +14,7 @@ const TRAITS = {
   ...{ color: null, group: null },
 };
 
-it('after a sleep a watch goes on at once, without a gap', async () => {
+it('a watch resumes without a gap when the machine wakes from sleep', async () => {
   const etcd = await startMember(ANY_ENGINE);
   const cable = new Cable(etcd.clientUrl);
   // A keepalive ping would only detect the failure after an hour.
@@ -46,7 +46,7 @@ it('after a sleep a watch goes on at once, without a gap', async () => {
   }
 });
 
-it('new connections are no change of the leader', async () => {
+it('reconnecting with new credentials is not reported as a leader change', async () => {
   const etcd = await startMember(ANY_ENGINE);
   const profile = { id: 'far', endpoints: [etcd.clientUrl], access: new Access() };
   const times = { clock: systemClock, wallClockMs: Date.now };

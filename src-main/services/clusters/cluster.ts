@@ -268,7 +268,7 @@ export class Cluster implements Disposable {
     return this.#access.tls().commonName ?? null;
   }
 
-  /** Returns what another program needs to use this connection. */
+  /** Returns what an external client needs to use this connection. */
   lender(): { endpoints: readonly string[]; access: Access } & Omit<Reach, 'endpoints'> {
     const { tls, via } = this.description;
     const endpoints = this.supervisor === null ? this.#endpoints : runningNodes(this.supervisor);

@@ -25,11 +25,11 @@ async function found(status: Answer) {
   }
 }
 
-test('takes a refused Status for the answer of a living etcd', async () => {
+test('treats a Status call that is denied permission as a reachable etcd', async () => {
   expect(await found(refuses)).toMatchObject({ ok: true, version: null, error: null });
 });
 
-test('names the version of an etcd that is too old', async () => {
+test('reports a version problem for an etcd that is too old', async () => {
   const old: Answer = (_call, callback) =>
     callback(null, { ...StatusResponse.create(), version: '3.3.27' });
   expect(await found(old)).toMatchObject({ ok: false, problem: 'version' });

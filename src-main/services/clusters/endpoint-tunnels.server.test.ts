@@ -66,7 +66,7 @@ it('reads a metrics address through a proxy', async () => {
   expect(await scrape.finally(() => proxy.close())).toBe(1);
 });
 
-describe.skipIf(!hasSshd)('through SSH', inFull, () => {
+describe.skipIf(!hasSshd)('the connection test through SSH', inFull, () => {
   let sshd: TestSshd;
   let closed = '';
   let config = '';

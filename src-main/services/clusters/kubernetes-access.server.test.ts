@@ -10,7 +10,7 @@ import { chartEtcd } from '../../remote/testing/kubernetes-pods.ts';
 import { testEndpoints } from './endpoint-test.ts';
 import { accessSettings } from './profile-access.ts';
 
-describe.skipIf(!hasKubernetes || !hasEtcd)('the etcd of a chart', inFull, () => {
+describe.skipIf(!hasKubernetes || !hasEtcd)('etcd from a Helm chart', inFull, () => {
   let kubernetes: TestKubernetes;
   let etcd: TestMember;
   beforeAll(async () => {
@@ -28,7 +28,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('the etcd of a chart', inFull, () =>
     await Promise.all([kubernetes?.dispose(), etcd?.dispose()]);
   });
 
-  it('lets root in by the password of its Secret', async () => {
+  it('accepts a root login with the password from its Secret', async () => {
     const place = { kubeconfig: kubernetes.kubeconfig, context: 'admin' };
     const [found] = (await findEtcd(place)).clusters;
     if (found === undefined) throw new Error('none');

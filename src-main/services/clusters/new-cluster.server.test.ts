@@ -31,7 +31,7 @@ const definitionOf = async (id: string) =>
   JSON.parse(await readFile(join(dir, 'clusters', id, 'cluster.json'), 'utf8'));
 
 describe('a new local cluster', () => {
-  it('is set up as asked', async () => {
+  it('is saved with the requested settings', async () => {
     const { id } = await client.call('clusters.createLocal', {
       name: 'paper',
       nodes: 1,
@@ -53,7 +53,7 @@ describe('a new local cluster', () => {
     });
   });
 
-  it('is refused before anything is made where its settings cannot be', async () => {
+  it('is not created if its engine or retention is invalid', async () => {
     const base = { name: 'x', nodes: 1, start: false } as const;
     const engine = { kind: 'binary', path: '/bin/sh' } as const;
     const wrong = client.call('clusters.createLocal', { ...base, engine });
@@ -66,7 +66,7 @@ describe('a new local cluster', () => {
     expect(await client.call('clusters.list', {})).toEqual([]);
   });
 
-  it('does not go with one of its name that is being deleted', async () => {
+  it('survives the ongoing deletion of a cluster with the same name', async () => {
     const made = { name: 'again', nodes: 1, start: false } as const;
     const { id } = await client.call('clusters.createLocal', made);
     let second: Promise<unknown> | undefined;
@@ -81,7 +81,7 @@ describe('a new local cluster', () => {
     expect(await client.call('clusters.list', {})).toMatchObject([{ id, name: 'again' }]);
   });
 
-  it('does not go with a second removal of the one before it', async () => {
+  it('survives a duplicate removal of an earlier cluster with the same name', async () => {
     const made = { name: 'again', nodes: 1, start: false } as const;
     const { id } = await client.call('clusters.createLocal', made);
     const remove = () =>
@@ -97,8 +97,8 @@ describe('a new local cluster', () => {
   });
 });
 
-describe.skipIf(!hasEtcd)('with etcd', () => {
-  it('finds the binary, and has no strict capability', async () => {
+describe.skipIf(!hasEtcd)('a local cluster that runs the etcd binary', () => {
+  it("detects the binary's version, and rejects strictCapability", async () => {
     const found = await client.call('engines.look', {});
     expect(found).toMatchObject({ version: expect.stringMatching(/^3\.\d+\./) });
     const strict = client.call('clusters.createLocal', {
@@ -111,7 +111,7 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     });
   });
 
-  it('keeps its JSON gateway shut, through which any web page could write', async () => {
+  it('disables the JSON gateway, through which any web page could write', async () => {
     const made = { name: 'shut', nodes: 1, basePort: await freeBasePort(2) } as const;
     const { id, endpoints } = await client.call('clusters.createLocal', made);
     await client.overviewWhere(id, (o) => o.cluster.health === 'healthy', 'it is healthy');
@@ -121,7 +121,7 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     expect(await client.call('keys.get', { clusterId: id, key: bytes('k') })).toBeNull();
   });
 
-  it('with TLS lets the app and further members in, and nobody without a certificate', async () => {
+  it('with TLS accepts the app and new members, and rejects a client without a certificate', async () => {
     const made = { name: 'safe', nodes: 1, secure: true, basePort: await freeBasePort(4) } as const;
     const cluster = await client.call('clusters.createLocal', made);
     const clusterId = cluster.id;
@@ -142,7 +142,7 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     await expect(health({})).rejects.toThrow();
   });
 
-  it('a throw-away cluster is gone with its data once it is stopped', async () => {
+  it('is deleted with its data when it is stopped, if it is temporary', async () => {
     const made = { name: 'gone', nodes: 1, throwAway: true, basePort: await freeBasePort(2) };
     const { id, throwAway } = await client.call('clusters.createLocal', { ...made, nodes: 1 });
     expect(throwAway).toBe(true);
@@ -153,7 +153,7 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     expect(await readdir(join(dir, 'clusters'))).toEqual([]);
   });
 
-  it('what a killed app left of a throw-away cluster goes when the next one opens', async () => {
+  it('is deleted at the next start if it is temporary and the app was killed', async () => {
     const made = { name: 'gone', nodes: 1, throwAway: true, start: false } as const;
     await client.call('clusters.createLocal', made);
     const [folder, aside] = [join(dir, 'clusters', 'gone'), join(dir, 'aside')];
@@ -176,7 +176,7 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     expect(await readdir(dir)).not.toContain(copy);
   });
 
-  it('guard, colour and group go with their cluster, not to the next of its name', async () => {
+  it('does not inherit the guard, colour and group of a removed cluster with the same name', async () => {
     const made = { name: 'prod', nodes: 1, start: false } as const;
     const { id: clusterId } = await client.call('clusters.createLocal', made);
     await client.call('clusters.setLook', { clusterId, color: 'red', group: 'eu' });
@@ -193,7 +193,7 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     });
   });
 
-  it('a throw-away cluster is gone with its data once the app is closed', async () => {
+  it('is deleted with its data when the app closes, if it is temporary', async () => {
     const basePort = await freeBasePort(4);
     await client.call('clusters.createLocal', {
       name: 'gone',

@@ -14,8 +14,8 @@ const prod: RemoteProfile = {
 };
 const plain: RemoteProfile = { id: 'r-2', name: 'plain', endpoints: ['http://c:2379'] };
 
-describe('a file of connections', () => {
-  it('brings back what is no secret, and says what is missing', () => {
+describe('the import of a connections file', () => {
+  it('restores everything except secrets, and lists the incomplete connections', () => {
     const text = profilesAsFile([prod, plain]);
     expect(text).not.toContain('r-1');
     const { profiles, incomplete } = profilesFromFile(text, new Set(['plain', 'plain-2']));
@@ -30,11 +30,14 @@ describe('a file of connections', () => {
   });
 
   it.each([
-    ['no JSON', '{'],
-    ['another file', '{"version":1}'],
-    ['a newer file', '{"raftdeckProfiles":2,"clusters":[]}'],
-    ['no endpoint', '{"raftdeckProfiles":1,"clusters":[{"name":"x","endpoints":["no where"]}]}'],
-  ])('is refused whole where it is %s', (_, text) => {
+    ['invalid JSON', '{'],
+    ['an unrelated JSON file', '{"version":1}'],
+    ['a newer format version', '{"raftdeckProfiles":2,"clusters":[]}'],
+    [
+      'an invalid endpoint',
+      '{"raftdeckProfiles":1,"clusters":[{"name":"x","endpoints":["no where"]}]}',
+    ],
+  ])('rejects %s', (_, text) => {
     expect(() => profilesFromFile(text, new Set())).toThrow('this is not a valid connections file');
   });
 });

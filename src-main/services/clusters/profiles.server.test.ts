@@ -39,7 +39,7 @@ async function tested(input: AccessInput & { clusterId?: string }): Promise<Endp
   return test as EndpointTest;
 }
 
-describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
+describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
   beforeAll(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-app-'));
     etcd = await SecureEtcd.start();
@@ -54,7 +54,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
 
   const trusted = () => ({ ca: file(etcd.authority.ca), skipVerify: false });
 
-  it('tells a certificate that is trusted from every kind that is not', async () => {
+  it('distinguishes a trusted certificate from each kind of TLS failure', async () => {
     const endpoints = [etcd.url];
     expect(await tested({ endpoints, tls: trusted() })).toMatchObject({ ok: true, problem: null });
     expect(await tested({ endpoints })).toMatchObject({ problem: 'untrusted', hint: null });
@@ -79,7 +79,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     });
   });
 
-  it('tells names, ports and strangers apart', async () => {
+  it('distinguishes a DNS failure, a closed port, plaintext, a non-etcd server and disabled auth', async () => {
     const plain = await startMember('etcd');
     const greeter: Server = createServer((socket) => {
       socket.on('error', () => {});
@@ -110,7 +110,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     }
   });
 
-  it('keeps pasted keys behind a passphrase, and reaches the cluster with them', async () => {
+  it('encrypts pasted keys with a passphrase, and connects after they are unlocked', async () => {
     await etcd.restart({ demandsCertificate: true });
     const endpoints = [etcd.url];
     expect(await tested({ endpoints, tls: trusted() })).toMatchObject({
@@ -161,7 +161,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     ).rejects.toMatchObject({ code: 'InvalidArgument' });
   });
 
-  it('opens without the file of the secrets, and says what to paste again', async () => {
+  it('asks for the key to be pasted again if the secrets file is missing', async () => {
     const [safe] = await client.call('clusters.list', {});
     const clusterId = safe?.id ?? '';
     const { secretsFile, endpoints, name } = await client.call('profiles.get', { clusterId });
@@ -180,7 +180,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     await client.overviewWhere(clusterId, hasLeader, 'there is a leader again');
   });
 
-  it('signs in, follows a watch over a restart, and says when it may not', async () => {
+  it('logs in, resumes a watch after a server restart, and reports denied permission', async () => {
     etcd.enableAuth();
     const [cluster] = await client.call('clusters.list', {});
     const clusterId = cluster?.id ?? '';
@@ -222,7 +222,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     watch.close();
   });
 
-  it('shows a wrong password, and is mended by an edit while it is looked at', async () => {
+  it('reports a wrong password, and recovers after an edit or a new login', async () => {
     const [cluster] = await client.call('clusters.list', {});
     const clusterId = cluster?.id ?? '';
     const base = await client.call('profiles.get', { clusterId });
@@ -257,7 +257,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     await client.overviewWhere(clusterId, hasLeader, 'it is let in again');
   });
 
-  it('forgets secrets with the cluster', async () => {
+  it('leaves no password on disk after it is removed', async () => {
     const [cluster] = await client.call('clusters.list', {});
     await client.call('clusters.remove', { clusterId: cluster?.id ?? '', deleteData: false });
     for (const name of await readdir(join(dir, 'data'))) {
@@ -266,7 +266,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     }
   });
 
-  it('takes renewed certificates without being told', async () => {
+  it('reloads a renewed CA certificate automatically', async () => {
     const trust = join(dir, 'trust.crt');
     await copyFile(etcd.authority.ca, trust);
     const { id } = await client.call('clusters.addRemote', {
@@ -284,7 +284,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     await client.overviewWhere(id, hasLeader, 'the new authority is trusted');
   });
 
-  it('tells an expired certificate, and a cluster that wants a user', async () => {
+  it('reports a required login and an expired certificate', async () => {
     const renewed = await etcd.authority.sign('renewed', 'IP:127.0.0.1');
     await etcd.restart({ server: renewed, demandsCertificate: false });
     expect(await tested({ endpoints: [etcd.url], tls: trusted() })).toMatchObject({

@@ -6,7 +6,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { RemoteProfiles } from './profiles.ts';
 import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
 
-it('remember where Kubernetes has a password, even if no password is kept', async () => {
+it('profiles keep the reference to a Kubernetes Secret, even if passwords are not stored', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-profiles-'));
   const open = () => RemoteProfiles.open(dir, silentLogger, { keepsSecrets: false });
   const place = { context: 'prod', namespace: 'shop', labels: 'app=etcd' };
@@ -34,7 +34,7 @@ it('remember where Kubernetes has a password, even if no password is kept', asyn
   }
 });
 
-it('store, export and import metrics addresses, and keep them for a client that omits them', async () => {
+it('profiles store, export and import metrics addresses, and keep them if an edit omits them', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-profiles-'));
   onTestFinished(() => rm(dir, { recursive: true, force: true }));
   const open = () => RemoteProfiles.open(dir, silentLogger, { keepsSecrets: false });

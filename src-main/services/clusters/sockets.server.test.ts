@@ -100,7 +100,7 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
     });
   });
 
-  it('is saved in a file that earlier releases do not read, and leaves it after an edit', async () => {
+  it('is saved in a file that earlier releases do not read, and moves out if edited to TCP', async () => {
     const saved = (file: string): string => {
       const path = join(dir, 'app', file);
       return existsSync(path) ? readFileSync(path, 'utf8') : '';

@@ -64,7 +64,7 @@ it.each([
   expect(urls).toEqual(after.map(({ peerPort }) => `http://127.0.0.1:${peerPort}`).sort());
 });
 
-it('tells why a cluster did not start with the app, until it is started', async () => {
+it('reports why a cluster failed to start with the app, until it starts', async () => {
   await client.call('clusters.createLocal', {
     name: clusterId,
     nodes: 1,

@@ -42,7 +42,7 @@ describe('passwords and pasted keys', () => {
   });
   afterEach(() => rm(dir, { recursive: true, force: true }));
 
-  it('of an earlier version go to the keychain, and their file goes', async () => {
+  it('migrate from the legacy file to the keychain, and the legacy file is deleted', async () => {
     await writeFile(oldFile(), OLD);
     expect((await open({ keychain })).of('r-shop')).toEqual(SHOP);
     expect(await readdir(dir)).toEqual(['secrets.json']);
@@ -52,7 +52,7 @@ describe('passwords and pasted keys', () => {
     expect(later.state).toMatchObject({ keeping: 'keychain', isLocked: false, areOpen: false });
   });
 
-  it('survive a crash between the two files', async () => {
+  it('survive a crash between writing the new file and deleting the legacy one', async () => {
     await writeFile(oldFile(), OLD);
     await open({ keychain });
     await writeFile(oldFile(), OLD);
@@ -60,14 +60,14 @@ describe('passwords and pasted keys', () => {
     expect(await readdir(dir)).toEqual(['secrets.json']);
   });
 
-  it('stay where a keychain loses what it is given', async () => {
+  it('stay in the legacy file if the keychain does not return what it stored', async () => {
     await writeFile(oldFile(), OLD);
     const broken = { lock: async () => 'x', unlock: async () => 'y' };
     expect((await open({ keychain: broken })).of('r-shop')).toEqual(SHOP);
     expect(await readFile(oldFile(), 'utf8')).toBe(OLD);
   });
 
-  it('of an earlier version are used without a keychain until somebody chooses', async () => {
+  it('are read from the legacy file without a keychain until the user chooses a storage', async () => {
     await writeFile(oldFile(), OLD);
     const secrets = await open();
     expect(secrets.state).toEqual({
@@ -84,7 +84,7 @@ describe('passwords and pasted keys', () => {
     expect((await open()).of('r-shop')).toEqual({ ca: CERT });
   });
 
-  it('open with the passphrase alone', async () => {
+  it('are encrypted with a passphrase, and unlock only with the correct one', async () => {
     const first = await open();
     await expect(first.keep(keep('passphrase', 'Zwölf'))).rejects.toThrow('too short');
     await first.keep(keep('passphrase', 'Zwölf Monde'));
@@ -109,7 +109,7 @@ describe('passwords and pasted keys', () => {
     expect(await onDisk()).not.toContain('"dev"');
   });
 
-  it('of a keychain stay whole while the app runs where there is none', async () => {
+  it('in the keychain stay intact while the app runs without a keychain', async () => {
     await (await open({ keychain })).replace('r-shop', SHOP);
     const elsewhere = await open();
     expect(elsewhere.state).toMatchObject({ keeping: 'keychain', isLocked: true });

@@ -11,7 +11,7 @@ import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
 
-describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
+describe.skipIf(!hasPostgres)('the app with nodes on a database', () => {
   let postgres: TestPostgres;
   let nodes: TestCluster;
   let dir: string;
@@ -42,14 +42,14 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
     cluster.health === 'healthy' &&
     seen.map(({ name, role }) => `${name} ${role}`).join() === 'm0 serving,m1 serving';
 
-  it('shows nodes that are all alike', async () => {
+  it('shows every node as serving, without a leader or term', async () => {
     const overview = await where(isHealthy, 'both serve');
     expect(overview.cluster.store).toBe('database');
     expect(overview).toMatchObject({ leader: null, term: null, voting: { quorum: 1, spare: 1 } });
     expect(overview.events.map(({ kind }) => kind)).not.toContain('leader');
   });
 
-  it('tells what each of them writes, and how large the tables are', async () => {
+  it('reports the commits of each node and the table sizes', async () => {
     const following = client.open('database.follow', { clusterId });
     const writing = setInterval(() => {
       const key = bytes(`k${Math.random()}`);
@@ -75,7 +75,7 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
     }
   });
 
-  it('misses a node whose address was given, and no majority', async () => {
+  it('reports a killed node as down, and keeps writing without a majority', async () => {
     await nodes.at(1).kill();
     const { cluster, nodes: seen } = await where(
       (o) => o.nodes.some(({ reach }) => reach === 'silent'),

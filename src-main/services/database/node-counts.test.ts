@@ -29,7 +29,7 @@ function counts(...of: Parameters<typeof text>) {
   return found;
 }
 
-test('reads what a node tells, and nothing from one that keeps its keys itself', () => {
+test('countsOf parses the database metrics of a node, and returns null if it has none', () => {
   expect(counts(100, 10, 30)).toMatchObject({
     connections: { busy: 2, idle: 3, waiting: 0 },
     tables: [
@@ -43,7 +43,7 @@ test('reads what a node tells, and nothing from one that keeps its keys itself',
   expect(countsOf(null)).toBeNull();
 });
 
-test('tells what was done since, also by a node that was started again', () => {
+test('workSince returns the counter deltas, also across a node restart', () => {
   const before = counts(100, 10, 30);
   expect(workSince(before, counts(100, 15, 50))).toEqual({
     ...{ commits: 5, changes: 20, lostRaces: 0 },

@@ -13,7 +13,7 @@ const INTERVAL_MS = { examining: 250, sampling: 600, shown: 5_000, background: 1
 const SCRAPE_EVERY_MS = { examining: 500, changed: 1_000, usual: 4_500 } as const;
 /** After a change, the metrics are read more often for this long. */
 const CHANGED_FOR_MS = 6_000;
-/** After a longer gap between rounds, the earlier observations say nothing about the present. */
+/** After a longer gap between rounds, the earlier observations are stale. */
 const MAX_GAP_MS = 45_000;
 /** Stretches the intervals in turn, so that the probes do not keep step with a periodic stall. */
 const STRETCHES = [1, 0.7, 1.25, 0.85, 1.15, 0.6, 1.4] as const;

@@ -95,7 +95,7 @@ function downForApp(seen: Observations, member: Member): Verdict {
   if (process === 'crashed' || process === 'backoff') {
     return down(seen, member, diagnosisMessage('evidence.crashed'), 'openLogs');
   }
-  // A probe waits longer than a poll, which tells a slow member from a dead one.
+  // A probe waits longer than a poll, which distinguishes a slow member from a dead one.
   if (error === null || member.probes.at(-1)?.hasResponded !== false) return suspect(name);
   const links = linksTo(seen, member);
   const isOnlyForApp = !member.isSlow && links.length > 0 && links.every(({ isUp }) => isUp);

@@ -6,7 +6,7 @@ import type { Scrape } from './observations.ts';
 import { failed, formatCount, PASSED, type Rule, sampling, skipped, suspect } from './verdict.ts';
 
 const SAMPLE_MS = 10_000;
-/** A shorter sample cannot tell a burst from a pattern. */
+/** A shorter sample cannot distinguish a burst from a pattern. */
 const MIN_SAMPLE_MS = 4_000;
 const MAX_READ_BYTES_PER_SECOND = 10_000_000;
 const MAX_BYTES_PER_RANGE = 1_000_000;

@@ -27,7 +27,7 @@ function changeScrapes(seen: Observations, change: (scrape: Scrape, i: number) =
   }
 }
 
-describe('recordings of real etcd', () => {
+describe('diagnose with recordings of real etcd', () => {
   it.each(recordingNames())('names the cause of %s', (name) => {
     const recording = readRecording(name);
     expect(causes(recording.observations)).toEqual(recording.causes);
@@ -47,7 +47,7 @@ describe('recordings of real etcd', () => {
     expect(finding?.symptoms.map(({ id }) => id)).toEqual(['peer-disconnected']);
   });
 
-  it('does not take slow disks for a lost quorum when its own reads time out', () => {
+  it('does not mistake slow disks for a lost quorum when its own reads time out', () => {
     const seen = changed('slow disks', (now) => {
       now.availability = 'noQuorum';
     });
@@ -56,8 +56,8 @@ describe('recordings of real etcd', () => {
   });
 });
 
-describe('missing evidence', () => {
-  it('is not healthy before the first probes have finished', () => {
+describe('diagnose with missing evidence', () => {
+  it('reports "starting" before the first probes have finished', () => {
     const seen = changed('sound and idle', (now) => {
       now.examined = 'none';
     });
@@ -77,7 +77,7 @@ describe('missing evidence', () => {
     expect(check(changed('sound and idle'), 'slow-disk')?.result).toBe('skipped');
   });
 
-  it('takes slow commits with fast log syncs for a slow disk on etcd, but not on a Raftdeck node', () => {
+  it('treats slow commits with fast WAL syncs as a slow disk on etcd, but not on a Raftdeck node', () => {
     const withSlowCommits = (isRaftdeckNode: boolean) =>
       changed('sound and idle', (now) =>
         changeScrapes(now, (_, i) => ({
@@ -106,7 +106,7 @@ describe('missing evidence', () => {
     expect(check(seen, 'slow-member')?.result).toBe('skipped');
   });
 
-  it('lets equal hashes expire', () => {
+  it('skips the divergence check once a matching hash comparison is too old', () => {
     expect(check(changed('sound and idle'), 'diverged')?.result).toBe('passed');
     const later = changed('sound and idle', (now) => {
       now.unixMs += 2 * HOUR_MS;
@@ -114,7 +114,7 @@ describe('missing evidence', () => {
     expect(check(later, 'diverged')?.result).toBe('skipped');
   });
 
-  it('cannot date the elections of members that started long ago', () => {
+  it('skips the leader flapping check if the elections cannot be dated', () => {
     const seen = changed('a leader that keeps pausing', (now) => {
       now.electionsAtMs = [];
       changeScrapes(now, () => ({ processStartUnixMs: now.unixMs - HOUR_MS, leaderChanges: 9 }));
@@ -139,7 +139,7 @@ describe('a member that is not routable', () => {
   });
 });
 
-describe('conditions that only resemble an incident', () => {
+describe('diagnose with conditions that only resemble an incident', () => {
   it('ignores one long sync', () => {
     const seen = changed('sound and idle', (now) =>
       changeScrapes(now, (_, i) => ({
@@ -165,7 +165,7 @@ describe('conditions that only resemble an incident', () => {
     expect(causes(seen)).toEqual([]);
   });
 
-  it('does not take a snapshot download for large reads', () => {
+  it('does not mistake a snapshot download for large reads', () => {
     const seen = changed('clients that list 30 MB', (now) =>
       changeScrapes(now, ({ sentBytes }) => ({ snapshotBytes: sentBytes ?? 0 })),
     );
@@ -205,7 +205,7 @@ describe('divergence', () => {
     expect(compareRevisions(changed('sound under heavy load'))).toBeNull();
   });
 
-  it('ends when the member that differs has been removed', () => {
+  it('is no longer reported after the diverged member is removed', () => {
     const seen = changed('a member that lost an older key', (now) => {
       now.members = now.members.filter(({ id }) => id !== now.comparison?.minorityIds[0]);
     });

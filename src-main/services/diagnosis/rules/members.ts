@@ -1,4 +1,4 @@
-/** Questions about one member that several rules ask. */
+/** Predicates about one member that several rules share. */
 import { diagnosisMessage } from '../../../messages/diagnosis.ts';
 import type { MemberObservations, MemberState, Observations, Scrape } from './observations.ts';
 import { sampling, skipped, type Verdict } from './verdict.ts';
@@ -50,7 +50,7 @@ export function isRunning(member: Member): boolean {
   return scrape.atMs >= firstFailure.startedAtMs && (member.isSlow || !scrape.hasLeader);
 }
 
-/** Returns whether the member knows a leader; null if it does not say. */
+/** Returns whether the member knows a leader; null if it does not report that. */
 export function hasLeader(member: Member): boolean | null {
   if (member.status !== null) return member.status.leaderId !== null;
   return isRunning(member) ? (scrapesOf(member).at(-1)?.hasLeader ?? null) : null;

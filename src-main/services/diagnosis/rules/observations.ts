@@ -4,7 +4,7 @@
  */
 import type { MemberReach, NodeProcessState } from '../../../contract/overview/overview.ts';
 
-/** Whether the cluster serves this app's connection. It says nothing about individual members. */
+/** Whether the cluster serves this app's connection. It implies nothing about individual members. */
 export type Availability =
   | 'served'
   /** Requests have failed for less time than an election may take. */

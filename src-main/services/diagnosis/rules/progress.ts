@@ -36,7 +36,7 @@ function isWorkingForPeers(seen: Observations, member: Member): boolean | null {
   return isSilent || backlogOf(seen, member) !== null ? false : null;
 }
 
-/** Returns whether the leader hears from a member and has replicated its entries to it; null if it does not say. */
+/** Returns whether the leader hears from a member and has replicated its entries to it; null if unknown. */
 export function isReplicating(seen: Observations, member: Member): boolean | null {
   const [newest, previous = newest] = seen.replication.toReversed();
   const matchIndex = newest?.matchIndexes[member.id ?? ''];
@@ -147,7 +147,7 @@ export function cutFrom(seen: Observations, member: Member): Member[] {
   );
 }
 
-/** Returns whether a quorum works, even if this app's own connection is not served or is too slow to tell. */
+/** Returns whether a quorum works, even if this app's own connection is not served or is too slow to show it. */
 export function hasQuorum(seen: Observations): boolean {
   if (seen.availability === 'served') return true;
   const voters = votersOf(seen);

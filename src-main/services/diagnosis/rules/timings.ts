@@ -65,7 +65,7 @@ export function reachedBy(share: number, values: readonly number[]): number {
   return values.toSorted((a, b) => b - a)[Math.ceil(share * values.length) - 1] ?? 0;
 }
 
-/** Asks for more samples if the newest value contradicts the verdict. */
+/** Requests more samples if the newest value contradicts the verdict. */
 export function confirming(verdict: Verdict, values: readonly number[], limit: number): Verdict {
   const isOver = (values.at(-1) ?? 0) > limit;
   if (isOver === (verdict.finding !== undefined)) return verdict;

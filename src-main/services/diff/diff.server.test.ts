@@ -152,7 +152,7 @@ describe('a comparison', () => {
     await client.call('clusters.unguard', { clusterId: ids.again }, 'again');
   });
 
-  it('writes nothing if the target leads to another cluster by now', async () => {
+  it('writes nothing if the target connection now points to another cluster', async () => {
     await one.put('/m/key', '1');
     const [first = '', second = ''] = members.map(({ address }) => address);
     const { id: clusterId } = await client.call('clusters.addRemote', {
@@ -166,7 +166,7 @@ describe('a comparison', () => {
   });
 
   it.runIf(has('etcdctl'))(
-    'deletes nothing because a damaged snapshot lacks it',
+    'refuses to delete keys that are missing from a damaged snapshot',
     inFull,
     async () => {
       const path = join(dataDir, 'damaged.db');
@@ -251,7 +251,7 @@ describe('a comparison', () => {
     });
   });
 
-  it('starts again if a compaction overtakes the scan', async () => {
+  it('restarts if a compaction overtakes the scan', async () => {
     for (let i = 0; i < 20; i++) await one.put(`/c/${i}`, '1');
     const connection = new EtcdConnection([`http://${members[0]?.address}`]);
     onTestFinished(() => connection.dispose());

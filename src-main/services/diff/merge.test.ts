@@ -33,7 +33,7 @@ async function merged(left: Scan<Row>, right: Scan<Row>, isSameStore = false) {
 }
 
 describe('mergeScans', () => {
-  it('agrees with a comparison in memory, whatever the page sizes', async () => {
+  it('matches an in-memory comparison for random page sizes', async () => {
     const { below } = seededRandom(1);
     for (let round = 0; round < 200; round++) {
       const store: Record<string, string> = {};
@@ -53,14 +53,14 @@ describe('mergeScans', () => {
     }
   });
 
-  it('leaves out a prefix that is inside the other, but only in one store', async () => {
+  it("excludes a prefix nested in the other side's, but only within one store", async () => {
     const store = { '/a/x': '1', '/a/y': '1', '/a/old/x': '1', '/a/old/old/z': '1' };
     const scans = () => [scanOf(store, '/a/', 2), scanOf(store, '/a/old/', 2)] as const;
     expect(await merged(...scans(), true)).toEqual({ lines: ['left y'], same: 1, excluded: 3 });
     expect((await merged(...scans(), false)).lines).toHaveLength(4);
   });
 
-  it('leaves out a key whose counterpart would be empty', async () => {
+  it('excludes a key whose counterpart would be the empty key', async () => {
     const result = await merged(scanOf({ '/a': '1' }, '/a', 1), scanOf({}, '', 1));
     expect(result).toEqual({ lines: [], same: 0, excluded: 1 });
   });

@@ -18,7 +18,7 @@ const KEY = Buffer.from('k');
 const STALL_MS = 4_000;
 
 it.skipIf(!hasEtcd)(
-  'asks another member when one hangs, and ends when it is cancelled',
+  'replayDeletions fails over from a hung member, and stops when it is cancelled',
   inFull,
   async () => {
     const silent = createServer(() => {}).listen(0, '127.0.0.1');
@@ -63,7 +63,7 @@ it.skipIf(!hasEtcd)(
 );
 
 it.skipIf(!hasEtcd)(
-  'finds them through a proxy that answers no question for progress',
+  'replayDeletions finds deletions through a proxy that ignores progress requests',
   inFull,
   async () => {
     const server = await startMember('etcd');
@@ -96,33 +96,37 @@ describe.each([
   ['etcd 3.5.4', builtEtcd('3.5.4')],
   // This version responds to progress requests only after the watch has caught up.
   ['etcd 3.6.17', builtEtcd('3.6.17')],
-])('%s', (_, binary) => {
-  it.skipIf(binary === undefined)('is waited for where it stalls', inFull, async () => {
-    const server = await startMember('etcd', [], { command: [binary as string] });
-    // A keepalive ping during the stall would close the connection.
-    const access = new Access({ keepAliveMs: 600_000 });
-    const etcd = new EtcdConnection([server.clientUrl], { access });
-    const deletion = async () => {
-      await etcd.put({ key: KEY });
-      return (await etcd.deleteRange({ key: KEY })).header?.revision;
-    };
-    try {
-      const first = await deletion();
-      // Writes more than one watch batch, so that there are pauses between the two deletions.
-      await inParallel(Array(3_500).fill(KEY), 50, async (key) => void (await etcd.put({ key })));
-      const last = await deletion();
-      const found: number[] = [];
-      const stallAtFirst = ({ modRevision }: { modRevision: number }) => {
-        if (found.push(modRevision) > 1) return;
-        server.signal('SIGSTOP');
-        setTimeout(() => server.signal('SIGCONT'), STALL_MS);
+])('replayDeletions with %s', (_, binary) => {
+  it.skipIf(binary === undefined)(
+    'finds every deletion although the server stalls',
+    inFull,
+    async () => {
+      const server = await startMember('etcd', [], { command: [binary as string] });
+      // A keepalive ping during the stall would close the connection.
+      const access = new Access({ keepAliveMs: 600_000 });
+      const etcd = new EtcdConnection([server.clientUrl], { access });
+      const deletion = async () => {
+        await etcd.put({ key: KEY });
+        return (await etcd.deleteRange({ key: KEY })).header?.revision;
       };
-      const replayed = await replayDeletions(etcd, { key: KEY }, stallAtFirst, {});
-      expect(found).toEqual([first, last]);
-      expect(replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
-    } finally {
-      etcd.dispose();
-      await server.dispose();
-    }
-  });
+      try {
+        const first = await deletion();
+        // Writes more than one watch batch, so that there are pauses between the two deletions.
+        await inParallel(Array(3_500).fill(KEY), 50, async (key) => void (await etcd.put({ key })));
+        const last = await deletion();
+        const found: number[] = [];
+        const stallAtFirst = ({ modRevision }: { modRevision: number }) => {
+          if (found.push(modRevision) > 1) return;
+          server.signal('SIGSTOP');
+          setTimeout(() => server.signal('SIGCONT'), STALL_MS);
+        };
+        const replayed = await replayDeletions(etcd, { key: KEY }, stallAtFirst, {});
+        expect(found).toEqual([first, last]);
+        expect(replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
+      } finally {
+        etcd.dispose();
+        await server.dispose();
+      }
+    },
+  );
 });

@@ -4,7 +4,7 @@ import { EtcdConnection } from '../../remote/connection.ts';
 import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
 import { historyBounds } from './history-bounds.ts';
 
-describe('the bounds of the history', () => {
+describe('historyBounds', () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   beforeAll(async () => {
@@ -16,7 +16,7 @@ describe('the bounds of the history', () => {
     await server?.dispose();
   });
 
-  it('reach from the compaction to the newest revision', async () => {
+  it('returns the compact revision and the newest revision', async () => {
     expect(await historyBounds(etcd, null, {})).toEqual({ compactedAt: 0, newest: 1 });
     for (let i = 0; i < 40; i++) await etcd.put({ key: Buffer.from('k'), value: Buffer.from('v') });
     expect(await historyBounds(etcd, null, {})).toEqual({ compactedAt: 0, newest: 41 });

@@ -39,7 +39,7 @@ describe('the history of a key', () => {
     await server?.dispose();
   });
 
-  it('walks versions back to the creation, page by page', async () => {
+  it('lists versions back to the creation, page by page', async () => {
     const revisions: number[] = [];
     for (let i = 0; i < 5; i++) {
       revisions.unshift(await put('walk', `v${i}`));
@@ -55,7 +55,7 @@ describe('the history of a key', () => {
     expect(rest.versions.map((v) => v.version)).toEqual([3, 2, 1]);
   });
 
-  it('sees deletions, and earlier lives behind them', async () => {
+  it('lists deletions, and the versions before each of them', async () => {
     await put('lives', 'a');
     const first = await del('lives');
     await put('lives', 'b');
@@ -81,7 +81,7 @@ describe('the history of a key', () => {
     expect((await deletions('often')).revisions).toEqual(expected);
   });
 
-  it('ends at the compaction, and says where that is', async () => {
+  it('stops at a compaction, and reports the compact revision', async () => {
     await put('old', '1');
     const gone = await del('old');
     await put('old', '2');

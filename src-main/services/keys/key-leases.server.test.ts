@@ -62,7 +62,7 @@ describe('leases of keys that are read without their values', () => {
     }
   });
 
-  it('are told by the list, page by page, the tree, a search and the history', async () => {
+  it('are returned by the paged list, the tree, a search and the history', async () => {
     const list = { clusterId, prefix: Buffer.alloc(0), skip: 0, limit: 4 };
     const page = await listKeys(etcd, list, {});
     const after = page.next ?? undefined;
@@ -96,19 +96,22 @@ describe('leases of keys that are read without their values', () => {
     expect(history.versions.map((version) => version.lease)).toEqual([leaseToHex(lease)]);
   });
 
-  it.each([folder, named])('are counted, taken off and put back (%#)', async (scope) => {
-    const bulk = newBulk(etcd);
-    const check = (action: BulkAction) =>
-      lastItem<BulkCheck>((sink) => bulk.check({ scope, action }, sink));
-    expect(await check({ kind: 'delete' })).toMatchObject({ onLease: 2 });
-    const { revision, changes } = await check(detach);
-    expect(changes).toBe(2);
-    const done = await lastItem<BulkProgress>((sink) =>
-      bulk.run({ scope, action: detach, revision }, sink),
-    );
-    expect(done).toMatchObject({ changed: 2, conflicts: 0 });
-    expect(await leased()).toEqual(['b']);
-    await lastItem<BulkProgress>((sink) => bulk.undo(done, sink));
-    expect(await leased()).toEqual(LEASED);
-  });
+  it.each([folder, named])(
+    'are counted, detached and restored by bulk operations (%#)',
+    async (scope) => {
+      const bulk = newBulk(etcd);
+      const check = (action: BulkAction) =>
+        lastItem<BulkCheck>((sink) => bulk.check({ scope, action }, sink));
+      expect(await check({ kind: 'delete' })).toMatchObject({ onLease: 2 });
+      const { revision, changes } = await check(detach);
+      expect(changes).toBe(2);
+      const done = await lastItem<BulkProgress>((sink) =>
+        bulk.run({ scope, action: detach, revision }, sink),
+      );
+      expect(done).toMatchObject({ changed: 2, conflicts: 0 });
+      expect(await leased()).toEqual(['b']);
+      await lastItem<BulkProgress>((sink) => bulk.undo(done, sink));
+      expect(await leased()).toEqual(LEASED);
+    },
+  );
 });

@@ -59,7 +59,7 @@ async function level(prefix: string | Buffer, ask: Ask = {}): Promise<string[]> 
   return names;
 }
 
-describe('a level of the key space', () => {
+describe('keyLevel', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
@@ -73,7 +73,7 @@ describe('a level of the key space', () => {
     requests = 0;
   });
 
-  it('has keys and folders in order, with and without a leading separator', async () => {
+  it('lists keys and folders in order, with and without a leading separator', async () => {
     await write(['/a/1', '/a/2', '/b', 'plain', 'top/x', 'top/y/z', 'top//odd']);
     expect(await level('')).toEqual(['/', 'plain', 'top/']);
     expect(await level('/')).toEqual(['/a/', '/b']);
@@ -82,19 +82,19 @@ describe('a level of the key space', () => {
     expect(await level('nothing/')).toEqual([]);
   });
 
-  it('tells a key from the folder of its name', async () => {
+  it('distinguishes a key from a folder with the same name', async () => {
     await write(['a', 'a/', 'a/b', 'a0']);
     expect(await level('')).toEqual(['a', 'a/', 'a0']);
     expect(await level('a/')).toEqual(['a/', 'a/b']);
   });
 
-  it('takes a separator of several bytes', async () => {
+  it('supports a separator of several bytes', async () => {
     await write(['a::b::c', 'a::d', 'a:e']);
     expect(await level('', { separator: '::' })).toEqual(['a:e', 'a::'].sort());
     expect(await level('a::', { separator: '::' })).toEqual(['a::b::', 'a::d']);
   });
 
-  it('leaps over folders: its cost is that of its entries', async () => {
+  it('skips over the contents of folders with few requests', async () => {
     const keys = ['a', 'b', 'c'].flatMap((folder) =>
       Array.from({ length: 1_000 }, (_, i) => `${folder}/${String(i).padStart(4, '0')}`),
     );
@@ -111,7 +111,7 @@ describe('a level of the key space', () => {
     expect(requests).toBeLessThanOrEqual(6);
   });
 
-  it('pages without a gap or a repetition, at one revision', async () => {
+  it('pages at one revision without gaps or duplicates', async () => {
     const keys = Array.from(
       { length: 40 },
       (_, i) => `p/${String(i).padStart(2, '0')}${i % 3 ? '' : '/x'}`,
@@ -128,7 +128,7 @@ describe('a level of the key space', () => {
     expect(await level('p/')).toContain('p/05a');
   });
 
-  it('ends at a folder after which no key can come', async () => {
+  it('returns no next page after a folder that no key can follow', async () => {
     const separator = Buffer.from([0xff]).toString('latin1');
     await write([Buffer.from([0xff, 0xff, 1]), Buffer.from([0xff, 0xff, 2])]);
     const page = await keyLevel(

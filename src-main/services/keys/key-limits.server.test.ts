@@ -16,7 +16,7 @@ const LARGE = 'x'.repeat(3 * 1024 * 1024);
 let server: TestMember;
 let etcd: EtcdConnection;
 
-describe('a server with limits of its own', () => {
+describe('a server with custom request limits', () => {
   beforeAll(async () => {
     const args = ['--max-txn-ops', '20', '--max-request-bytes', '4194304'];
     server = await startMember(ANY_ENGINE, args);
@@ -30,18 +30,18 @@ describe('a server with limits of its own', () => {
     await etcd.deleteRange(ALL);
   });
 
-  it('gets as few operations at once as it takes', async () => {
+  it('receives transactions within its --max-txn-ops', async () => {
     const name = (i: number) => Buffer.from(`/k/${String(i).padStart(4, '0')}`);
     const keys = Array.from({ length: 900 }, (_, i) => name(i));
     const done = await runBulk(etcd, creations(keys));
     expect(done).toMatchObject({ ended: 'done', changed: 900, conflicts: 0 });
-    // Skipping ahead counts many ranges at once.
+    // Skipping ahead counts many ranges in one transaction.
     const page = { clusterId: 'c', prefix: Buffer.from('/k/'), skip: 850, limit: 1 };
     expect((await listKeys(etcd, page, {})).rows[0]?.key).toEqual(name(850));
     expect((await deleteKeys(etcd, { clusterId: 'c', keys }, {})).deleted).toBe(900);
   });
 
-  it('takes back an exported value that is larger than others would take', async () => {
+  it('accepts the re-import of a value above the default request size limit', async () => {
     await etcd.put({ key: Buffer.from('large'), value: Buffer.from(LARGE) });
     const scope = { kind: 'prefix' as const, prefix: Buffer.from('') };
     const { signal } = new AbortController();

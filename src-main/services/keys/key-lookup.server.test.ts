@@ -7,7 +7,7 @@ import { KeyLookup } from './key-lookup.ts';
 const KEYS = 3_000;
 const AT_ONCE = 100;
 
-describe('keys looked up by their names', () => {
+describe('KeyLookup', () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   let ranges = 0;
@@ -45,7 +45,7 @@ describe('keys looked up by their names', () => {
     return found.map((kv) => kv?.key.toString() ?? null);
   }
 
-  it('takes few requests while few others lie between, in any order', async () => {
+  it('needs few requests for nearby keys in any order', async () => {
     const every = (step: number) =>
       Array.from({ length: 250 }, (_, i) => name((i * 7 * step) % (250 * step)));
     for (const step of [1, 2, 5]) {
@@ -59,7 +59,7 @@ describe('keys looked up by their names', () => {
     expect(await look([])).toEqual([]);
   });
 
-  it('finds those that lie far apart, too', async () => {
+  it('finds keys that are far apart with at most one range request', async () => {
     const names = Array.from({ length: 30 }, (_, i) => name(i * 99 + 1));
     expect(await look(names)).toEqual(names);
     expect(ranges).toBeLessThanOrEqual(1);

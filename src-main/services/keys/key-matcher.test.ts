@@ -13,7 +13,7 @@ async function matches(query: MatchQuery, ...texts: string[]): Promise<boolean[]
 }
 
 describe('key matcher', () => {
-  it('takes the signs of a pattern as they stand when it looks for a text', async () => {
+  it('treats regex metacharacters literally in a text search', async () => {
     const query = { mode: 'contains', text: 'a.b/[c]', foldCase: false } as const;
     expect(await matches(query, '/a.b/[c]/d', '/axb/[c]', '/A.B/[C]')).toEqual([
       true,
@@ -22,7 +22,7 @@ describe('key matcher', () => {
     ]);
   });
 
-  it('finds a long text as it finds a short one', async () => {
+  it('matches texts of 1 to 4,096 characters', async () => {
     for (const length of [1, 128, 129, 4_096]) {
       const text = 'Ab('.repeat(length).slice(0, length);
       const query = { mode: 'contains', text, foldCase: true } as const;
@@ -31,12 +31,12 @@ describe('key matcher', () => {
     }
   });
 
-  it('folds case when asked', async () => {
+  it('ignores case if foldCase is set', async () => {
     const query = { mode: 'regex', text: '^/É\\d+$', foldCase: true } as const;
     expect(await matches(query, '/é42', '/É1', '/e42')).toEqual([true, true, false]);
   });
 
-  it('tells the first match with what stands around it', async () => {
+  it('returns the first match with its surrounding text', async () => {
     const matcher = createKeyMatcher({ mode: 'regex', text: 'b+', foldCase: false }, 10_000);
     const long = `${'x'.repeat(300)}${'b'.repeat(500)}${'y'.repeat(300)}`;
     try {
@@ -53,20 +53,20 @@ describe('key matcher', () => {
     }
   });
 
-  it('refuses a pattern that is none, and an empty one', () => {
+  it('rejects an invalid or empty pattern', () => {
     const make = (text: string) => createKeyMatcher({ mode: 'regex', text, foldCase: false });
     expect(() => make('(a')).toThrow(expect.objectContaining({ code: 'InvalidArgument' }));
     expect(() => make('')).toThrow(expect.objectContaining({ code: 'InvalidArgument' }));
   });
 
-  it('ends a pattern that backtracks for ever, and stays closed', async () => {
+  it('times out on catastrophic backtracking, and stays closed', async () => {
     const matcher = createKeyMatcher({ mode: 'regex', text: '^(a+)+$', foldCase: false }, 300);
     const page = bytes(`${'a'.repeat(60)}!`);
     await expect(matcher.matchPage(page)).rejects.toMatchObject({ code: 'Timeout' });
     await expect(matcher.matchPage(page)).rejects.toMatchObject({ code: 'Cancelled' });
   });
 
-  it('says so when it is closed during a page', async () => {
+  it('fails with Cancelled if it is closed while matching a page', async () => {
     const matcher = createKeyMatcher({ mode: 'regex', text: '^(a+)+$', foldCase: false }, 60_000);
     const answer = matcher.matchPage(bytes(`${'a'.repeat(60)}!`));
     const refused = expect(answer).rejects.toMatchObject({ code: 'Cancelled' });

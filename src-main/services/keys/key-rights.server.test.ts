@@ -23,7 +23,7 @@ let bulk: BulkOperations;
 const put = async (key: string) =>
   (await etcd.put({ key: Buffer.from(key), value: Buffer.from('v') })).header?.revision ?? 0;
 
-describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone', () => {
+describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
   beforeAll(async () => {
     server = await startMember('etcd');
     enableAuth((...args) => etcdctl('--endpoints', server.clientUrl, ...args));
@@ -36,7 +36,7 @@ describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone'
     await server?.dispose();
   });
 
-  it('imports a file, whose keys may lie apart', async () => {
+  it('imports a file whose keys are not adjacent', async () => {
     for (const key of ['/app/b', '/app/c', '/app/d']) await put(key);
     const lines = ['/app/a', '/app/b', '/app/e'].map((key) => `{"key":"${key}","value":"file"}`);
     const id = bulk.imports.open('jsonl');
@@ -51,7 +51,7 @@ describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone'
     expect(done).toMatchObject({ changed: 3, conflicts: 0, ended: 'done' });
   });
 
-  it('acts on marked folders', async () => {
+  it('deletes selected folders and keys', async () => {
     for (const key of ['/app/x/1', '/app/y/1', '/app/z']) await put(key);
     const prefixes = ['/app/x/', '/app/y/'].map((text) => ({ prefix: Buffer.from(text) }));
     const scope: BulkScope = { kind: 'several', ranges: prefixes, keys: [Buffer.from('/app/z')] };
@@ -66,7 +66,7 @@ describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone'
     expect(done).toMatchObject({ changed: 3, ended: 'done' });
   });
 
-  it('finds deleted keys there, and is told where it may not look', async () => {
+  it('finds deleted keys in that prefix, and gets PermissionDenied outside it', async () => {
     const key = Buffer.from('/app/gone');
     await put('/app/gone');
     await etcd.deleteRange({ key });
@@ -81,7 +81,7 @@ describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone'
     });
   });
 
-  it('lists and finds one single key that may be read by itself', async () => {
+  it('lists a key and finds its deletion if the permission covers only that key', async () => {
     const key = Buffer.from('/one/key');
     const root = new Access({ user: { name: 'root', password: 'secret' } });
     const all = new EtcdConnection([server.clientUrl], { access: root });
@@ -108,7 +108,7 @@ describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone'
     }
   });
 
-  it('learns how far back the history reaches', async () => {
+  it('gets the bounds of the history', async () => {
     const compactedAt = await put('/app/old');
     const newest = await put('/app/old');
     const root = new Access({ user: { name: 'root', password: 'secret' } });

@@ -43,7 +43,7 @@ async function search(wanted: KeySearch | KeySort, reader: RangeReader = etcd) {
   return { reports, hits, names, last: reports.at(-1) };
 }
 
-describe('a search through keys', () => {
+describe('key search', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
@@ -68,7 +68,7 @@ describe('a search through keys', () => {
     expect(last).toMatchObject({ looked: 6_000, total: 6_000, isDone: true, isCapped: false });
   });
 
-  it('matches a pattern, and ignores case when asked', async () => {
+  it('matches a regex, and ignores case only if foldCase is set', async () => {
     const strict = await search(query({ mode: 'regex', text: '/beta/0000\\d$' }));
     expect(strict.names).toEqual([]);
     const loose = await search(query({ mode: 'regex', text: '/beta/0000\\d$', foldCase: true }));
@@ -77,7 +77,7 @@ describe('a search through keys', () => {
     expect((await search(query({ text: 'alpha' }))).names[0]).toBe('/other/alpha');
   });
 
-  it('looks into values only when asked, and says where it was found', async () => {
+  it('searches values only if inValues is set, and reports where the match is', async () => {
     expect((await search(query({ text: 'needle' }))).names).toEqual([]);
     const { hits, last } = await search(query({ text: 'needle', inValues: true }));
     expect(hits).toMatchObject([
@@ -90,7 +90,7 @@ describe('a search through keys', () => {
     expect(last).toMatchObject({ looked: 6_001, isDone: true });
   });
 
-  it('tells at once which keys begin with the text, and then all others, each once', async () => {
+  it('returns prefix matches first, then the others, without duplicates', async () => {
     const begins = { beginsFirst: true, foldCase: true } as const;
     const all = await search(query({ ...begins, text: '/s/beta/0000' }));
     expect(all.names).toEqual(['/s/Beta/00001', '/s/Beta/00004', '/s/Beta/00007']);
@@ -112,13 +112,13 @@ describe('a search through keys', () => {
     expect([names[0], names.length]).toEqual(['/s/alpha/00000', MAX_SEARCH_HITS]);
   });
 
-  it('ends at its most hits and says that there are more', async () => {
+  it('stops at the hit limit, and reports that the result is capped', async () => {
     const { hits, last } = await search(query({ below: '/s/', text: '0' }));
     expect(hits).toHaveLength(MAX_SEARCH_HITS);
     expect(last).toMatchObject({ isCapped: true, isDone: true });
   });
 
-  it('stays at its revision while keys are written, and goes on when that is compacted', async () => {
+  it('stays at its revision during writes, and continues if that is compacted', async () => {
     let asked = 0;
     const pinned = await search(query({ below: '/s/', text: 'zzz' }), {
       range: async (request, options) => {
@@ -144,7 +144,7 @@ describe('a search through keys', () => {
     expect(mixed.last).toMatchObject({ isMixed: true, isDone: true });
   });
 
-  it('begins with what the cluster agrees on, whichever member answers', async () => {
+  it('reads the first page linearizably, and the others serializably', async () => {
     const asked: (boolean | undefined)[] = [];
     await search(query({ below: '/s/', text: 'zzz' }), {
       range: (request, options) => {
@@ -156,7 +156,7 @@ describe('a search through keys', () => {
     expect(asked).toEqual(asked.map((_, i) => i > 0));
   });
 
-  it('refuses what is no pattern, and ends a pattern that backtracks for ever', async () => {
+  it('rejects an invalid regex, and times out on catastrophic backtracking', async () => {
     await expect(search(query({ mode: 'regex', text: '(' }))).rejects.toMatchObject({
       code: 'InvalidArgument',
     });
@@ -165,7 +165,7 @@ describe('a search through keys', () => {
     await expect(search(slow)).rejects.toMatchObject({ code: 'Timeout' });
   });
 
-  it('asks for no more once it is closed', async () => {
+  it('stops requesting pages once it is closed', async () => {
     let asked = 0;
     const items: SearchProgress[] = [];
     const counted: RangeReader = {
@@ -191,7 +191,7 @@ describe('a search through keys', () => {
     expect(items).toHaveLength(1);
   });
 
-  it('needs every word, each in the key or the value, in all given ranges', async () => {
+  it('requires every word in the key or the value, and searches all given ranges', async () => {
     const words = { below: '/s/', text: 'GAMMA', also: ['needle'], foldCase: true };
     expect((await search(query(words))).names).toEqual([]);
     expect((await search(query({ ...words, inValues: true }))).hits).toMatchObject([

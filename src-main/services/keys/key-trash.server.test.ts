@@ -23,7 +23,7 @@ const del = async (key: string, rangeEnd = '') => {
   return (await etcd.deleteRange(range)).header?.revision ?? 0;
 };
 
-describe('keys that were deleted', () => {
+describe('keyTrash', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
@@ -33,7 +33,7 @@ describe('keys that were deleted', () => {
     await server?.dispose();
   });
 
-  it('are told with their last deletion, newest first, and not if they are back', async () => {
+  it('lists keys by their last deletion, newest first, and omits recreated keys', async () => {
     expect(await trash('t/')).toMatchObject({ keys: [], isComplete: true });
     for (const key of ['t/a', 't/b', 't/c', 'other']) await put(key);
     await del('t/a');
@@ -51,7 +51,7 @@ describe('keys that were deleted', () => {
     expect((await etcd.range(request)).kvs[0]?.value.toString()).toBe('of t/a');
   });
 
-  it('are found behind thousands of other writes, and before them', async () => {
+  it('finds deletions before and after thousands of other writes', async () => {
     for (const key of ['busy/1', 'busy/2']) await put(key);
     await del('busy/1');
     // etcd sends a watch 1,000 revisions at a time, with a pause in between.
@@ -61,7 +61,7 @@ describe('keys that were deleted', () => {
     expect(await trash('busy/')).toMatchObject({ names: ['busy/2', 'busy/1'], isComplete: true });
   });
 
-  it('are so many at most, and it is said when there are more', async () => {
+  it('limits the number of keys, and reports the list as incomplete', async () => {
     const count = MAX_TRASH + 20;
     const name = (i: number) => `many/${String(i).padStart(4, '0')}`;
     for (let at = 0; at < count; at += 100) {
@@ -77,7 +77,7 @@ describe('keys that were deleted', () => {
     expect(found.isComplete).toBe(false);
   });
 
-  it('are not told with a former deletion where the search takes too long', inFull, async () => {
+  it('does not report an outdated deletion if the search times out', inFull, async () => {
     const fill = (n: number) =>
       inParallel(Array(n).fill('e/filler'), 50, async (key) => void (await put(key)));
     const live = (key: string) => put(key).then(() => del(key));
@@ -108,7 +108,7 @@ describe('keys that were deleted', () => {
     expect(found.isComplete).toBe(false);
   });
 
-  it('are not told if their last value is compacted', async () => {
+  it('omits keys whose last value is compacted', async () => {
     for (const key of ['c/a', 'c/b']) await put(key);
     const first = await del('c/a');
     await del('c/b');

@@ -8,7 +8,7 @@ const mayBeIn = (
   mode: 'contains' | 'regex' = 'contains',
 ) => plainFilter({ mode, text, foldCase })?.(Buffer.from(bytes)) ?? null;
 
-it('finds a plain text wherever a look at each key would find it', () => {
+it('plainFilter detects whether a response contains a literal text', () => {
   expect(mayBeIn('a.b/[c]', '\x0a\x91/A.B/[C]\x12')).toBe(true);
   expect(mayBeIn('a.b', 'axb')).toBe(false);
   expect(mayBeIn('Users', 'the users', false)).toBe(false);
@@ -16,7 +16,7 @@ it('finds a plain text wherever a look at each key would find it', () => {
   expect(mayBeIn('订单', 'x/商品/1')).toBe(false);
 });
 
-it('knows the letters outside of ASCII that a search without case takes for ASCII', () => {
+it('plainFilter allows for non-ASCII letters that case-fold to ASCII', () => {
   for (const [text, odd] of [
     ['sum', '\u017fum'],
     ['kelvin', '\u212aelvin'],
@@ -27,7 +27,7 @@ it('knows the letters outside of ASCII that a search without case takes for ASCI
   }
 });
 
-it('finds a text in a long answer wherever it begins', () => {
+it('plainFilter finds a text at any offset of a long response', () => {
   for (const before of [0, 65_530, 65_531, 65_535, 65_536, 131_070, 200_000]) {
     const bytes = `${'x'.repeat(before)}Needle${'x'.repeat(10)}`;
     expect([before, mayBeIn('needle', bytes)]).toEqual([before, true]);
@@ -35,7 +35,7 @@ it('finds a text in a long answer wherever it begins', () => {
   }
 });
 
-it('leaves to a look at each key what it cannot tell', () => {
+it('plainFilter returns no filter for a query that it cannot decide on raw bytes', () => {
   expect(mayBeIn('a+', 'aa', true, 'regex')).toBeNull();
   expect(mayBeIn('École', 'école')).toBeNull();
   expect(mayBeIn('\ufffd', 'x')).toBeNull();

@@ -67,11 +67,11 @@ const number = (i: number, digits: number) => String(i).padStart(digits, '0');
 const SPACES: Record<string, () => Iterable<string | Buffer>> = {
   'folders of numbers': () =>
     Array.from({ length: 60_000 }, (_, i) => `/app/${number(i % 40, 3)}/user-${number(i, 6)}`),
-  'names that begin others': () =>
+  'names that are prefixes of others': () =>
     Array.from({ length: 3_000 }, (_, i) => 'a'.repeat(1 + (i % 50)) + (i >> 3)),
   'one large folder among small ones': () =>
     Array.from({ length: 30_000 }, (_, i) => (i % 10 ? `m/${i}` : `${i.toString(36)}/x`)),
-  'bytes that are no text': () =>
+  'binary keys': () =>
     Array.from({ length: 30_000 }, (_, i) => Buffer.from([0xff, (i * 7) & 0xff, i >> 8, i & 0xff])),
   'Chinese names': () =>
     Array.from({ length: 20_000 }, (_, i) => `/配置/${String.fromCharCode(0x4e00 + i)}`),
@@ -80,10 +80,10 @@ const SPACES: Record<string, () => Iterable<string | Buffer>> = {
 };
 
 for (const [name, make] of Object.entries(SPACES)) {
-  describe(`with ${name}`, () => {
+  describe(`range paging with ${name}`, () => {
     const keys = new Keys(make());
 
-    it('reads on to the end without a gap or a repetition', async () => {
+    it('reads to the end without gaps or duplicates', async () => {
       for (const reachBytes of [undefined, 1, ROW_REACH_BYTES]) {
         const [second = FIRST] = keys.all.slice(1);
         const start = reachBytes === undefined ? FIRST : second;
@@ -102,7 +102,7 @@ for (const [name, make] of Object.entries(SPACES)) {
       }
     });
 
-    it('finds the key at any place', async () => {
+    it('seeks to any offset with a limited number of requests', async () => {
       const { length } = keys.all;
       for (const part of [0, 0.001, 0.3, 0.77, 0.9999, 1]) {
         const skip = Math.floor(part * Math.max(0, length - 1));
@@ -118,7 +118,7 @@ for (const [name, make] of Object.entries(SPACES)) {
   });
 }
 
-it('does not make the server count everything again for each page', async () => {
+it('listKeys does not make the server recount the range for each page', async () => {
   const keys = new Keys(SPACES['folders of numbers']?.() ?? []);
   const page = { clusterId: 'c', prefix: Buffer.from('/app/'), skip: 0, limit: 500, revision: 1 };
   const first = await listKeys(keys, page, {});
@@ -134,7 +134,7 @@ it('does not make the server count everything again for each page', async () => 
   expect(last.next).toBeNull();
 });
 
-it('ends where the range ends', async () => {
+it('listKeys stops at the end of the range', async () => {
   const keys = new Keys(SPACES['folders of numbers']?.() ?? []);
   const [prefix, rangeEnd] = [Buffer.from('/app/003/'), Buffer.from('/app/005/user-0000')];
   const wanted = keys.all.filter(
@@ -149,7 +149,7 @@ it('ends where the range ends', async () => {
   expect(prefixEnd(prefix)).not.toEqual(rangeEnd);
 });
 
-it('asks for the first page alone once it is known where that ended', async () => {
+it('listKeys requests only the first page once its end is cached', async () => {
   const keys = new Keys(SPACES['folders of numbers']?.() ?? []);
   const ends = new PageEnds();
   const page = { clusterId: 'c', prefix: Buffer.alloc(0), skip: 0, limit: 500, revision: 1 };
@@ -182,7 +182,7 @@ it('asks for the first page alone once it is known where that ended', async () =
   });
 });
 
-it('crosses from folder to folder without having everything counted', async () => {
+it('RangeCursor crosses folders without making the server recount all keys', async () => {
   const keys = new Keys(SPACES['folders of numbers']?.() ?? []);
   const start = { key: FIRST, end: NO_END, revision: 1 };
   const cursor = new RangeCursor(keys.range, start);
@@ -201,7 +201,7 @@ describe.each<[string, (i: number) => string]>([
   ['numbers before a common suffix', (i) => `/users/${i}-profile-settings`],
   ['a folder for each random ID', (i) => `/hosts/${hashOf(i >> 1, 'hex')}/status/${i % 2}`],
   ['large folders', (i) => `/registry/pods/team-${i % 20}/web-7d9f8c6b5-${i}`],
-])('with %s', (_, keyOf) => {
+])('range paging with %s', (_, keyOf) => {
   it('makes the server count each key only a few times in a scan or a listing', async () => {
     const keys = new Keys(Array.from({ length: 60_000 }, (_, i) => keyOf(i)));
     const cursor = new RangeCursor(keys.range, { key: FIRST, end: NO_END, revision: 1 });

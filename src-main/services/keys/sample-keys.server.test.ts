@@ -19,7 +19,7 @@ describe('sample keys', () => {
     await server?.dispose();
   });
 
-  it('are added once, and never over a key that is there', async () => {
+  it('are added only once, and never overwrite an existing key', async () => {
     const mine = { key: Buffer.from('/features/gift-cards') };
     await etcd.put({ ...mine, value: Buffer.from('mine') });
     expect(await addSampleKeys(etcd)).toEqual({ added: 0 });

@@ -41,7 +41,7 @@ export class StoreKeys {
   readonly #index: KeyIndex;
   readonly #levels: StoreLevels;
   readonly #onChange: () => void;
-  /** Tells a comparison whether both of its sides are this store. */
+  /** Lets a comparison detect whether both of its sides are this store. */
   readonly #id = randomBytes(8).readBigUInt64BE();
   #unreadable: string[] = [];
 

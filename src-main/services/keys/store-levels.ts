@@ -14,7 +14,7 @@ const MAX_LEVELS = 16;
 interface Level {
   /** The tick at which the names were requested. */
   tick: number;
-  /** Each node as a key and as a folder, in byte order. Only a node's stat tells whether that folder exists. */
+  /** Each node as a key and as a folder, in byte order. Only a node's stat shows whether that folder exists. */
   candidates: string[];
 }
 

@@ -95,7 +95,7 @@ const run = async (action: BulkAction) => {
 const undo = (id: string, onItem?: (item: BulkProgress) => void) =>
   last((sink) => bulk.undo({ id }, sink), onItem);
 
-describe('an operation on many keys that is disturbed', () => {
+describe('an interrupted bulk operation', () => {
   let before: Record<string, string>;
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
@@ -123,7 +123,7 @@ describe('an operation on many keys that is disturbed', () => {
     ['move', MOVE, 2 * KEYS],
   ] as const) {
     for (const isDone of [true, false]) {
-      it(`finds out that a ${name} was ${isDone ? '' : 'not '}done, and goes on`, async () => {
+      it(`detects that a ${name} with a lost response was ${isDone ? '' : 'not '}applied, and continues`, async () => {
         etcd.cut(2, { isDone });
         const done = await run(action);
         expect(done).toMatchObject({ ended: 'done', changed, conflicts: 0, uncertain: 0 });
@@ -131,7 +131,7 @@ describe('an operation on many keys that is disturbed', () => {
         expect(await contents()).toEqual(before);
       });
 
-      it(`looks at a ${name} in doubt that was ${isDone ? '' : 'not '}done to undo it`, async () => {
+      it(`undoes a ${name} whose ambiguous write was ${isDone ? '' : 'not '}applied`, async () => {
         etcd.cut(2, { isDone, failures: 2 });
         const done = await run(action);
         expect(done).toMatchObject({ ended: 'failed', changed: 128, uncertain: 128 });
@@ -142,7 +142,7 @@ describe('an operation on many keys that is disturbed', () => {
     }
   }
 
-  it('finds the moment of a deletion after others have written and compacted', async () => {
+  it('finds the revision of an ambiguous deletion despite other writes and a compaction', async () => {
     const write = () => etcd.put({ key: Buffer.from('other'), value: Buffer.from('v') });
     // Compaction removes the keys' old revisions, but not their current values.
     await write();
@@ -158,7 +158,7 @@ describe('an operation on many keys that is disturbed', () => {
     expect(await contents()).toEqual({ ...before, 'd/0': 'made since', other: 'v' });
   });
 
-  it('knows what it wrote after others have deleted some of it', async () => {
+  it('recognizes its own write after another client deleted one of its keys', async () => {
     etcd.cut(1);
     etcd.meanwhile = () => etcd.deleteRange({ key: Buffer.from('e/0') });
     const done = await run({ ...MOVE, kind: 'copy' });
@@ -167,7 +167,7 @@ describe('an operation on many keys that is disturbed', () => {
     expect(await contents()).toEqual(before);
   });
 
-  it('takes no write of somebody else for its own', async () => {
+  it("does not mistake another client's write for its own", async () => {
     const key = Buffer.from('d/0');
     etcd.cut(1, { isDone: false });
     etcd.meanwhile = () => etcd.put({ key, value: Buffer.from('of others') });
@@ -180,7 +180,7 @@ describe('an operation on many keys that is disturbed', () => {
   });
 
   for (const isDone of [true, false]) {
-    it(`goes on with an undoing cut off ${isDone ? 'after' : 'before'} a write`, async () => {
+    it(`resumes an undo that was interrupted ${isDone ? 'after' : 'before'} a write`, async () => {
       const done = await run(DELETE);
       etcd.cut(2, { isDone, failures: 2 });
       const cut = await undo(done.id);
@@ -192,7 +192,7 @@ describe('an operation on many keys that is disturbed', () => {
     });
   }
 
-  it('counts a key once that it left alone before it was cut off', async () => {
+  it('counts a key only once that was skipped before an undo was interrupted', async () => {
     const done = await run(DELETE);
     // This is the last key of the first transaction, which is sent again to find the conflict and then without the key.
     const key = Buffer.from(Object.keys(before)[127] as string);
@@ -203,7 +203,7 @@ describe('an operation on many keys that is disturbed', () => {
     expect(rest).toMatchObject({ ended: 'done', changed: KEYS - 1, conflicts: 1, left: 0 });
   });
 
-  it('goes on with an undoing that was cancelled, however often', async () => {
+  it('resumes an undo that was cancelled repeatedly', async () => {
     const done = await run(DELETE);
     const cancel = (item: BulkProgress) => bulk.cancel(item.id);
     for (let i = 0; i < 5; i++) {
@@ -215,7 +215,7 @@ describe('an operation on many keys that is disturbed', () => {
     expect(await contents()).toEqual(before);
   });
 
-  it('is done and undone over a connection that breaks under a write', async () => {
+  it('completes and is undone over a connection that breaks during a write', async () => {
     const cable = new Cable(server.clientUrl);
     const remote = new EtcdConnection([await cable.open()]);
     try {
@@ -247,7 +247,7 @@ describe('an operation on many keys that is disturbed', () => {
     }
   });
 
-  it('is not disturbed by a compaction, and leaves alone what is newer than the check', async () => {
+  it('survives a compaction, and skips keys written after the check', async () => {
     const revision = await revisionNow();
     await etcd.put({ key: Buffer.from('d/0'), value: Buffer.from('newer') });
     await etcd.put({ key: Buffer.from('d/new'), value: Buffer.from('newer') });

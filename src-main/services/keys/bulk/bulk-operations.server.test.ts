@@ -72,7 +72,7 @@ async function undo(id: string): Promise<BulkProgress> {
   return (await gather<BulkProgress>((sink) => bulk.undo({ id }, sink))).at(-1) as BulkProgress;
 }
 
-describe('operations on many keys', () => {
+describe('bulk operations', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
@@ -86,7 +86,7 @@ describe('operations on many keys', () => {
     await etcd.deleteRange(ALL);
   });
 
-  it('delete below a prefix as it was checked, and put it back', async () => {
+  it('delete the checked keys below a prefix, skip later changes, and can be undone', async () => {
     for (let i = 0; i < 300; i++) await put(`d/${i}`, `v${i}`);
     await put('e', 'stays');
     const before = await contents();
@@ -108,7 +108,7 @@ describe('operations on many keys', () => {
     expect(await undo(back.id)).toMatchObject({ changed: 299 });
   });
 
-  it('take folders and keys together, each key once', async () => {
+  it('process each key once if the selected folders and keys overlap', async () => {
     for (const key of ['a/1', 'a/b/2', 'c/1', 'd', 'e']) await put(key, key);
     const scope: BulkScope = {
       kind: 'several',
@@ -124,7 +124,7 @@ describe('operations on many keys', () => {
     expect(Object.keys(await contents())).toHaveLength(5);
   });
 
-  it('leave alone what was taken out of a folder, and may write over it', async () => {
+  it('skip a key that is excluded from a folder, and can overwrite it', async () => {
     for (const key of ['a/keep', 'a/keep/x', 'a/x', 'b']) await put(key, key);
     const bytes = (text: string) => Buffer.from(text);
     const scope: BulkScope = {
@@ -145,7 +145,7 @@ describe('operations on many keys', () => {
     expect(await check(scope, move)).toMatchObject({ changes: 1, replaces: 1, occupied: 0 });
   });
 
-  it('move a prefix with values and leases, and leave alone what is in the way', async () => {
+  it('move a prefix with values and leases, and replace existing keys only on request', async () => {
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     await put('old/a', 'A', ID);
     await put('old/b', 'B');
@@ -170,7 +170,7 @@ describe('operations on many keys', () => {
     expect(await contents()).toEqual({ 'old/a': 'A', 'new/b': 'in the way', 'old/b': 'B' });
   });
 
-  it('put nothing back that was made since the check and is gone again', async () => {
+  it('expect no destination key if it was created only after the check', async () => {
     await put('old/a', 'A');
     const { revision } = await check(below('old/'), { kind: 'delete' });
     await put('new/a', 'made since');
@@ -186,7 +186,7 @@ describe('operations on many keys', () => {
     expect(steps[0]?.changes[0]).toMatchObject({ expectModRevision: 0, old: null });
   });
 
-  it('copy without leases, also into the very prefix they come from', async () => {
+  it('copy keys without their leases, also into the source prefix', async () => {
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     await put('p/a', 'A', ID);
     await put('p/q/a', 'deeper');
@@ -201,7 +201,7 @@ describe('operations on many keys', () => {
     expect((await etcd.range({ key: Buffer.from('z') })).kvs[0]?.lease).toBe(0n);
   });
 
-  it('put keys on a lease and take them off it, the values untouched', async () => {
+  it('attach keys to a lease without changing their values, and can be undone', async () => {
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     for (const key of ['l/a', 'l/b', 'l/c']) await put(key, `of ${key}`);
     const onto: BulkAction = { kind: 'lease', lease: leaseToHex(ID) };
@@ -220,7 +220,7 @@ describe('operations on many keys', () => {
     expect(await leases()).toEqual([false, false, false]);
   });
 
-  it('end between two transactions when cancelled, and can be put back', async () => {
+  it('stop between two transactions when cancelled, and can be undone', async () => {
     for (let i = 0; i < 600; i++) await put(`c/${String(i).padStart(3, '0')}`, 'v');
     const { revision } = await check(below('c/'), { kind: 'delete' });
     const done = await run(below('c/'), { kind: 'delete' }, revision, (item) => {
@@ -232,7 +232,7 @@ describe('operations on many keys', () => {
     expect(Object.keys(await contents())).toHaveLength(600);
   });
 
-  it('refuse a second one, and a renaming that makes no sense', async () => {
+  it('reject a concurrent operation, an unknown undo ID and an invalid rename', async () => {
     await put('a/1', 'v');
     const { revision } = await check(below('a/'), { kind: 'delete' });
     let refused: Promise<unknown> | undefined;

@@ -47,7 +47,7 @@ const run = (steps: Iterable<BulkStep>, options: BulkOptions = {}) =>
   runBulk(etcd, steps, { journal, ...options });
 const undo = (): Promise<RunProgress> => runBulk(etcd, undoSteps(journal));
 
-describe('bulk changes', () => {
+describe('runBulk', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
@@ -75,12 +75,12 @@ describe('bulk changes', () => {
     expect(await contents()).toEqual({});
   });
 
-  it('bounds transactions by their bytes', async () => {
+  it('limits the size of a transaction in bytes', async () => {
     const done = await run(creations(names(7), () => Buffer.alloc(MAX_BULK_BYTES / 4, 'x')));
     expect(done).toMatchObject({ ended: 'done', changed: 7, transactions: 3 });
   });
 
-  it('leaves a step alone when one of its keys changed, and does the others', async () => {
+  it('skips a step if one of its keys changed, and applies the others', async () => {
     const a = await put('a', '1');
     const b = await put('b', '1');
     await put('taken', 'mine');
@@ -95,7 +95,7 @@ describe('bulk changes', () => {
     expect(await contents()).toEqual({ ...after, a2: undefined, a: '1' });
   });
 
-  it('names a bounded number of conflicts, counts all, and writes all down', async () => {
+  it('samples a limited number of conflicts, but counts and journals all', async () => {
     for (const key of names(40)) await put(key, 'there');
     const done = await run(creations(names(40)));
     expect(done).toMatchObject({ changed: 0, conflicts: 40, transactions: 0 });
@@ -105,7 +105,7 @@ describe('bulk changes', () => {
     expect(left.map(({ key }) => String(key))).toEqual(names(40));
   });
 
-  it('does every key that nobody touched, however many others are changed under it', async () => {
+  it('writes every unmodified key while another client keeps changing others', async () => {
     const busy = names(20);
     const writes = busy.map((key) => () => put(key, 'of others'));
     const racing = {
@@ -120,7 +120,7 @@ describe('bulk changes', () => {
     expect(done).toMatchObject({ changed: 80, conflicts: 20, ended: 'done' });
   });
 
-  it('gathers the next transaction while one is under way', async () => {
+  it('prepares the next transaction while one is in flight', async () => {
     let isGathered = () => {};
     const gathered = new Promise<void>((resolve) => (isGathered = resolve));
     const waiting = {
@@ -139,7 +139,7 @@ describe('bulk changes', () => {
     expect(done).toMatchObject({ changed: 2 * MAX_BULK_OPS, transactions: 2, ended: 'done' });
   });
 
-  it('undoes nothing that was changed since', async () => {
+  it('does not undo a key that was changed later', async () => {
     const revision = await put('a', 'old');
     const gone = await put('gone', 'old');
     const change = { key: Buffer.from('a'), expectModRevision: revision, old: old('old') };
@@ -149,7 +149,7 @@ describe('bulk changes', () => {
     expect(await contents()).toEqual({ a: 'newer', gone: 'old' });
   });
 
-  it('keeps values where only leases change, and gives old leases back while they live', async () => {
+  it('keeps values in a lease change, and restores on undo only the leases that still exist', async () => {
     const lease = (await etcd.leaseGrant({ TTL: 600, ID: 0x55n })).ID;
     await etcd.leaseGrant({ TTL: 600, ID: LEASE_GONE });
     const kept = await put('kept', 'v', lease);
@@ -173,7 +173,7 @@ describe('bulk changes', () => {
     ]);
   });
 
-  it('is cancelled between two transactions, and what was done can be undone', async () => {
+  it('stops between two transactions when cancelled, and can be undone', async () => {
     const abort = new AbortController();
     const done = await run(creations(names(300)), {
       signal: abort.signal,
@@ -184,7 +184,7 @@ describe('bulk changes', () => {
     expect(await contents()).toEqual({});
   });
 
-  it('leaves out what is larger than the server takes, names it, and does the others', async () => {
+  it("skips and names a value that exceeds the server's limit, and writes the others", async () => {
     const values = ['v', Buffer.alloc(2 * 1024 * 1024), 'v'];
     const done = await run(creations(['a', 'big', 'b'], (i) => values[i] ?? ''));
     expect(done).toMatchObject({ ended: 'failed', changed: 2, uncertain: 0 });
@@ -195,7 +195,7 @@ describe('bulk changes', () => {
     expect(await contents()).toEqual({ a: 'v', b: 'v' });
   });
 
-  it('has no doubt of what was refused, whatever becomes of the keys', async () => {
+  it('does not record a rejected transaction as ambiguous', async () => {
     const revision = await put('a', 'old');
     const refusal = {
       code: 'NoSpace',
@@ -215,7 +215,7 @@ describe('bulk changes', () => {
     await again.close();
   });
 
-  it('is undone after a compaction', async () => {
+  it('can be undone after a compaction', async () => {
     const done = await run([
       step(deletion('a', await put('a', 'old'), 'old')),
       ...creations(['made']),
@@ -225,7 +225,7 @@ describe('bulk changes', () => {
     expect(await contents()).toEqual({ a: 'old' });
   });
 
-  it('begins with nothing done', async () => {
+  it('reports no changes for an empty list of steps', async () => {
     expect(await run([])).toEqual({ ...NOTHING_DONE, ended: 'done' });
   });
 });

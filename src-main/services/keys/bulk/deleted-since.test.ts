@@ -5,7 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { deletedSince } from './deleted-since.ts';
 
-it('searches back to the operation, and fails if the search times out', async () => {
+it("deletedSince searches back to the operation's revision, and fails if it times out", async () => {
   const stream = Object.assign(new EventEmitter(), { write: vi.fn(), cancel() {} });
   const etcd = {
     range: async () => ({ header: { revision: 100_000 } }),

@@ -44,7 +44,7 @@ const NASTY = [
 /** Encodes an entry as JSON Lines. */
 const lineOf = (one: (typeof NASTY)[number]) => keyWriter('jsonl', Buffer.alloc(0)).write(one);
 
-it('a file is forgotten for the next one', async () => {
+it('ImportStaging discards a file when the next one is opened', async () => {
   const staging = new ImportStaging(newFolder());
   const first = staging.open();
   staging.open();
@@ -52,7 +52,7 @@ it('a file is forgotten for the next one', async () => {
   await expect(staging.read(first)).rejects.toThrow(/no longer available/);
 });
 
-it('a file that could not be taken is told, and the next one is taken', async () => {
+it('ImportStaging reports a file that it cannot store, and accepts the next one', async () => {
   const folder = join(newFolder(), 'operations');
   const staging = new ImportStaging(folder);
   // A file occupies the folder's path.
@@ -66,7 +66,7 @@ it('a file that could not be taken is told, and the next one is taken', async ()
   expect(readFileSync((await staging.read(next)).path, 'utf8')).toBe('{"key":"x","value":"y"}\n');
 });
 
-describe('keys to a file and back', () => {
+describe('key export and import', () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   let bulk: BulkOperations;
@@ -111,32 +111,29 @@ describe('keys to a file and back', () => {
     await etcd.deleteRange(ALL);
   });
 
-  it.each(FORMATS)(
-    'as %s: exported as of one revision, deleted, imported, the same',
-    async (format) => {
-      for (const { key, value } of NASTY) await etcd.put({ key, value });
-      const before = await contents();
-      const { items, text } = await exported('', format);
-      expect(items[0]).toMatchObject({ kind: 'opened', total: NASTY.length });
-      expect(items.at(-1)).toEqual({ kind: 'done', keys: NASTY.length });
-      await etcd.deleteRange(ALL);
-      const id = await stage(text);
-      const checked = await check(id, false);
-      expect(checked).toMatchObject({
-        adds: NASTY.length,
-        changes: 0,
-        faultCount: 0,
-        isDone: true,
-      });
-      const done = await run(id, false, checked.revision);
-      expect(done).toMatchObject({ changed: NASTY.length, conflicts: 0, ended: 'done' });
-      expect(await contents()).toEqual(before);
-      await lastItem<BulkProgress>((sink) => bulk.undo(done, sink));
-      expect(await contents()).toEqual({});
-    },
-  );
+  it.each(FORMATS)('round-trip keys as %s, and the import can be undone', async (format) => {
+    for (const { key, value } of NASTY) await etcd.put({ key, value });
+    const before = await contents();
+    const { items, text } = await exported('', format);
+    expect(items[0]).toMatchObject({ kind: 'opened', total: NASTY.length });
+    expect(items.at(-1)).toEqual({ kind: 'done', keys: NASTY.length });
+    await etcd.deleteRange(ALL);
+    const id = await stage(text);
+    const checked = await check(id, false);
+    expect(checked).toMatchObject({
+      adds: NASTY.length,
+      changes: 0,
+      faultCount: 0,
+      isDone: true,
+    });
+    const done = await run(id, false, checked.revision);
+    expect(done).toMatchObject({ changed: NASTY.length, conflicts: 0, ended: 'done' });
+    expect(await contents()).toEqual(before);
+    await lastItem<BulkProgress>((sink) => bulk.undo(done, sink));
+    expect(await contents()).toEqual({});
+  });
 
-  it('tells a change that the file was made for from a conflict', async () => {
+  it('distinguish an edit in the file from a conflict with a later write', async () => {
     await etcd.put({ key: Buffer.from('c/edited'), value: Buffer.from('1') });
     await etcd.put({ key: Buffer.from('c/both'), value: Buffer.from('1') });
     const { text } = await exported('c/', 'jsonl');
@@ -151,7 +148,7 @@ describe('keys to a file and back', () => {
     }
   });
 
-  it('writes over one key and keeps another, as it was chosen for each', async () => {
+  it('overwrite or keep each key according to the list of exceptions', async () => {
     const lines = ['x', 'y'].map((key) => lineOf(kv(key, 'file'))).join('');
     for (const overwrite of [false, true]) {
       for (const key of ['x', 'y'])
@@ -167,7 +164,7 @@ describe('keys to a file and back', () => {
     }
   });
 
-  it('tells adds, changes and what is the same, and leaves alone what changed since', async () => {
+  it('count new, changed and identical keys, and skip keys written after the check', async () => {
     const lines = ['a', 'b', 'c', 'd'].map((key) => lineOf(kv(key, 'file'))).join('');
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     await etcd.put({ key: Buffer.from('b'), value: Buffer.from('other'), lease: ID });
@@ -185,7 +182,7 @@ describe('keys to a file and back', () => {
     expect((await etcd.range({ key: Buffer.from('b') })).kvs[0]?.lease).toBe(ID);
   });
 
-  it('reads large values in smaller pieces', async () => {
+  it('handle values that total 8 MB', async () => {
     const large = 'x'.repeat(400_000);
     const lines: string[] = [];
     for (let i = 0; i < 20; i++) {
@@ -198,7 +195,7 @@ describe('keys to a file and back', () => {
     expect(checked).toMatchObject({ same: 10, changes: 10 });
   });
 
-  it('writes nothing of a file with faults, and says where they are', async () => {
+  it('reject a file with errors, name the line and write nothing', async () => {
     const id = await stage('{"key":"a","value":"1"}\n{"key":"b"}\n');
     const checked = await check(id, true);
     expect(checked).toMatchObject({ faultCount: 1, faults: [{ line: 2 }], adds: 1 });
@@ -211,7 +208,7 @@ describe('keys to a file and back', () => {
   it.each([
     ['yaml', '- key: a\n  value: "1"\n- key: b\n  value: "2"\n'],
     ['jsonl', '\ufeff{"key":"a","value":"1"}\r\n\r\n{"key":"b","value":"2"}'],
-  ] as const)('goes on with an import that was kept as it came, as %s', async (format, text) => {
+  ] as const)('resume an import whose file was staged unconverted as %s', async (format, text) => {
     const path = newFolder();
     const file = join(path, 'file');
     writeFileSync(file, text);
@@ -231,7 +228,7 @@ describe('keys to a file and back', () => {
     expect(await contents()).toEqual({ a: '1', b: '2' });
   });
 
-  it('as of an old revision, and not of one that is compacted', async () => {
+  it('export an old revision, but not a compacted one', async () => {
     const put = (value: string) => etcd.put({ key: Buffer.from('k'), value: Buffer.from(value) });
     const old = (await put('old')).header?.revision ?? 0;
     const newest = (await put('new')).header?.revision ?? 0;

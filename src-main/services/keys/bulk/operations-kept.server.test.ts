@@ -52,7 +52,7 @@ async function killedAfter(transactions: number, action: BulkAction): Promise<Ke
   return (await list())[0] as KeyOperation;
 }
 
-describe('an operation on many keys that was cut off', () => {
+describe('a bulk operation interrupted by a restart', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
@@ -74,7 +74,7 @@ describe('an operation on many keys that was cut off', () => {
   });
 
   for (const action of [{ kind: 'delete' } as const, rename('move'), rename('copy')]) {
-    it(`is listed, and gone on with: ${action.kind}`, async () => {
+    it(`is listed and can be resumed: ${action.kind}`, async () => {
       const found = await killedAfter(2, action);
       expect(found).toMatchObject({ kind: action.kind, total: KEYS, canGoOn: true });
       expect(found.progress).toMatchObject({ transactions: 2, canUndo: true });
@@ -93,7 +93,7 @@ describe('an operation on many keys that was cut off', () => {
       expect(await contents()).toEqual(before);
     });
 
-    it(`is listed, and undone: ${action.kind}`, async () => {
+    it(`is listed and can be undone: ${action.kind}`, async () => {
       const { id } = await killedAfter(3, action);
       expect(await undo(id)).toMatchObject({ ended: 'done', conflicts: 0, left: 0 });
       expect(await contents()).toEqual(before);
@@ -104,7 +104,7 @@ describe('an operation on many keys that was cut off', () => {
     });
   }
 
-  it('names every key that it left alone', async () => {
+  it('lists every key that it skipped', async () => {
     const { id } = await killedAfter(1, { kind: 'delete' });
     for (let i = 600; i < 650; i++) {
       await etcd.put({ key: Buffer.from(`k/${i}`), value: Buffer.from('of others') });
@@ -119,7 +119,7 @@ describe('an operation on many keys that was cut off', () => {
     );
   });
 
-  it('is undone but for what others deleted on purpose since', async () => {
+  it('is undone except for a key that another client recreated and deleted', async () => {
     const { id } = await killedAfter(5, { kind: 'delete' });
     await goOn(id);
     const key = Buffer.from('k/007');
@@ -130,7 +130,7 @@ describe('an operation on many keys that was cut off', () => {
     expect(await contents()).toEqual(rest);
   });
 
-  it('goes on when whoever asked for it has gone, if it is to stay', async () => {
+  it('continues after its stream is closed if `stays` is set', async () => {
     const { revision } = (await etcd.range(ALL)).header ?? { revision: 0 };
     const run = { scope: SCOPE, action: { kind: 'delete' } as const, revision };
     const none = { push: () => {}, end: () => {} };
@@ -141,7 +141,7 @@ describe('an operation on many keys that was cut off', () => {
     expect(await contents()).toEqual({});
   });
 
-  it('was not cancelled when the app ended meanwhile', async () => {
+  it('stays resumable instead of cancelled when the app quits', async () => {
     const { revision } = (await etcd.range(ALL)).header ?? { revision: 0 };
     const run = { scope: SCOPE, action: { kind: 'delete' } as const, revision };
     await lastItem<BulkProgress>((sink) => {
@@ -155,7 +155,7 @@ describe('an operation on many keys that was cut off', () => {
     expect((await list())[0]).toMatchObject({ canGoOn: true, progress: { ended: null } });
   });
 
-  it('is not put away while its undoing needs it', async () => {
+  it('cannot be dismissed while its undo is unfinished', async () => {
     const { id } = await killedAfter(3, { kind: 'delete' });
     const cancel = (item: BulkProgress) => bulk.cancel(item.id);
     await new Promise<void>((resolve) => {
@@ -167,7 +167,7 @@ describe('an operation on many keys that was cut off', () => {
     expect(await contents()).toEqual(before);
   });
 
-  it('is put away with its undoing: it cannot be undone twice', async () => {
+  it('is dismissed together with its undo, so that it cannot be undone twice', async () => {
     const { id } = await killedAfter(3, { kind: 'delete' });
     const undoing = await undo(id);
     const again = await undo(undoing.id);
@@ -175,7 +175,7 @@ describe('an operation on many keys that was cut off', () => {
     expect((await list()).map((one) => one.id)).toEqual([again.id]);
   });
 
-  it('whose end cannot be written down is done all the same, and the next one begins', async () => {
+  it('succeeds and can be undone even if its final state cannot be journalled', async () => {
     const { revision } = (await etcd.range(ALL)).header ?? { revision: 0 };
     const run = { scope: SCOPE, action: { kind: 'delete' } as const, revision };
     const full = vi
@@ -190,7 +190,7 @@ describe('an operation on many keys that was cut off', () => {
     expect(await contents()).toEqual(before);
   });
 
-  it('is put away, and is not done to another cluster behind the same address', async () => {
+  it('is not resumed on another cluster, and can be dismissed', async () => {
     const { id } = await killedAfter(1, { kind: 'delete' });
     const other = await startMember(ANY_ENGINE);
     const moved = new EtcdConnection([other.clientUrl]);

@@ -27,7 +27,7 @@ function previewsOf(content: string | Buffer): Record<string, string[]> {
   );
 }
 
-describe('formats', () => {
+describe('format detection', () => {
   it.each<[string, Record<string, string>]>([
     ['foo\nbar\n', { foo: 'bar' }],
     ['app/host\ndb1\napp/port\n5432\n', { 'app/host': 'db1', 'app/port': '5432' }],
@@ -62,7 +62,7 @@ describe('formats', () => {
     ['// a\n[{"key": "a", // ]\n"value": "1", /* b */ },]', { a: '1' }],
     ['// a\n{"key":"a","value":"1"} // b\n', { a: '1' }],
     ['{"apiVersion":"v1","kind":"ConfigMap","data":{\n// x\n"a":"1"}}', { a: '1' }],
-  ])('reads %j without a question', (content, keys) => {
+  ])('reads %j without asking', (content, keys) => {
     const found = read(content);
     expect([found.question, found.faults, found.omitted]).toEqual([undefined, [], []]);
     expect(Object.fromEntries(pairs(found))).toEqual(keys);
@@ -114,12 +114,12 @@ describe('formats', () => {
     'Dear team, the move is on Monday\nSee you all there, and bring boxes\n',
     "INSERT INTO t VALUES ('a','1');\nINSERT INTO t VALUES ('b','2');\n",
     'etcdctl put /a 1\netcdctl put /b 2\n',
-  ])('does not take %j for keys', (content) => {
+  ])('does not import %j as keys without asking', (content) => {
     const { count, question } = read(content);
     expect(count === 0 || question !== undefined).toBe(true);
   });
 
-  it('leaves out the header of a second table, and follows its columns', () => {
+  it('skips the header of a second table, and uses its column order', () => {
     const found = read('key,value\na,1\n\ufeffKey,Value\nb,2\nvalue,key\n3,c\n');
     expect(Object.fromEntries(pairs(found))).toEqual({ a: '1', b: '2', c: '3' });
     expect(found.omitted).toEqual([3, 5].map((line) => `line ${line}, which repeats the header`));
@@ -143,7 +143,7 @@ describe('formats', () => {
   });
 });
 
-describe('encodings', () => {
+describe('encoding detection', () => {
   it.each<[ImportEncoding, string]>([
     ['windows-1252', 'Müller'],
     ['windows-1252', 'crème brûlée à la façon d’Hélène – 12 €'],
@@ -223,7 +223,7 @@ it('prints each reading with the option that selects it', () => {
   ]);
 });
 
-describe('large files', () => {
+describe('the import of a large file', () => {
   it('accepts its own export, however well it is compressed', () => {
     const { write } = keyWriter('jsonl', Buffer.alloc(0));
     const value = Buffer.alloc(2 ** 20, 'x');
@@ -243,7 +243,7 @@ describe('large files', () => {
     expect(pairs(found).at(-1)).toEqual(['z', '1']);
   });
 
-  it('does not advise JSON for a Kubernetes List that is too large', () => {
+  it('suggests exporting fewer objects for a Kubernetes List that is too large', () => {
     const items = `- ${'x'.repeat(2 ** 20)}\n`.repeat(17);
     const [fault] = read(`apiVersion: v1\nkind: List\nitems:\n${items}`).faults;
     expect(fault?.message).toMatch(/List is limited to 16 MiB; export fewer objects/);

@@ -28,13 +28,16 @@ const PYTHON = findProgram('python3-yaml');
 const READ =
   'import json, sys, yaml; print(json.dumps([yaml.safe_load(t) for t in json.load(sys.stdin)]))';
 
-it.skipIf(PYTHON === undefined)('text stays text for PyYAML, which reads YAML 1.1', () => {
-  const random = seededRandom(3);
-  const made = Array.from({ length: 1_500 }, () =>
-    Array.from({ length: 2 + random.below(4) }, () => PARTS[random.below(PARTS.length)]).join(''),
-  );
-  const entries = [...PARTS, ...made].map((text) => ({ key: text, value: text, version: 1 }));
-  const input = JSON.stringify(entries.map(toYaml));
-  const read = spawnSync(PYTHON ?? '', ['-c', READ], { input, encoding: 'utf8', maxBuffer: 1e8 });
-  expect(JSON.parse(read.stdout)).toEqual(entries.map((entry) => [entry]));
-});
+it.skipIf(PYTHON === undefined)(
+  'PyYAML, a YAML 1.1 parser, reads exported strings unchanged',
+  () => {
+    const random = seededRandom(3);
+    const made = Array.from({ length: 1_500 }, () =>
+      Array.from({ length: 2 + random.below(4) }, () => PARTS[random.below(PARTS.length)]).join(''),
+    );
+    const entries = [...PARTS, ...made].map((text) => ({ key: text, value: text, version: 1 }));
+    const input = JSON.stringify(entries.map(toYaml));
+    const read = spawnSync(PYTHON ?? '', ['-c', READ], { input, encoding: 'utf8', maxBuffer: 1e8 });
+    expect(JSON.parse(read.stdout)).toEqual(entries.map((entry) => [entry]));
+  },
+);

@@ -202,7 +202,7 @@ it('reads the encoding that the user names', () => {
   expect(pairs(found)).toEqual([['/a', '中文']]);
 });
 
-it('counts the keys that had a lease, and can leave them out', () => {
+it('counts the keys that had a lease, and can skip them', () => {
   const text = `${json({ key: '/leader', value: 'n1', lease: '7a' })}\n${json({ key: '/config', value: '1' })}`;
   expect(read(text)).toMatchObject({ leased: 1, count: 2, omitted: [] });
   expect(pairs(read(text, null, '', { skipLeased: true }))).toEqual([['/config', '1']]);
@@ -216,7 +216,7 @@ it('warns of a dump that is incomplete, and of a value that etcd rejects by defa
   ]);
 });
 
-describe('limits', () => {
+describe('import limits', () => {
   const longLine = (start: string) => gzipSync(start + 'x'.repeat(17 * 2 ** 20), { level: 1 });
 
   it.each<[string, () => string | Buffer, RegExp]>([
@@ -236,7 +236,7 @@ describe('limits', () => {
     ]);
   });
 
-  it('admit an anchor that is used often', () => {
+  it('allow an anchor that is used often', () => {
     const uses = Array.from({ length: 1_000 }, (_, i) => `s${i}: *d\n`).join('');
     expect(read(`d: &d {a: 1, b: 2}\n${uses}`)).toMatchObject({ count: 2_002, faults: [] });
   });

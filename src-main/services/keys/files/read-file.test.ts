@@ -65,19 +65,19 @@ const SAMPLES: Record<string, [ImportFormat, string]> = {
     'csv',
     'sep=,\nkey, value\n/shop/a, on\n/shop/b, "two words, 010"\n',
   ],
-  'a table without names': ['rows', '/shop/a\ton\n/shop/b\ttwo words, 010\n'],
+  'a table without a header': ['rows', '/shop/a\ton\n/shop/b\ttwo words, 010\n'],
   'a .env file': ['env', "# lights\n/SHOP/A=on\n/SHOP/B='two words, 010' # b\n"],
   properties: ['properties', '! lights\n/shop/a = on\n/shop/b=two words, \\\n    010\n'],
 };
 
 const SAVED: Record<string, (text: string) => Buffer> = {
   'as it is': (text) => Buffer.from(text),
-  'with a mark': (text) => Buffer.from(`\ufeff${text}`),
+  'with a BOM': (text) => Buffer.from(`\ufeff${text}`),
   'with Windows line ends': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
   'with the line ends of old Macs': (text) => Buffer.from(text.replaceAll('\n', '\r')),
   'without the last line end': (text) => Buffer.from(text.trimEnd()),
   'as UTF-16': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
-  'as UTF-16 of the other order': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
+  'as big-endian UTF-16': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
   compressed: (text) => gzipSync(text),
 };
 
@@ -91,8 +91,8 @@ describe.each(Object.entries(SAMPLES))('%s', (_, [format, text]) => {
   });
 });
 
-describe('what is in doubt', () => {
-  it('is told, with the ways to read it', () => {
+describe('an ambiguous format', () => {
+  it('is reported with the possible formats', () => {
     const plain = TWO.map(([key = '', value = '']) => ({ key: base64(key), value: base64(value) }));
     const lines = plain.map((one) => JSON.stringify(one)).join('\n');
     expect(read(lines).choices).toEqual(['jsonl', 'etcdctl']);
@@ -103,7 +103,7 @@ describe('what is in doubt', () => {
     expect(read('Schlüssel,Wert\n/a,1\n/b,2\n').choices).toEqual(['csv', 'rows']);
   });
 
-  it('is no less for a fault: a way that takes everything does not win by it', () => {
+  it('is not resolved in favour of a lenient format because of an invalid line', () => {
     const lines = ['NAME="Anna B"', "GREETING='hi there'", 'this line is broken', 'PORT=80 # web'];
     const env = read(lines.join('\n'));
     expect(env).toMatchObject({ format: 'env', choices: [], faults: [{ line: 3 }] });
@@ -124,7 +124,7 @@ describe('what is in doubt', () => {
     expect(read(json)).toMatchObject({ format: 'jsonl', choices: [], faults: [{ line: 1 }] });
   });
 
-  it('is none where a value goes on as only properties have it', () => {
+  it('resolves to properties if a line continuation is the only evidence', () => {
     const found = read('app.name=x\napp.list=a,\\\n  b,\\\n  c\n');
     expect(found).toMatchObject({ format: 'properties', choices: [], count: 2, faults: [] });
     const marked = read('NAME="Anna B"\nLIST=a,\\\n  b\n');
@@ -132,13 +132,13 @@ describe('what is in doubt', () => {
     expect(read('app.name="x"\napp.list=a,\\\n  b\n').choices).toEqual(['properties', 'env']);
   });
 
-  it('is none where all ways give the same keys, or all but one a fault', () => {
+  it('needs no choice if all formats give the same keys, or only one is valid', () => {
     expect(read('host=a\nport=1\n')).toMatchObject({ format: 'env', choices: [], count: 2 });
     expect(read('{"key":"/app","value":"true"}')).toMatchObject({ format: 'jsonl', choices: [] });
   });
 });
 
-describe('a file with faults', () => {
+describe('a problematic import file', () => {
   const faults = (text: string | Buffer) => {
     const found = read(text);
     return { keys: found.keys.map(({ key }) => key), lines: found.faults.map(({ line }) => line) };
@@ -151,23 +151,23 @@ describe('a file with faults', () => {
       ['a', 'z'],
       [3, 4, 5, 6, 7],
     ],
-    ['JSON with a remark', '# mine\n{"key":"a","value":"1"}\n', ['a'], [1]],
+    ['JSON with a comment', '# mine\n{"key":"a","value":"1"}\n', ['a'], [1]],
     [
       'a list',
       '[\n{"key":"a","value":"1"},\n{"key":b},\n{"key":"c","value":"1"}]',
       ['a', 'c'],
       [3],
     ],
-    ['a list that is cut off', '[{"key":"a","value":"1"},\n{"key":"b","va', ['a'], [2]],
+    ['a truncated list', '[{"key":"a","value":"1"},\n{"key":"b","va', ['a'], [2]],
     ['YAML', '- key: a\n  value: 1\n- key: b\n- key: c\n  value: 0x1\n', ['a', 'c'], [3]],
     ['a table', 'key,value\na,1\nb\n,2\nc,3\n', ['a', 'c'], [3, 4]],
     ['.env', 'A=1\nexport B\nC="x\nD=2\n', ['A', 'D'], [2, 3]],
-    ['text of etcdctl', '/a\none\ntwo\n/b\n1\n', ['/a'], [3]],
-  ])('in %s has the others', (_, text, keys, lines) => {
+    ['etcdctl text output', '/a\none\ntwo\n/b\n1\n', ['/a'], [3]],
+  ])('in %s yields its valid keys and the lines of its errors', (_, text, keys, lines) => {
     expect(faults(text)).toEqual({ keys, lines });
   });
 
-  it('is read whole if it was compressed in parts, however it comes', () => {
+  it('with several gzip members is read completely, even byte by byte', () => {
     const file = Buffer.concat(['a=1\n', 'b=2\n'].map((part) => gzipSync(part)));
     const pieces = Array.from(file, (_, at) => file.subarray(at, at + 1));
     expect([...openText(() => pieces)[0].text()].join('')).toBe('a=1\nb=2\n');
@@ -191,7 +191,7 @@ describe('a file with faults', () => {
     }
   });
 
-  it('does not grow without end', () => {
+  it('with exponentially expanding YAML aliases is rejected', () => {
     const bomb = ['a: &a [x, x, x, x, x, x, x, x, x, x]'];
     for (const [name, last] of ['ba', 'cb', 'dc', 'ed', 'fe', 'gf', 'hg'].map((s) => [...s])) {
       bomb.push(`${name}: &${name} [${Array(10).fill(`*${last}`).join(', ')}]`);
@@ -235,13 +235,13 @@ describe('a file without values', () => {
   });
 });
 
-it('names the columns of a table that are left out', () => {
+it('names the table columns that are not imported', () => {
   expect(read('key;value;note;\n/a;1;x;\n')).toMatchObject({ leftOut: ['note'], count: 1 });
   expect(read('key,value,base64\n/a,1,\n').leftOut).toEqual([]);
   expect(read('/a,1\n/b,2\n').leftOut).toEqual([]);
 });
 
-it('Kubernetes objects give what they hold', () => {
+it('imports the data of ConfigMaps and Secrets', () => {
   const map =
     'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: shop\ndata:\n  a: "on"\n  b: |\n    x\n    y\n';
   const secret = `apiVersion: v1\nkind: Secret\nmetadata:\n  name: door\ndata:\n  a: ${base64('1234')}\n`;

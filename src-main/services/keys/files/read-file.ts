@@ -15,7 +15,7 @@ import { openText, ParseError, type TextFile, unknownEncoding } from './text.ts'
 import { isDecodedExport } from './write-decoded.ts';
 
 const PIECE_BYTES = 256 * 1024;
-/** How many of the parts that were left out are named. The rest are counted. */
+/** How many of the skipped parts are named. The rest are counted. */
 const MAX_NAMED = 20;
 
 export interface ReadingJob {
@@ -75,7 +75,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
       }
     }
     const isBarren = writer.count + writer.faultCount + notes.leased === 0;
-    // An export of no keys is valid, but a file whose content was all left out is not.
+    // An export of no keys is valid, but a file whose content was all skipped is not.
     if (isBarren && notes.hasLeftOutContent)
       writer.add({ line: 1, message: importsMessage('noKeys').text });
   } catch (error) {

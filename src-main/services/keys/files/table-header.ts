@@ -11,7 +11,7 @@ const HEAD_WORDS =
 /** The last word of a cell that describes the values below it. */
 const VALUE_WORD =
   /^(v|val|values?|settings?|config|contents?|data|text|string|payload|body|default|current|enabled|active|state|status|type|name|label|title|description|comment|message|translation|amount|count|number|price|limit|version|url|uri|address|ip|host|port|endpoint|target|email|owner|waarde|värde|verdi|værdi|arvo|wartość|hodnota|érték|değer)$|(value|wert|[值値값])$/;
-/** Values that are words, and that nobody takes as the name of a column. */
+/** Words that are common values, and are never used as column names. */
 const COMMON_VALUE =
   /^(true|false|yes|no|on|off|null|none|auto|localhost|root|admin|dev|development|test|staging|prod|production|debug|info|warn|error)$/;
 /** Words in the names of settings. A column of such names has no header, or one that calls them settings. */

@@ -27,21 +27,24 @@ const PYTHON = findProgram('python3');
 const READ =
   'import csv, io, json, sys; print(json.dumps(list(csv.reader(io.StringIO(sys.stdin.buffer.read().decode("utf-8-sig"), newline="")))))';
 
-describe('a table', () => {
-  it.skipIf(PYTHON === undefined)('is read by Python, and has no formulas', () => {
-    const writer = keyWriter('csv', Buffer.alloc(0));
-    const input = writer.head + TEXTS.map((text, i) => writer.write(kv(`/${i}`, text))).join('');
-    const { stdout } = spawnSync(PYTHON ?? '', ['-c', READ], { input, encoding: 'utf8' });
-    const [head, ...rows] = JSON.parse(stdout) as string[][];
-    expect(head).toEqual(['key', 'value', 'base64']);
-    const wanted = TEXTS.map((text, i) => [`/${i}`, isFormula(text) ? `'${text}` : text, '']);
-    expect(rows).toEqual(wanted);
-    expect(rows.flat().filter((cell) => /^[=+@]|^-\D|^-.*\+/.test(cell))).toEqual([]);
-  });
+describe('a CSV export', () => {
+  it.skipIf(PYTHON === undefined)(
+    "is readable by Python's csv module, and contains no formulas",
+    () => {
+      const writer = keyWriter('csv', Buffer.alloc(0));
+      const input = writer.head + TEXTS.map((text, i) => writer.write(kv(`/${i}`, text))).join('');
+      const { stdout } = spawnSync(PYTHON ?? '', ['-c', READ], { input, encoding: 'utf8' });
+      const [head, ...rows] = JSON.parse(stdout) as string[][];
+      expect(head).toEqual(['key', 'value', 'base64']);
+      const wanted = TEXTS.map((text, i) => [`/${i}`, isFormula(text) ? `'${text}` : text, '']);
+      expect(rows).toEqual(wanted);
+      expect(rows.flat().filter((cell) => /^[=+@]|^-\D|^-.*\+/.test(cell))).toEqual([]);
+    },
+  );
 });
 
-describe('variables', () => {
-  it.skipIf(process.platform === 'win32')('are what a shell makes of them', () => {
+describe('.env exports', () => {
+  it.skipIf(process.platform === 'win32')('give a shell the original values', () => {
     const writer = keyWriter('env', Buffer.from('/app/'));
     const lines = TEXTS.map((text, i) => writer.write(kv(`/app/a-${i}`, text)));
     const print = `printf '%s|' ${TEXTS.map((_, i) => `"$a_${i}"`).join(' ')}`;

@@ -116,14 +116,14 @@ describe('custom resources', () => {
   });
 
   it.each(['', 'k8s', '{"kind":"a"}', '{"apiVersion":1,"kind":"a","metadata":{}}', '{"apiVersion'])(
-    'does not take %j for an object',
+    'does not recognize %j as an object',
     (text) => {
       expect([recognize(Buffer.from(text)), codec.decode(Buffer.from(text))]).toEqual([null, null]);
     },
   );
 });
 
-describe('what the table does not know', () => {
+describe('data that the schema table does not define', () => {
   it('shows an unknown field by number', () => {
     const spec = field(2, field(1, 3), field(900, field(1, 'new'), field(2, 5)));
     const decoded = codec.decode(envelope('apps/v1', 'Deployment', NAME, spec));
@@ -149,7 +149,7 @@ describe('what the table does not know', () => {
 });
 
 describe('damaged values', () => {
-  it('never takes a truncated object for a different, complete one', () => {
+  it('never decodes a truncated object as a different, complete one', () => {
     const { value } = storedObject('/registry/services/specs/shop/web');
     const intact = codec.decode(value)?.object;
     for (let length = 4; length < value.length; length++) {

@@ -289,29 +289,33 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect((await keys('manifests')).code).toBe(2);
   });
 
-  it('fails for a re-created namespace, and names the earlier revision', inFull, async () => {
-    const namespace = '/registry/namespaces/shop';
-    await put(namespace, storedValue(namespace));
-    const revision = (await put(SETTINGS, storedValue(SETTINGS))).header?.revision;
-    await remove('/registry/');
-    await put(namespace, storedValue(namespace));
-    const { code, stdout, stderr } = await keys('manifests', '-n', 'shop');
-    expect([code, namesIn(stdout)]).toEqual([1, ['Namespace shop']]);
-    expect(stdout).toContain(`#   ${SETTINGS} (last at revision ${revision})`);
-    expect(stderr).toContain(`--rev ${revision} for the state before the deletion`);
-    for (const scope of [
-      `-n shop --rev ${revision}`,
-      '-n shop --deleted',
-      '--kind cm',
-      '--prefix /registry/c',
-    ]) {
-      const recovered = await keys('manifests', ...scope.split(' '));
-      expect([recovered.code, namesIn(recovered.stdout).at(-1)], scope).toEqual([
-        0,
-        'ConfigMap settings',
-      ]);
-    }
-  });
+  it(
+    'fails the export of a re-created namespace, and names the earlier revision',
+    inFull,
+    async () => {
+      const namespace = '/registry/namespaces/shop';
+      await put(namespace, storedValue(namespace));
+      const revision = (await put(SETTINGS, storedValue(SETTINGS))).header?.revision;
+      await remove('/registry/');
+      await put(namespace, storedValue(namespace));
+      const { code, stdout, stderr } = await keys('manifests', '-n', 'shop');
+      expect([code, namesIn(stdout)]).toEqual([1, ['Namespace shop']]);
+      expect(stdout).toContain(`#   ${SETTINGS} (last at revision ${revision})`);
+      expect(stderr).toContain(`--rev ${revision} for the state before the deletion`);
+      for (const scope of [
+        `-n shop --rev ${revision}`,
+        '-n shop --deleted',
+        '--kind cm',
+        '--prefix /registry/c',
+      ]) {
+        const recovered = await keys('manifests', ...scope.split(' '));
+        expect([recovered.code, namesIn(recovered.stdout).at(-1)], scope).toEqual([
+          0,
+          'ConfigMap settings',
+        ]);
+      }
+    },
+  );
 
   it('adds no namespace or definition from a snapshot unless requested', inFull, async () => {
     await fillStore(etcd);
@@ -370,7 +374,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     },
   );
 
-  it('names the objects of other API servers, and fails', inFull, async () => {
+  it('fails an export and lists the objects that belong to other API servers', inFull, async () => {
     await put('/kubernetes.io/configmaps/shop/settings', storedValue(SETTINGS));
     const route = envelope(
       'route.openshift.io/v1',

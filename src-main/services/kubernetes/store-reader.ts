@@ -32,7 +32,7 @@ export type Deletions = Map<string, { key: Buffer; revision: number }>;
 /** The reads that an export needs. A revision of 0 is the current one. */
 export class StoreReader {
   readonly readObject: ReadObject;
-  /** Set once a part of a requested range was left out for lack of permission. */
+  /** Set once a part of a requested range was skipped for lack of permission. */
   isRestricted = false;
   /** Set once a search for deletions has failed or reached its limit. */
   isHistoryPartial = false;

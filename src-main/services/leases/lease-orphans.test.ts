@@ -21,7 +21,7 @@ const etcd = {
       : { TTL: 60, grantedTTL: 60, keys: KEYS.get(id) },
 } as unknown as EtcdConnection;
 
-it('leases that are gone are neither checked nor without keys', async () => {
+it('checkOrphans does not count a revoked lease as checked or as an orphan', async () => {
   const clock = new FakeClock({ startMs: 10_000 });
   const said: OrphanCheck[] = [];
   await new Promise<void>((resolve, reject) => {

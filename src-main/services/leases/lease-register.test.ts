@@ -17,7 +17,7 @@ const etcd = {
   },
 } as unknown as EtcdConnection;
 
-it('tells the time of a lease whose keys the user may not read', async () => {
+it('LeaseRegister reports the TTL of a lease whose keys the user may not read', async () => {
   const clock = new FakeClock({ startMs: 10_000 });
   const register = new LeaseRegister(etcd, clock, () => false);
   await register.reloadIds();
@@ -26,7 +26,7 @@ it('tells the time of a lease whose keys the user may not read', async () => {
   expect(register.row(FOREIGN)).toMatchObject({ ttl: 60, keyCount: null });
 });
 
-it('counts what has ended once, and tells again of what is about to end', async () => {
+it('LeaseRegister re-reports a lease that is about to expire, and removes an expired one only once', async () => {
   let ttl = 3;
   const store = {
     leases: async () => ({ leases: [OWN, FOREIGN].map((ID) => ({ ID })) }),
@@ -61,7 +61,7 @@ it('counts what has ended once, and tells again of what is about to end', async 
   expect([register.total, register.size]).toEqual([1, 1]);
 });
 
-it('takes what was found at the keys, and reads first which leases have none', async () => {
+it('LeaseRegister uses the results of a key scan, and reads leases without keys first', async () => {
   const clock = new FakeClock({ startMs: 10_000 });
   const register = new LeaseRegister(etcd, clock, () => false);
   const ids = await register.reloadIds();
@@ -73,7 +73,7 @@ it('takes what was found at the keys, and reads first which leases have none', a
   expect(register.row(FOREIGN)).toMatchObject({ ttl: 60, keyCount: 0, firstKey: null });
 });
 
-it('asks for a long list of keys as seldom as it takes long', async () => {
+it("LeaseRegister reads a lease's keys less often if reading them is slow", async () => {
   let nowMs = 0;
   const asked: boolean[] = [];
   const keys = Array.from({ length: 1_000 }, () => Buffer.from('k'));
@@ -105,7 +105,7 @@ it('asks for a long list of keys as seldom as it takes long', async () => {
   expect(register.row(OWN)).toMatchObject({ keyCount: 1_000, grantedTtl: 600 });
 });
 
-it('asks again for keys that had to wait for a long list of another lease', async () => {
+it("LeaseRegister retries a lease's keys that timed out behind another lease's slow read", async () => {
   let nowMs = 0;
   let areBlocked = true;
   const store = {

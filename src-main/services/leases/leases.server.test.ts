@@ -11,7 +11,7 @@ import { inParallel } from '../shared/parallel.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { LeaseInspector } from './leases.ts';
 
-describe('many leases', inFull, () => {
+describe('LeaseInspector with many leases', inFull, () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   let leases: LeaseInspector;
@@ -33,14 +33,14 @@ describe('many leases', inFull, () => {
     await server?.dispose();
   });
 
-  it('are revoked together, all but the one that has just ended', async () => {
+  it('revokes them together, and ignores one that is already gone', async () => {
     const { ids, input } = await grant(200);
     await etcd.leaseRevoke(ids[3] as bigint);
     expect(await leases.revoke(input)).toEqual({ revoked: 199 });
     expect(await left()).toBe(0);
   });
 
-  it('are revoked together, all but the one that is refused, which is told', async () => {
+  it('revokes the others if one revocation is denied, and reports the error', async () => {
     const { ids, input } = await grant(200);
     const revoke = etcd.leaseRevoke.bind(etcd);
     const rule = { code: 'PermissionDenied', outcome: 'refused', elsewhere: false } as const;
@@ -52,7 +52,7 @@ describe('many leases', inFull, () => {
     expect(await left()).toBe(1);
   });
 
-  it('are told from those without keys by a look at the keys, not by a call for each', async () => {
+  it('finds leases without keys by scanning the keys, not with a call per lease', async () => {
     const ids = Array.from({ length: 1_200 }, (_, i) => BigInt(i + 1));
     await inParallel(ids, 64, async (ID) => {
       await etcd.leaseGrant({ ID, TTL: 600 });

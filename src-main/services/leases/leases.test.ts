@@ -9,7 +9,7 @@ import { leaseChoices } from './lease-choices.ts';
 import { LeaseReader } from './lease-reader.ts';
 import { LeaseInspector } from './leases.ts';
 
-it('offers the newest leases that live, each by a key or two', async () => {
+it('leaseChoices lists the newest live leases, each with at most two keys', async () => {
   const keys = ['/a', '/b', '/c'].map((key) => Buffer.from(key));
   const etcd = {
     leases: async () => ({ leases: [1n, 3n, 2n, 4n].map((ID) => ({ ID })) }),
@@ -31,7 +31,7 @@ it('offers the newest leases that live, each by a key or two', async () => {
   });
 });
 
-it('reads of many leases only those that are seen, until somebody wants all', async () => {
+it('LeaseInspector reads only the visible ones of many leases, until a subscriber requests all', async () => {
   const ids = Array.from({ length: MANY_LEASES + 1 }, (_, i) => BigInt(i + 1));
   const asked = new Set<bigint>();
   const etcd = {
@@ -57,7 +57,7 @@ it('reads of many leases only those that are seen, until somebody wants all', as
   leases.dispose();
 });
 
-it('tells the times of leases before it waits for their keys, and asks for these once', async () => {
+it('LeaseInspector reports TTLs without waiting for the keys, and requests the keys once', async () => {
   let [asked, release] = [0, () => {}];
   const slow = new Promise<void>((resolve) => {
     release = resolve;
@@ -87,7 +87,7 @@ it('tells the times of leases before it waits for their keys, and asks for these
   leases.dispose();
 });
 
-it('tells nobody of a failure from before they asked', async () => {
+it("LeaseInspector does not report an earlier request's failure to a new subscriber", async () => {
   let refuse = () => {};
   const answers = [
     new Promise((_, reject) => {
@@ -103,7 +103,7 @@ it('tells nobody of a failure from before they asked', async () => {
   leases.dispose();
 });
 
-it('counts them again only once members have applied something', async () => {
+it('LeaseInspector recounts the leases only after the applied index changes', async () => {
   const clock = new FakeClock();
   let [applied, asked] = ['1', 0];
   const etcd = { leases: async () => ({ leases: [{ ID: BigInt(++asked) }] }) };

@@ -78,7 +78,7 @@ async function joining(): Promise<NodeDefinition> {
   return { name: 'n4', ...ports, dataDir: 'nodes/n4/data', joins: true, change: 'adding' };
 }
 
-describe.skipIf(!hasEtcd)('members of a local cluster', () => {
+describe.skipIf(!hasEtcd)('member administration of a local cluster', () => {
   beforeEach(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-members-'));
     await open();
@@ -128,7 +128,7 @@ describe.skipIf(!hasEtcd)('members of a local cluster', () => {
     await listWhere(allUp(3));
   });
 
-  it('hands over the leadership only from the node that leads', inFull, async () => {
+  it('transfers the leadership in handOver only if the node is the leader', inFull, async () => {
     const { members, leaderId } = await listWhere(allUp(3));
     const named = (isLeader: boolean) =>
       members.find(({ id }) => (id === leaderId) === isLeader)?.name ?? '';
@@ -139,7 +139,7 @@ describe.skipIf(!hasEtcd)('members of a local cluster', () => {
     await listWhere((table) => table.leaderId !== null && table.leaderId !== leaderId);
   });
 
-  it('refuses to remove a member that the quorum needs, unless insisted on', async () => {
+  it('refuses to remove a member that the quorum needs', async () => {
     await client.call('nodes.kill', { clusterId, node: 'n3' });
     const table = await listWhere((t) => t.members.some((m) => m.name === 'n3' && !m.isUp));
     const n2 = table.members.find((member) => member.name === 'n2')?.id ?? '';
@@ -157,12 +157,16 @@ describe.skipIf(!hasEtcd)('members of a local cluster', () => {
     expect((await listWhere((table) => table.leaderId === target)).leaderId).toBe(target);
   });
 
-  it('drops a node that was written down and never added', inFull, async () => {
-    const node = await joining();
-    await reopenWith((nodes) => [...nodes, node]);
-    await listWhere(allUp(3));
-    expect((await definition()).nodes.map((other) => other.name)).toEqual(['n1', 'n2', 'n3']);
-  });
+  it(
+    'drops a node that was saved in the definition but never added to the cluster',
+    inFull,
+    async () => {
+      const node = await joining();
+      await reopenWith((nodes) => [...nodes, node]);
+      await listWhere(allUp(3));
+      expect((await definition()).nodes.map((other) => other.name)).toEqual(['n1', 'n2', 'n3']);
+    },
+  );
 
   it('starts a node that was added and never started', inFull, async () => {
     const node = await joining();
@@ -176,23 +180,27 @@ describe.skipIf(!hasEtcd)('members of a local cluster', () => {
     expect((await definition()).nodes.some((other) => other.change !== undefined)).toBe(false);
   });
 
-  it('keeps a node whose removal did not happen, and drops one whose did', inFull, async () => {
-    const mark = (name: string) => (nodes: NodeDefinition[]) =>
-      nodes.map((node) =>
-        node.name === name ? { ...node, change: 'removingWithData' as const } : node,
-      );
-    await reopenWith(mark('n3'));
-    const table = await listWhere(allUp(3));
-    expect((await definition()).nodes.some((other) => other.change !== undefined)).toBe(false);
+  it(
+    'keeps a node whose removal was interrupted, and drops one that the cluster removed',
+    inFull,
+    async () => {
+      const mark = (name: string) => (nodes: NodeDefinition[]) =>
+        nodes.map((node) =>
+          node.name === name ? { ...node, change: 'removingWithData' as const } : node,
+        );
+      await reopenWith(mark('n3'));
+      const table = await listWhere(allUp(3));
+      expect((await definition()).nodes.some((other) => other.change !== undefined)).toBe(false);
 
-    const [first] = (await definition()).nodes as [NodeDefinition];
-    const etcd = new EtcdConnection([clientUrl(first)]);
-    const n3 = table.members.find((member) => member.name === 'n3')?.id ?? '';
-    await removeMember(etcd, BigInt(`0x${n3}`));
-    etcd.dispose();
-    await reopenWith(mark('n3'));
-    await listWhere(allUp(2));
-    expect((await definition()).nodes.map((node) => node.name)).toEqual(['n1', 'n2']);
-    expect(existsSync(join(clusterDir(), 'nodes', 'n3'))).toBe(false);
-  });
+      const [first] = (await definition()).nodes as [NodeDefinition];
+      const etcd = new EtcdConnection([clientUrl(first)]);
+      const n3 = table.members.find((member) => member.name === 'n3')?.id ?? '';
+      await removeMember(etcd, BigInt(`0x${n3}`));
+      etcd.dispose();
+      await reopenWith(mark('n3'));
+      await listWhere(allUp(2));
+      expect((await definition()).nodes.map((node) => node.name)).toEqual(['n1', 'n2']);
+      expect(existsSync(join(clusterDir(), 'nodes', 'n3'))).toBe(false);
+    },
+  );
 });

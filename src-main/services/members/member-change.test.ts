@@ -34,8 +34,8 @@ function changer(...lists: (Member[] | Error)[]) {
 
 const doneBy = (members: readonly Member[]) => members.find(({ ID }) => ID === 7n)?.ID;
 
-describe('a change of members', () => {
-  it('is asked for again while etcd is not ready, and says why it waits', async () => {
+describe('a membership change', () => {
+  it('is retried while the cluster is unhealthy, and reports the reason for waiting', async () => {
     const reasons: (string | null)[] = [];
     const answers = inTurn<bigint>(UNHEALTHY, UNHEALTHY, 7n);
     const tested = changer([]);
@@ -48,7 +48,7 @@ describe('a change of members', () => {
     expect(tested.waiting).toBeNull();
   });
 
-  it('gives up some day, and says what is missing', async () => {
+  it('eventually fails if the cluster stays unhealthy, and names the requirement', async () => {
     const make = inTurn<bigint>(UNHEALTHY).ask;
     await expect(changer([]).run({ make, doneBy })).rejects.toMatchObject({
       code: 'FailedPrecondition',
@@ -56,19 +56,19 @@ describe('a change of members', () => {
     });
   });
 
-  it('is not done twice where the answer was lost and the members show it', async () => {
+  it('is not repeated after a lost response if the member list shows that it was applied', async () => {
     const answers = inTurn<bigint>(LOST, EXISTS);
     expect(await changer(LOST, [added]).run({ make: answers.ask, doneBy })).toBe(7n);
     expect(answers.count()).toBe(1);
   });
 
-  it('is done when the second try hears that the first one was', async () => {
+  it('succeeds if the retry reveals that the first attempt was applied', async () => {
     const answers = inTurn<bigint>(LOST, EXISTS);
     expect(await changer([], [added]).run({ make: answers.ask, doneBy })).toBe(7n);
     expect(answers.count()).toBe(2);
   });
 
-  it('ends with a refusal at once, also one of the same words', async () => {
+  it('fails immediately with AlreadyExists if the first attempt is rejected', async () => {
     const answers = inTurn<bigint>(EXISTS, 7n);
     const refused = changer([added]).run({ make: answers.ask, doneBy });
     await expect(refused).rejects.toMatchObject({ code: 'AlreadyExists' });
@@ -100,7 +100,7 @@ describe('a change of members', () => {
     expect(answers.count()).toBeLessThan(15);
   });
 
-  it('reads the members again where one was only slow', async () => {
+  it('retries reading the member list after a timeout, but not after a refused connection', async () => {
     expect(await changer(LOST, LOST, [added]).members()).toEqual([added]);
     const refused = told('connection refused', 'unsent');
     await expect(changer(refused).members()).rejects.toBe(refused);

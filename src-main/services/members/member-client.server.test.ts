@@ -14,7 +14,7 @@ import { openApp, TestClient } from '../testing/client.ts';
 import { addMember } from '../testing/members.ts';
 import { MemberClient } from './member-client.ts';
 
-describe.skipIf(!hasEtcd)('a member among others', () => {
+describe.skipIf(!hasEtcd)('MemberClient', () => {
   let members: TestMember[];
   let ids: string[];
   let gateway: TestFront;
@@ -37,7 +37,7 @@ describe.skipIf(!hasEtcd)('a member among others', () => {
   const lineTo = (clientUrl: string, memberId: string) =>
     new MemberClient(etcd, { name: 'wanted', memberId, clientUrl });
 
-  it('is found behind a gateway, and kept', async () => {
+  it('finds its member behind a gateway, and stays connected to it', async () => {
     for (const id of ids) {
       const line = lineTo(gateway.url, id);
       await line.connect();
@@ -46,7 +46,7 @@ describe.skipIf(!hasEtcd)('a member among others', () => {
     }
   });
 
-  it('answers behind a proxy, and nothing is done to another in its place', async () => {
+  it("reads its member's status through a gRPC proxy, but refuses to connect through it", async () => {
     const [id = ''] = ids;
     const line = lineTo(proxy.url, id);
     expect(idToHex((await line.status()).header?.memberId ?? 0n)).toBe(id);
@@ -54,7 +54,7 @@ describe.skipIf(!hasEtcd)('a member among others', () => {
     line.dispose();
   });
 
-  it('is unreachable if another member responds or it has no address', async () => {
+  it('fails if another member responds or the member has no address', async () => {
     const line = lineTo(members[0]?.clientUrl ?? '', ids[1] ?? '');
     await expect(line.status()).rejects.toMatchObject({
       message: expect.stringContaining('another member responds there'),
@@ -64,7 +64,7 @@ describe.skipIf(!hasEtcd)('a member among others', () => {
     await expect(unseen).rejects.toMatchObject({ code: 'Unavailable' });
   });
 
-  it('is compared by its own hash; one that never ran has none', async () => {
+  it('compares the hash of each member, and reports none for one that never started', async () => {
     await addMember(etcd, `http://${await closedEndpoint()}`, 'learner');
     const dir = await mkdtemp(join(tmpdir(), 'raftdeck-hashes-'));
     let app: App | undefined;

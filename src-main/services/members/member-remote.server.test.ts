@@ -15,7 +15,7 @@ import { addMember } from '../testing/members.ts';
 /** For members that are never started. */
 const nowhere = async () => `http://${await closedEndpoint()}`;
 
-describe.skipIf(!hasEtcd)('members of a remote cluster', inFull, () => {
+describe.skipIf(!hasEtcd)('member administration of a remote cluster', inFull, () => {
   let dir: string;
   let app: App;
   let client: TestClient;
@@ -42,7 +42,7 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', inFull, () => {
     await rm(dir, { recursive: true, force: true });
   });
 
-  /** Returns the error of a rejected change, and checks that it does not say the change may have been applied. */
+  /** Returns the error of a rejected change, and checks that it does not report an unknown outcome. */
   async function refusal(change: Promise<unknown>): Promise<unknown> {
     const error = await change.then(
       () => 'done',
@@ -52,7 +52,7 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', inFull, () => {
     return error;
   }
 
-  it('adds a learner, whose peer URLs are left alone where that would spoil it', async () => {
+  it('adds a learner, and refuses to update its peer URLs if etcd would make it a voter', async () => {
     const added = await client.call('members.add', { clusterId, peerUrls: [await nowhere()] });
     const table = await client.call('members.list', { clusterId });
     const isSpoiled = await etcd.mayBe('learnerUpdateMakesVoter');
@@ -73,7 +73,7 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', inFull, () => {
     expect(found.filter(({ isLearner }) => isLearner)).toHaveLength(1);
   });
 
-  it('says in plain words what etcd refuses', async () => {
+  it('explains why etcd rejects a membership change', async () => {
     const { members: rows } = await client.call('members.list', { clusterId });
     const learner = rows.find(({ isLearner }) => isLearner);
     const voter = rows.find(({ isLearner }) => !isLearner);
@@ -98,7 +98,7 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', inFull, () => {
     await client.call('members.remove', { clusterId, id: learner?.id ?? '' });
   });
 
-  it('says so where too few of the voters would have started', inFull, async () => {
+  it('explains a rejection because too few voters have started', inFull, async () => {
     await addMember(etcd, await nowhere(), 'voter');
     const { members: rows } = await client.call('members.list', { clusterId });
     const started = rows.find(({ name }) => name === 'm1');

@@ -31,8 +31,8 @@ const TOPICS = [
 const claimsOf = (topic: NoteTopic) =>
   topic.rows.flatMap((row) => NOTE_SYSTEMS.map((system) => ({ row, system, claim: row[system] })));
 
-describe('the notes that come with the app', () => {
-  it('cover every topic, each in a file of its name', async () => {
+describe('the bundled notes', () => {
+  it('cover every topic, each in a file named after it', async () => {
     const topics = await loadNotes(FOLDER, silentLogger);
     expect(topics.map((topic) => topic.id)).toEqual(TOPICS);
     for (const [i, name] of topicFiles.entries()) {
@@ -40,22 +40,25 @@ describe('the notes that come with the app', () => {
     }
   });
 
-  it.each(topicFiles)('%s is whole: both languages, a source for every claim', async (name) => {
-    const file = noteFileSchema.parse(await read(name));
-    const rowIds = file.rows.map((row) => row.id);
-    expect(new Set(rowIds).size).toBe(rowIds.length);
-    for (const row of file.rows) {
-      for (const system of NOTE_SYSTEMS) {
-        const { sources: cited } = row[system];
-        const unknown = cited.filter(({ source }) => !Object.hasOwn(sources, source));
-        expect(unknown, `${file.id}/${row.id}/${system}`).toEqual([]);
-        const twice = cited.map(({ source, section }) => `${source}#${section}`);
-        expect(new Set(twice).size).toBe(twice.length);
+  it.each(topicFiles)(
+    'have both languages and valid sources for every claim in %s',
+    async (name) => {
+      const file = noteFileSchema.parse(await read(name));
+      const rowIds = file.rows.map((row) => row.id);
+      expect(new Set(rowIds).size).toBe(rowIds.length);
+      for (const row of file.rows) {
+        for (const system of NOTE_SYSTEMS) {
+          const { sources: cited } = row[system];
+          const unknown = cited.filter(({ source }) => !Object.hasOwn(sources, source));
+          expect(unknown, `${file.id}/${row.id}/${system}`).toEqual([]);
+          const twice = cited.map(({ source, section }) => `${source}#${section}`);
+          expect(new Set(twice).size).toBe(twice.length);
+        }
       }
-    }
-  });
+    },
+  );
 
-  it('write Chinese as Chinese is written', async () => {
+  it('use full-width punctuation in Chinese, and no Chinese in English texts', async () => {
     for (const topic of await loadNotes(FOLDER, silentLogger)) {
       const texts = [topic.title, topic.summary, ...claimsOf(topic).map(({ claim }) => claim)];
       for (const text of texts) {
@@ -66,7 +69,7 @@ describe('the notes that come with the app', () => {
     }
   });
 
-  it('offer an experiment beside each claim about etcd, or say why there is none', async () => {
+  it('offer an experiment for each claim about etcd, or explain why there is none', async () => {
     const topics = await loadNotes(FOLDER, silentLogger);
     const claims = topics.flatMap((topic) => topic.rows.map((row) => row.etcd));
     expect(
@@ -99,7 +102,7 @@ describe('the notes that come with the app', () => {
     expect(new Set(listed).size).toBe(listed.length);
   });
 
-  it('back what they say of a system with a source of it or of its tools, but for comparisons', async () => {
+  it('back each claim with a source from that system, its tools or a known comparison', async () => {
     const hosts = {
       etcd: /etcd|raft\.github\.io|k3s/,
       zookeeper: /zookeeper|curator|etcd|confd/,
@@ -135,7 +138,7 @@ describe('loadNotes', () => {
     return { warnings, logger: { ...silentLogger, warn } };
   };
 
-  it('reads topics in order and puts the sources in the place of their names', async () => {
+  it('loads topics in order, and resolves their source references', async () => {
     await writeFile(join(dir, '02.json'), JSON.stringify({ ...topic, id: 'two' }));
     const etcd = { ...claim, tryIt: 'cas-loses' };
     await writeFile(join(dir, '01.json'), JSON.stringify(withEtcd(etcd)));
@@ -150,17 +153,17 @@ describe('loadNotes', () => {
   });
 
   it.each([
-    ['no JSON', '{'],
+    ['invalid JSON', '{'],
     ['no source', withEtcd({ ...etcdClaim, sources: [] })],
     ['an unknown source', withEtcd({ ...etcdClaim, sources: [{ source: 'other', section: 'x' }] })],
     ['a source without a section', withEtcd({ ...etcdClaim, sources: [{ source: 'page' }] })],
-    ['a language missing', withEtcd({ ...etcdClaim, zh: undefined })],
+    ['a missing translation', withEtcd({ ...etcdClaim, zh: undefined })],
     ['an empty text', withEtcd({ ...etcdClaim, zh: ' ' })],
-    ['neither an experiment nor why there is none', withEtcd(claim)],
-    ['both of them', withEtcd({ ...etcdClaim, tryIt: 'cas-loses' })],
-    ['an experiment that there is not', withEtcd({ ...claim, tryIt: 'no-such' })],
+    ['neither tryIt nor noTry', withEtcd(claim)],
+    ['both tryIt and noTry', withEtcd({ ...etcdClaim, tryIt: 'cas-loses' })],
+    ['an unknown experiment', withEtcd({ ...claim, tryIt: 'no-such' })],
     ['no rows', { ...topic, rows: [] }],
-  ])('leaves out a file with %s, with a warning', async (_, content) => {
+  ])('skips a file with %s, and logs a warning', async (_, content) => {
     const written = typeof content === 'string' ? content : JSON.stringify(content);
     await writeFile(join(dir, '01.json'), written);
     await writeFile(join(dir, '02.json'), JSON.stringify({ ...topic, id: 'two' }));
@@ -169,13 +172,13 @@ describe('loadNotes', () => {
     expect(warnings).toMatchObject([{ file: '01.json' }]);
   });
 
-  it('offers no experiment beside another system', async () => {
+  it('rejects an experiment on a claim about another system than etcd', async () => {
     const wrong = { ...row, consul: { ...claim, tryIt: 'cas-loses' } };
     await writeFile(join(dir, '01.json'), JSON.stringify({ ...topic, rows: [wrong] }));
     expect(await loadNotes(dir, silentLogger)).toEqual([]);
   });
 
-  it('takes no source over plain HTTP', async () => {
+  it('rejects a source URL with plain HTTP', async () => {
     const page = { title: 'A page', url: 'http://etcd.io/docs/' };
     await writeFile(join(dir, SOURCES_FILE), JSON.stringify({ page }));
     await writeFile(join(dir, '01.json'), JSON.stringify(topic));
@@ -184,7 +187,7 @@ describe('loadNotes', () => {
     expect(warnings).toMatchObject([{ file: SOURCES_FILE }]);
   });
 
-  it('has none where there is no folder', async () => {
+  it('returns no topics if the folder is missing', async () => {
     expect(await loadNotes(join(dir, 'none'), silentLogger)).toEqual([]);
   });
 });

@@ -16,7 +16,7 @@ const open = (wallClockMs = () => 1_000) => OwnNotes.open(dir, silentLogger, wal
 const at = (rowId: string, text: string) => ({ topicId: 'watch', rowId, text });
 
 describe('OwnNotes', () => {
-  it('begins with none and keeps what is written, also after a restart', async () => {
+  it('starts empty, and keeps notes across a restart', async () => {
     const notes = await open();
     expect(notes.list()).toEqual([]);
     await notes.set(at('missed', 'we rely on this'));
@@ -40,14 +40,14 @@ describe('OwnNotes', () => {
     expect((await open()).list()).toEqual([]);
   });
 
-  it('keeps all of many that are saved at a time', async () => {
+  it('keeps all notes that are saved concurrently', async () => {
     const notes = await open();
     const ids = Array.from({ length: 20 }, (_, i) => `row-${i}`);
     await Promise.all(ids.map((id) => notes.set(at(id, id))));
     expect((await open()).list().map((note) => note.rowId)).toEqual(ids);
   });
 
-  it('takes no more than so many, but lets those be changed', async () => {
+  it('rejects a new note at the limit, but allows edits', async () => {
     const full = Array.from({ length: MAX_OWN_NOTES }, (_, i) => ({
       ...at(`row-${i}`, 'x'),
       updatedAtMs: 0,
@@ -68,7 +68,7 @@ describe('OwnNotes', () => {
     expect(await readFile(join(dir, 'own-notes.json.broken'), 'utf8')).toContain('[{}]');
   });
 
-  it('does not claim to have kept what could not be written', async () => {
+  it('reports a failed write, and does not list the unsaved note', async () => {
     const notes = await open();
     await notes.set(at('kept', 'x'));
     await rm(dir, { recursive: true });
@@ -78,7 +78,7 @@ describe('OwnNotes', () => {
     await chmod(dir, 0o600);
   });
 
-  it('bounds what one note may hold, and what it may be called', () => {
+  it('limits the length of a note, and validates its row ID', () => {
     const schema = NOTE_CALLS['notes.setOwn'].input;
     const text = 'x'.repeat(MAX_OWN_NOTE_CHARS);
     expect(schema.safeParse(at('a', text)).success).toBe(true);

@@ -1,6 +1,6 @@
 /**
  * The results of the tests in test/claims, which run on real servers. The record holds only what the tests observed;
- * this file words it.
+ * this file formats it as text.
  */
 import { z } from 'zod';
 import type { NoteSystem, NoteTest, NoteText } from '../../contract/notes/notes.ts';

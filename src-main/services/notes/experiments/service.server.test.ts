@@ -52,7 +52,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     ...['watch-history', 'cas-loses', 'lease-expiry', 'lock-fencing', 'prefix-range', 'past-read'],
     ...['txn-limits', 'election', 'lease-kept', 'compare-all', 'one-lease', 'lock-queue'],
     'one-stream',
-  ])('%s holds, and leaves nothing behind', inFull, async (experiment) => {
+  ])('%s confirms its claim, and leaves no keys or leases behind', inFull, async (experiment) => {
     const before = await client.call('leases.grant', { clusterId: 'dev', ttl: 600 });
     const { items, error } = await run(experiment);
     expect(error).toBeUndefined();
@@ -72,7 +72,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     await client.call('leases.revoke', { clusterId: 'dev', ids: [before.id] });
   });
 
-  it('shows what was sent and what came back, in that order', async () => {
+  it('report each request and its response in order', async () => {
     const { items } = await run('cas-loses');
     expect(callsOf(items)).toEqual(['Put', 'Range', 'Range', 'Txn', 'Txn', 'Range']);
     expect(items).toContainEqual({ kind: 'server', etcd: expect.stringMatching(/^3\.\d+\.\d+$/) });
@@ -86,7 +86,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     expect(texts[9]).toMatch(/^< succeeded=false stock="9, taken by A" mod_revision=\d+$/);
   });
 
-  it('does not touch keys that begin alike', async () => {
+  it('do not delete a key whose name resembles their prefix', async () => {
     const key = bytes('raftdeck-notes');
     await client.call('keys.put', { clusterId: 'dev', key, value: bytes('mine') });
     await run('cas-loses');
@@ -94,7 +94,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     await client.call('keys.delete', { clusterId: 'dev', keys: [key] });
   });
 
-  it('cleans up when it is stopped half-way', async () => {
+  it('clean up when they are stopped halfway', async () => {
     const stream = client.open('notes.try', { clusterId: 'dev', experiment: 'lease-expiry' });
     await until('it waits for the expiry', () => stream.items.some((item) => item.kind === 'say'));
     expect((await prefixed()).count).toBeGreaterThan(0);
@@ -103,7 +103,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     await until('it is clean', async () => (await prefixed()).count === 0);
   });
 
-  it('runs only so many at once, and others afterwards', async () => {
+  it('are limited in number, and can run again after others finish', async () => {
     const streams = Array.from({ length: MAX_EXPERIMENTS + 1 }, () =>
       client.open('notes.try', { clusterId: 'dev', experiment: 'lease-expiry' }),
     );
@@ -120,7 +120,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     expect(items.at(-1)).toEqual({ kind: 'verdict', held: true });
   });
 
-  it('refuses a remote cluster, and one that there is not', async () => {
+  it('reject a remote or unknown cluster', async () => {
     const remote = await startMember('etcd');
     try {
       const endpoints = [remote.clientUrl];
@@ -142,14 +142,14 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     expect((await run('cas-loses', 'none')).error).toMatchObject({ code: 'NotFound' });
   });
 
-  it('refuses an experiment that there is not, and one without a cluster', async () => {
+  it('reject an unknown experiment ID and a missing cluster ID', async () => {
     expect((await run('no-such')).error).toMatchObject({ code: 'NotFound' });
     const stream = client.open('notes.try', { experiment: 'cas-loses' });
     await until('it is refused', () => stream.ends.length > 0);
     expect(stream.ends[0]).toMatchObject({ code: 'InvalidArgument' });
   });
 
-  it('tells of a cluster that does not answer, instead of a verdict', inFull, async () => {
+  it('report an error instead of a verdict if the cluster has no quorum', inFull, async () => {
     for (const node of ['n1', 'n2']) await client.call('nodes.kill', { clusterId: 'dev', node });
     const { items, error } = await run('cas-loses');
     expect(error).toBeDefined();
@@ -165,30 +165,33 @@ class Careless extends EtcdConnection {
   }
 }
 
-describe.skipIf(!hasEtcd)('a claim that does not hold', () => {
+describe.skipIf(!hasEtcd)('the verdict of an experiment', () => {
   it.each([
     ['cas-loses', casLoses, [/^The second write/, /^The same transaction/, /^The key holds/]],
     ['lock-fencing', lockFencing, [/^A’s write with its old/, /^The key that the token protects/]],
-  ] as const)('%s says so of a store that compares nothing', async (_, experiment, broken) => {
-    const etcd = await startMember('etcd');
-    const connection = new Careless([etcd.clientUrl]);
-    try {
-      const items: ExperimentItem[] = [];
-      const push = (item: ExperimentItem) => void items.push(item);
-      const { signal } = new AbortController();
-      const run = new ExperimentRun({ etcd: connection, push, signal, clock: systemClock });
-      await experiment(run);
-      expect(run.held).toBe(false);
-      const failed = checks(items).flatMap(([check, held]) => (held === false ? [check] : []));
-      expect(failed).toEqual(broken.map((text) => expect.stringMatching(text)));
-      expect(await run.cleanUp()).toMatchObject({ left: 0 });
-    } finally {
-      connection.dispose();
-      await etcd.dispose();
-    }
-  });
+  ] as const)(
+    'is negative for %s on a store that ignores comparisons',
+    async (_, experiment, broken) => {
+      const etcd = await startMember('etcd');
+      const connection = new Careless([etcd.clientUrl]);
+      try {
+        const items: ExperimentItem[] = [];
+        const push = (item: ExperimentItem) => void items.push(item);
+        const { signal } = new AbortController();
+        const run = new ExperimentRun({ etcd: connection, push, signal, clock: systemClock });
+        await experiment(run);
+        expect(run.held).toBe(false);
+        const failed = checks(items).flatMap(([check, held]) => (held === false ? [check] : []));
+        expect(failed).toEqual(broken.map((text) => expect.stringMatching(text)));
+        expect(await run.cleanUp()).toMatchObject({ left: 0 });
+      } finally {
+        connection.dispose();
+        await etcd.dispose();
+      }
+    },
+  );
 
-  it('has no verdict in its favour where nothing was looked at', () => {
+  it('is not positive if no check has run', () => {
     const etcd = new EtcdConnection(['127.0.0.1:1']);
     const { signal } = new AbortController();
     expect(new ExperimentRun({ etcd, push: () => {}, signal, clock: systemClock }).held).toBe(

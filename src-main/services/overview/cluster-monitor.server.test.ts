@@ -28,7 +28,7 @@ const remoteMember = (name: string, url: string): MemberAddress => ({
   ...{ isLearner: false, process: null },
 });
 
-test('tells the revision of what the app wrote before it asks the members again', async () => {
+test("reports the revision of the app's own write without waiting for a poll", async () => {
   const clock = new FakeClock();
   const monitor = new ClusterMonitor({
     id: 'dev',
@@ -53,7 +53,7 @@ test('tells the revision of what the app wrote before it asks the members again'
   monitor.dispose();
 });
 
-test('knows since when too few nodes run for a leader, also while nobody looks', () => {
+test('tracks since when too few nodes run for a quorum, even without subscribers', () => {
   const [clock, wall] = [new FakeClock(), { nowMs: 1_000 }];
   const node = (name: string, isUp: boolean): MemberAddress => ({
     ...remoteMember(name, ''),
@@ -88,78 +88,85 @@ test('knows since when too few nodes run for a leader, also while nobody looks',
   monitor.dispose();
 });
 
-test.skipIf(!hasEtcd)('says since when a leader leads only if somebody saw it win', async () => {
-  const etcd = await startMember('etcd');
-  const urls = [etcd.clientUrl];
-  const monitor = new ClusterMonitor({
-    ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
-    members: {
-      current: () => [remoteMember('m0', etcd.clientUrl)],
-      refresh: async () => {},
-      reset: () => {},
-    },
-    ...{ access: new Access(), clock: systemClock, wallClockMs: Date.now },
-  });
-  let seen: ClusterOverview | undefined;
-  const following = monitor.follow((overview) => {
-    seen = overview;
-  });
-  const leads = () => (seen?.leader === 'm0' ? seen : undefined);
-  try {
-    const atFirst = await until('the leader is known', leads);
-    expect(atFirst.isLeaderSinceExact).toBe(false);
-    expect(atFirst.events[0]).toMatchObject({ kind: 'leader', detail: { unseen: 1 } });
-    await etcd.kill();
-    await until('the loss of the leader counts', () => seen?.noLeaderSinceMs ?? undefined);
-    await etcd.start();
-    const later = await until('it leads again', leads);
-    // The app saw only silence, so it cannot know how long there was no leader.
-    const [back, before] = later.events.filter(({ kind }) => /leader/i.test(kind));
-    expect(Object.keys(back?.detail ?? {})).toEqual([
-      'term',
-      later.isLeaderSinceExact ? 'withinMs' : 'electedWithinMs',
-    ]);
-    expect(before).toEqual(atFirst.events[0]);
-  } finally {
-    following.dispose();
-    monitor.dispose();
-    await etcd.dispose();
-  }
-});
-
-test.skipIf(!hasEtcd)('misses nobody whom it has yet to ask', inFull, async () => {
-  const etcds = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
-    .members;
-  const urls = etcds.map(({ clientUrl }) => clientUrl);
-  const monitor = new ClusterMonitor({
-    ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
-    members: {
-      current: () => urls.map((url, i) => remoteMember(`m${i}`, url)),
-      refresh: async () => {},
-      reset: () => {},
-    },
-    ...{ access: new Access(), clock: systemClock, wallClockMs: Date.now },
-  });
-  const healths: string[] = [];
-  const following = monitor.follow(({ cluster }) => healths.push(cluster.health));
-  try {
-    await until('all have answered', () => healths.includes('healthy'));
-    expect(healths[0]).toBe('starting');
-    expect(healths).not.toContain('unreachable');
-    expect(healths).not.toContain('noQuorum');
-    await Promise.all(etcds.slice(1).map((etcd) => etcd.kill()));
-    await until('the quorum is lost', () => healths.at(-1) === 'noQuorum');
-    await etcds[0]?.kill();
-    await until('the last one is gone', () => healths.at(-1) === 'unreachable');
-  } finally {
-    following.dispose();
-    monitor.dispose();
-    await Promise.all(etcds.map((etcd) => etcd.dispose()));
-  }
-});
+test.skipIf(!hasEtcd)(
+  'marks the start of a leadership as exact only if the election was observed',
+  async () => {
+    const etcd = await startMember('etcd');
+    const urls = [etcd.clientUrl];
+    const monitor = new ClusterMonitor({
+      ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
+      members: {
+        current: () => [remoteMember('m0', etcd.clientUrl)],
+        refresh: async () => {},
+        reset: () => {},
+      },
+      ...{ access: new Access(), clock: systemClock, wallClockMs: Date.now },
+    });
+    let seen: ClusterOverview | undefined;
+    const following = monitor.follow((overview) => {
+      seen = overview;
+    });
+    const leads = () => (seen?.leader === 'm0' ? seen : undefined);
+    try {
+      const atFirst = await until('the leader is known', leads);
+      expect(atFirst.isLeaderSinceExact).toBe(false);
+      expect(atFirst.events[0]).toMatchObject({ kind: 'leader', detail: { unseen: 1 } });
+      await etcd.kill();
+      await until('the loss of the leader counts', () => seen?.noLeaderSinceMs ?? undefined);
+      await etcd.start();
+      const later = await until('it leads again', leads);
+      // The app saw only silence, so it cannot know how long there was no leader.
+      const [back, before] = later.events.filter(({ kind }) => /leader/i.test(kind));
+      expect(Object.keys(back?.detail ?? {})).toEqual([
+        'term',
+        later.isLeaderSinceExact ? 'withinMs' : 'electedWithinMs',
+      ]);
+      expect(before).toEqual(atFirst.events[0]);
+    } finally {
+      following.dispose();
+      monitor.dispose();
+      await etcd.dispose();
+    }
+  },
+);
 
 test.skipIf(!hasEtcd)(
-  'asks mostly the leader of nodes that rest, and sees the next one',
+  'does not report members as unreachable before their first poll, but does after they stop',
+  inFull,
+  async () => {
+    const etcds = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
+      .members;
+    const urls = etcds.map(({ clientUrl }) => clientUrl);
+    const monitor = new ClusterMonitor({
+      ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
+      members: {
+        current: () => urls.map((url, i) => remoteMember(`m${i}`, url)),
+        refresh: async () => {},
+        reset: () => {},
+      },
+      ...{ access: new Access(), clock: systemClock, wallClockMs: Date.now },
+    });
+    const healths: string[] = [];
+    const following = monitor.follow(({ cluster }) => healths.push(cluster.health));
+    try {
+      await until('all have answered', () => healths.includes('healthy'));
+      expect(healths[0]).toBe('starting');
+      expect(healths).not.toContain('unreachable');
+      expect(healths).not.toContain('noQuorum');
+      await Promise.all(etcds.slice(1).map((etcd) => etcd.kill()));
+      await until('the quorum is lost', () => healths.at(-1) === 'noQuorum');
+      await etcds[0]?.kill();
+      await until('the last one is gone', () => healths.at(-1) === 'unreachable');
+    } finally {
+      following.dispose();
+      monitor.dispose();
+      await Promise.all(etcds.map((etcd) => etcd.dispose()));
+    }
+  },
+);
+
+test.skipIf(!hasEtcd)(
+  'polls mostly the leader of an idle cluster, and detects a new leader',
   inFull,
   async () => {
     const etcds = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))

@@ -26,7 +26,7 @@ function node(name: string, sketch: Sketch): MemberFacts {
 
 const nodes = (...sketches: Sketch[]) => sketches.map((sketch, i) => node(`n${i + 1}`, sketch));
 
-it('tells nodes on a database by their missing peer URLs', () => {
+it('areOnDatabase recognizes database nodes by their missing peer URLs', () => {
   const member = { name: 'n1', urls: [], isLearner: false, process: null };
   const [listed, onDatabase] = [
     { ...member, memberId: 'a', peerUrl: 'http://p:2380' },
@@ -38,7 +38,7 @@ it('tells nodes on a database by their missing peer URLs', () => {
   expect(areOnDatabase([{ ...member, memberId: null, peerUrl: null }])).toBe(false);
 });
 
-describe('availability', () => {
+describe('the availability of database nodes', () => {
   it.each([
     ['served', ['serving', 'serving'], true, 0],
     ['served', ['serving'], true, 0],
@@ -50,17 +50,20 @@ describe('availability', () => {
     ['noDatabase', ['serving', 'serving'], false, 6_000],
     ['noDatabase', ['waiting', 'silent'], false, 6_000],
     ['unreachable', ['silent', 'silent'], false, 100],
-  ] as [string, Sketch[], boolean, number][])('%s (case %#)', (health, sketches, isServed, ms) => {
-    const facts = nodes(...sketches);
-    const database = isServed ? findDatabase(facts) : null;
-    const service = { isServed, noLeaderForMs: ms };
-    expect(
-      databaseRules.availabilityOf({ kind: 'remote', engine: null }, facts, database, service),
-    ).toBe(health);
-  });
+  ] as [string, Sketch[], boolean, number][])(
+    'is %s (case %#)',
+    (health, sketches, isServed, ms) => {
+      const facts = nodes(...sketches);
+      const database = isServed ? findDatabase(facts) : null;
+      const service = { isServed, noLeaderForMs: ms };
+      expect(
+        databaseRules.availabilityOf({ kind: 'remote', engine: null }, facts, database, service),
+      ).toBe(health);
+    },
+  );
 });
 
-it('needs one node, and gives nobody a role of Raft', () => {
+it('database nodes have a quorum of one, and no Raft roles', () => {
   const facts = nodes('serving', 'waiting', 'silent');
   const views = facts.map((one, i) => {
     const assessment = { isWorking: i === 0, cutFrom: [], quotaBytes: null };
@@ -79,7 +82,7 @@ it('needs one node, and gives nobody a role of Raft', () => {
   expect(databaseRules.roleOf(node('n1', 'serving'), null)).toBe('waiting');
 });
 
-it('tells of the database, and of no leader', () => {
+it('changesOf reports database outages instead of leader changes', () => {
   const members = nodes('serving', 'serving');
   const [up, away] = [
     { members, leader: DATABASE },

@@ -14,13 +14,13 @@ const HISTORY = [
   WON,
 ];
 
-it('takes the time of an election from its winner', () => {
+it("electionIn takes the times of an election from the winner's events", () => {
   expect(electionIn(HISTORY, 4)).toEqual({ term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: 450 });
   expect(electionIn([WON], 4)).toMatchObject({ wonAtMs: 959, lostAtMs: null, heardAtMs: null });
   expect(electionIn(HISTORY, 5)).toBeNull();
 });
 
-it('counts from the end of the last leader, which the others notice later', () => {
+it("sinceLost measures from the old leader's exit, which the others notice later", () => {
   const told = { term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: 450 };
   const since = (noLeaderSinceMs: number | null, ledUntilMs: number | null) =>
     sinceLost(told, { noLeaderSinceMs, ledUntilMs }).lostAtMs;
@@ -39,7 +39,7 @@ it('counts from the end of the last leader, which the others notice later', () =
   expect(sinceLost(first, { noLeaderSinceMs: null, ledUntilMs: null })).toEqual(first);
 });
 
-it('puts what was noticed late where it happened, the cause first', () => {
+it('EventLog orders late events by when they happened, with the cause first', () => {
   let nowMs = 1_000;
   const log = new EventLog(() => nowMs);
   const told = () => log.list().map(({ kind, atMs }) => `${kind} ${atMs}`);
@@ -72,7 +72,7 @@ it('puts what was noticed late where it happened, the cause first', () => {
   expect(log.list()[0]?.detail).toEqual({ term: 7 });
 });
 
-it('counts from the pause of a leader, or from when one that hangs was last heard', () => {
+it("EventLog measures an election from the leader's pause, or from its last contact if it hung", () => {
   const log = new EventLog(() => 0);
   const length = () => log.list()[0]?.detail.noLeaderMs;
   log.add({ node: 'n1', kind: 'leader', text: '', atMs: 100, detail: { term: 3 } });

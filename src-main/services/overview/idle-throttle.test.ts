@@ -18,7 +18,7 @@ function looks(health: 'healthy' | 'degraded') {
   return { next, told };
 }
 
-test('a page is told every second look at a cluster that rests, and what is new at once', () => {
+test('sends every second overview of an idle cluster, and changes immediately', () => {
   const { next, told } = looks('healthy');
   for (let i = 0; i < 5; i++) next();
   expect(told).toEqual([1_000, 3_000, 5_000]);
@@ -28,7 +28,7 @@ test('a page is told every second look at a cluster that rests, and what is new 
   expect(told.slice(3)).toEqual([6_000, 7_000]);
 });
 
-test('it is told every look at a cluster in trouble', () => {
+test('sends every overview of a degraded cluster', () => {
   const { next, told } = looks('degraded');
   for (let i = 0; i < 3; i++) next();
   expect(told).toHaveLength(3);

@@ -14,7 +14,7 @@ async function listed(given: string[], ...members: Member[]) {
   return source.current();
 }
 
-test('gives members that share a name one of their own', async () => {
+test('gives unique names to members that share a name', async () => {
   const ids = [0x8e9e05c5n, 0x91bc3c39n, 0x91bc0000n, 0x1111n];
   const members = ids.map((id) => member(id, 'default'));
   const names = (await listed(['http://127.0.0.1:1'], ...members, member(5n, 'etcd-5'))).map(
@@ -25,13 +25,13 @@ test('gives members that share a name one of their own', async () => {
   ]);
 });
 
-test('gives names in which everything can be seen', async () => {
+test('escapes invisible characters in member names', async () => {
   const odd = [member(1n, 'n\x1b[1m1'), member(2n, ' n\u202e2'), member(3n, 'a\\b')];
   const names = (await listed(['http://127.0.0.1:1'], ...odd)).map(({ name }) => name);
   expect(names.sort()).toEqual(['\\x20n\\xe2\\x80\\xae2', 'a\\b', 'n\\x1b[1m1']);
 });
 
-test('asks at no address that is not the member', async () => {
+test('drops loopback, socket and plaintext URLs that do not suit the connection', async () => {
   const urls = ['http://localhost:2379', 'http://10.0.0.1:2379', 'unix:///run/etcd.sock'];
   const far = await listed(['http://etcd.example:2379'], member(1n, 'a', ...urls));
   expect(far[0]?.urls).toEqual(['http://10.0.0.1:2379']);
@@ -40,7 +40,7 @@ test('asks at no address that is not the member', async () => {
   expect(secure[0]?.urls).toEqual([]);
 });
 
-test('misses a node on a database that has ended where its address was given', async () => {
+test('keeps listing a stopped database node only if the user entered its address', async () => {
   const node = (id: bigint, port: number): Member => ({
     ...member(id, `n${id}`, `http://127.0.0.1:${port}`),
     peerURLs: [],
@@ -59,7 +59,7 @@ test('misses a node on a database that has ended where its address was given', a
   expect(await names()).toEqual(['127.0.0.1:9', 'n1', 'n2']);
 });
 
-test('takes what a gRPC proxy says of itself for no list of members', async () => {
+test("does not treat a gRPC proxy's own entry as a member list", async () => {
   expect(await listed(['http://127.0.0.1:1'], member(0n, 'proxy'))).toMatchObject([
     { name: '127.0.0.1:1', memberId: null },
   ]);

@@ -38,7 +38,7 @@ function looking(answers: Record<string, (number | RemoteError)[]>, given = [GIV
   return { all, asked, look, reach, clock };
 }
 
-test('sees one of three through a forwarded port, and calls the others unseen', async () => {
+test('reaches one of three members through a forwarded port, and marks the others as unseen', async () => {
   const members = [1, 2, 3].map((id) => member(id, `http://10.0.0.${id}:2379`));
   const { all, look, reach, asked } = looking({ [GIVEN]: [2] });
   await look(members);
@@ -61,21 +61,21 @@ test('expects a member at its advertised address once a quorum responds at their
   expect(two.reach(members)).toEqual(['answers', 'answers', 'silent']);
 });
 
-test('takes nobody for another one that all advertise the same address', async () => {
+test('identifies the responding member if all advertise the same address', async () => {
   const members = [1, 2, 3].map((id) => member(id, GIVEN));
   const { look, reach } = looking({ [GIVEN]: [3] });
   await look(members);
   expect(reach(members)).toEqual(['unseen', 'unseen', 'answers']);
 });
 
-test('keeps apart the members that one address leads to in turn', async () => {
+test('distinguishes members that one address reaches in rotation', async () => {
   const members = [1, 2, 3].map((id) => member(id));
   const { look, reach } = looking({ [GIVEN]: [1, 2, 3] });
   for (const _ of members) await look(members);
   expect(reach(members)).toEqual(['answers', 'answers', 'answers']);
 });
 
-test('names the members behind a proxy that lists none by their ids', async () => {
+test('names members by their IDs behind a proxy that lists no members', async () => {
   const proxy = { ...member(0, GIVEN), name: '127.0.0.1:9000', memberId: null };
   const { all, look } = looking({ [GIVEN]: [0xa, 0xb] });
   await look([proxy]);
@@ -84,7 +84,7 @@ test('names the members behind a proxy that lists none by their ids', async () =
   expect(all.found([proxy]).map(({ name }) => name)).toEqual(['a', 'b']);
 });
 
-test('tells a member that stopped answering from one that tells this user nothing', async () => {
+test('distinguishes a member that stopped responding from one that denies permission', async () => {
   const away = 'http://127.0.0.1:9001';
   const members = [member(1, GIVEN), member(2, away)];
   const { all, look, reach } = looking(
@@ -98,7 +98,7 @@ test('tells a member that stopped answering from one that tells this user nothin
   expect(all.of(members[0] as MemberAddress)).toMatchObject({ status: null, error: 'Unavailable' });
 });
 
-test('takes an address for a node of its own unless it leads to one that is listed', async () => {
+test('lists an address as a separate node unless it leads to a listed member', async () => {
   const [balancer, young, gone] = [GIVEN, 'http://127.0.0.1:9001', 'http://127.0.0.1:9002'];
   const bare = (url: string) => ({ ...member(0, url), name: url, memberId: null });
   const members = [member(1, GIVEN), ...[balancer, young, gone].map(bare)];

@@ -1,5 +1,5 @@
 /**
- * Tracks since when a cluster has or has not served requests from this app. An outage says nothing
+ * Tracks since when a cluster has or has not served requests from this app. An outage implies nothing
  * about leaders; see LeaderHistory for those. All times are Unix milliseconds.
  */
 export class Outage {

@@ -68,31 +68,31 @@ const UNASSESSED = { isWorking: null, cutFrom: [], quotaBytes: null };
 const cluster = (...sketches: Sketch[]) => sketches.map((sketch, i) => member(i + 1, sketch));
 
 describe('findLeader', () => {
-  it('is the member that says so of itself', () => {
+  it('returns the member that reports itself as the leader', () => {
     expect(findLeader(cluster({ leader: 2n }, { leader: 2n }, { leader: 2n }))?.name).toBe('n2');
   });
 
-  it('is nobody while followers still believe in a dead one', () => {
+  it('returns null while the followers still report a dead leader', () => {
     expect(findLeader(cluster({ down: true }, { leader: 1n }, { leader: 1n }))).toBeNull();
   });
 
-  it('is nobody while its process is paused', () => {
+  it("returns null while the leader's process is paused", () => {
     const paused = { slow: true, process: { paused: true } };
     expect(findLeader(cluster(paused, { leader: 1n }, { leader: 1n }))).toBeNull();
   });
 
-  it('stays one that is merely slow to answer', () => {
+  it('keeps a leader that is only slow to respond', () => {
     const found = findLeader(cluster({ slow: true }, { leader: 1n }, { leader: 1n, term: 3 }));
     expect(found).toMatchObject({ name: 'n1', term: 3 });
   });
 
-  it('is told once the node that leads has said who it is', () => {
+  it("returns null until the leader's node has reported its member ID", () => {
     const [starting, ...others] = cluster({ slow: true }, { leader: 1n }, { leader: 1n });
     const members = [{ ...(starting as MemberFacts), memberId: null }, ...others];
     expect(findLeader(members)).toBeNull();
   });
 
-  it('is the one of the highest term when an old one was cut off', () => {
+  it('returns the leader of the highest term if an old leader is partitioned', () => {
     const found = findLeader(
       cluster({ leader: 1n, term: 4 }, { leader: 2n, term: 5 }, { leader: 2n, term: 5 }),
     );
@@ -101,7 +101,7 @@ describe('findLeader', () => {
 });
 
 describe('roleOf', () => {
-  it('tells each from the other', () => {
+  it('distinguishes leader, follower, candidate, down and unknown', () => {
     const members = cluster(
       { leader: 1n },
       { leader: 1n },
@@ -119,7 +119,7 @@ describe('roleOf', () => {
     ]);
   });
 
-  it('calls a remote member down once it was asked, not before', () => {
+  it('reports a remote member as down only if it is silent, not if it is unseen or denies access', () => {
     const unasked = { ...member(1, { reach: 'unseen' }), process: null };
     expect(roleOf(unasked, null)).toBe('unknown');
     expect(roleOf({ ...unasked, reach: 'refuses' }, null)).toBe('unknown');
@@ -146,18 +146,21 @@ describe('availabilityOf', () => {
     ['noQuorum', [{ leader: 0n }, { down: true }, { down: true }], 100],
     ['interrupted', [{ leader: 0n }, { leader: 0n }, { down: true }], 100],
     ['noQuorum', [{ leader: 0n }, { leader: 0n }, { down: true }], 6_000],
-  ] as [string, Sketch[], number][])('%s (case %#)', (expected, sketches, noLeaderForMs) => {
-    expect(health(cluster(...sketches), noLeaderForMs)).toBe(expected);
-  });
+  ] as [string, Sketch[], number][])(
+    'returns %s for a local cluster (case %#)',
+    (expected, sketches, noLeaderForMs) => {
+      expect(health(cluster(...sketches), noLeaderForMs)).toBe(expected);
+    },
+  );
 
-  it('is out of reach for a user whom it does not let in', () => {
+  it('returns unreachable if every member rejects the login', () => {
     const refused = { reach: 'refuses' as const, process: null, error: 'wrong password' };
     const members = cluster({}, {}).map((m) => ({ ...m, ...refused }));
     const service = { isServed: true, noLeaderForMs: 0 };
     expect(availabilityOf(REMOTE, members, null, service)).toBe('unreachable');
   });
 
-  it('is out of reach where only a learner answers, which takes no reads', () => {
+  it('returns unreachable if only a learner responds, because it serves no reads', () => {
     const [member] = cluster({ leader: 2n }).map((m) => ({ ...m, process: null, isLearner: true }));
     const status = { ...StatusResponse.create(), leader: 2n, isLearner: true };
     const members = [{ ...(member as MemberFacts), status }];
@@ -165,7 +168,7 @@ describe('availabilityOf', () => {
     expect(availabilityOf(REMOTE, members, findLeader(members), service)).toBe('unreachable');
   });
 
-  it('is unreachable where no remote member answers', () => {
+  it('returns unreachable if no remote member responds', () => {
     const members = cluster({}, {}).map((m) => ({ ...m, process: null }));
     expect(health(members, 0, REMOTE)).toBe('unreachable');
   });
@@ -181,7 +184,7 @@ describe('availabilityOf', () => {
     ['noQuorum', [up, { reach: 'unseen' }, { reach: 'unseen' }], false, 6_000],
     ['unreachable', [{ reach: 'silent' }, { reach: 'unseen' }], false, 6_000],
   ] as [string, Sketch[], boolean, number][])(
-    'of a remote cluster: %s (case %#)',
+    'returns %s for a remote cluster (case %#)',
     (expected, sketches, isServed, noLeaderForMs) => {
       const members = cluster(...sketches).map((m) => ({ ...m, process: null }));
       const leader = isServed ? findLeader(members) : null;
@@ -190,7 +193,7 @@ describe('availabilityOf', () => {
   );
 });
 
-describe('details', () => {
+describe('the overview model', () => {
   it('does not count a member without a leader, or with an outdated one, as following', () => {
     const following = (...sketches: Sketch[]) => {
       const members = cluster(...sketches);
@@ -216,18 +219,18 @@ describe('details', () => {
     expect(alarmsIn(['memberID:123  alarm:NOSPACE', 'alarm:CORRUPT'])).toEqual(alarms);
   });
 
-  it('finds a leader that cannot be seen by those who follow it', () => {
+  it("identifies an unreachable leader from its followers' status", () => {
     const unseen = { reach: 'unseen' } as const;
     expect(findLeader(cluster({ leader: 2n }, unseen, unseen))?.name).toBe('n2');
     expect(findLeader(cluster({ leader: 9n }, unseen, unseen))?.name).toBe('9');
   });
 
-  it('reads alarms from what etcd says', () => {
+  it('extracts warnings from the errors in a Status response', () => {
     const errors = ['etcdserver: no leader', 'memberID:8 alarm:NOSPACE ', 'alarm:NOSPACE', 'odd'];
     expect(warningsOf({ ...StatusResponse.create(), errors })).toEqual(['NOSPACE', 'odd']);
   });
 
-  it('shows an alarm at the member that has it', () => {
+  it('shows an alarm only on the member that raised it', () => {
     const errors = ['memberID:2 alarm:NOSPACE '];
     const members = cluster({ leader: 1n, errors }, { leader: 1n, errors });
     expect(members.map((member) => toNodeView(member, 'follower', UNASSESSED).warnings)).toEqual([
@@ -236,7 +239,7 @@ describe('details', () => {
     ]);
   });
 
-  it('shows a paused process, and an exit in words', () => {
+  it('shows a paused process, and describes its last exit', () => {
     const lastExit = {
       code: 1,
       signal: null,
@@ -259,11 +262,11 @@ describe('changesOf', () => {
     changesOf(before, after, null).map((e) => e.kind);
   const up = { leader: 1n };
 
-  it('says nothing when nothing changes', () => {
+  it('reports no events if nothing changed', () => {
     expect(kinds(seen(up, up, up), seen(up, up, up))).toEqual([]);
   });
 
-  it('names a defragmentation as the cause of a silence', () => {
+  it('names a defragmentation as the reason that a member is unreachable', () => {
     const busy = seen({ slow: true });
     const members = busy.members.map((one) => ({ ...one, isDefragmenting: true }));
     expect(changesOf(seen(up), { ...busy, members }, null)).toMatchObject([
@@ -277,7 +280,7 @@ describe('changesOf', () => {
     expect(kinds(seen(up, up, up), seen(gone, up, up))).toEqual(['killed']);
   });
 
-  it('tells what ended a node by when it was asked to, or did', () => {
+  it('dates a stop by its request, and a crash by the exit', () => {
     const asked = { ...up, process: { state: 'stopping' as const, sinceMs: 40 } };
     const exit = { code: 0, signal: null, cause: 'stop', atMs: 90, reason: '' } as const;
     const stopped = { down: true, process: { lastExit: exit } };
@@ -289,7 +292,7 @@ describe('changesOf', () => {
     expect(crash).toMatchObject({ kind: 'crashed', atMs: 90 });
   });
 
-  it('tells that a process hangs, and that it goes on', () => {
+  it('reports a hung process as unreachable, and then as reachable', () => {
     const hung = seen(up, up, up);
     const last = hung.members[2] as MemberFacts;
     hung.members[2] = { ...last, status: null, reach: 'silent', error: 'no answer', isSlow: true };
@@ -297,7 +300,7 @@ describe('changesOf', () => {
     expect(kinds(hung, seen(up, up, up))).toEqual(['reachable']);
   });
 
-  it('tells crashes, restarts and starts', () => {
+  it('reports crashes, restarts and starts', () => {
     const crash = { code: 3, signal: null, cause: 'crash', atMs: 1, reason: 'x' } as const;
     const backoff = { down: true, process: { state: 'backoff' as const, lastExit: crash } };
     const crashed = { down: true, process: { state: 'crashed' as const, lastExit: crash } };
@@ -306,7 +309,7 @@ describe('changesOf', () => {
     expect(kinds(seen(up, up, backoff), seen(up, up, up))).toEqual(['started']);
   });
 
-  it('tells who was added and removed, but not who only got a name', () => {
+  it('reports added and removed members, but not one that only got its name', () => {
     expect(kinds(seen(up, up), seen(up, up, {}))).toEqual(['added']);
     expect(kinds(seen(up, up, up), seen(up, up))).toEqual(['removed']);
     const byAddress = seen(up, up);
@@ -318,13 +321,13 @@ describe('changesOf', () => {
     expect(kinds(seen(up, up), byAddress)).toEqual([]);
   });
 
-  it('tells a new alarm once', () => {
+  it('reports a new alarm once', () => {
     const full = { ...up, errors: ['memberID:1 alarm:NOSPACE '] };
     expect(kinds(seen(up, up, up), seen(full, up, up))).toEqual(['alarm']);
     expect(kinds(seen(full, up, up), seen(full, up, up))).toEqual([]);
   });
 
-  it('tells when a remote member comes and goes', () => {
+  it('reports when a remote member becomes unreachable and reachable', () => {
     const remote = (s: Observation) => ({
       ...s,
       members: s.members.map((m) => ({ ...m, process: null })),

@@ -10,27 +10,31 @@ import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { hasLeader, openApp, TestClient } from '../testing/client.ts';
 import { addMember } from '../testing/members.ts';
 
-test.skipIf(!hasEtcd)('counts a voter that others added to a local cluster', inFull, async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'raftdeck-voters-'));
-  const app = await openApp(join(dir, 'data'));
-  const client = new TestClient(app);
-  try {
-    await client.createDev();
-    const id = 'dev';
-    const before = await client.overviewWhere(
-      id,
-      (o) => hasLeader(o) && o.voting.up === 3,
-      'all follow',
-    );
-    expect(before.voting).toMatchObject({ voters: 3, quorum: 2, spare: 1 });
-    const etcd = new EtcdConnection(before.cluster.endpoints);
-    await addMember(etcd, `http://${await closedEndpoint()}`, 'voter');
-    etcd.dispose();
-    const after = await client.overviewWhere(id, (o) => o.nodes.length === 4, 'it is told of');
-    expect(after.voting).toMatchObject({ voters: 4, quorum: 3, up: 3 });
-    expect(after.nodes.at(-1)).toMatchObject({ process: null, reach: 'unseen' });
-  } finally {
-    await app.close();
-    await rm(dir, { recursive: true, force: true });
-  }
-});
+test.skipIf(!hasEtcd)(
+  'counts a voter that was added to a local cluster outside the app',
+  inFull,
+  async () => {
+    const dir = await mkdtemp(join(tmpdir(), 'raftdeck-voters-'));
+    const app = await openApp(join(dir, 'data'));
+    const client = new TestClient(app);
+    try {
+      await client.createDev();
+      const id = 'dev';
+      const before = await client.overviewWhere(
+        id,
+        (o) => hasLeader(o) && o.voting.up === 3,
+        'all follow',
+      );
+      expect(before.voting).toMatchObject({ voters: 3, quorum: 2, spare: 1 });
+      const etcd = new EtcdConnection(before.cluster.endpoints);
+      await addMember(etcd, `http://${await closedEndpoint()}`, 'voter');
+      etcd.dispose();
+      const after = await client.overviewWhere(id, (o) => o.nodes.length === 4, 'it is told of');
+      expect(after.voting).toMatchObject({ voters: 4, quorum: 3, up: 3 });
+      expect(after.nodes.at(-1)).toMatchObject({ process: null, reach: 'unseen' });
+    } finally {
+      await app.close();
+      await rm(dir, { recursive: true, force: true });
+    }
+  },
+);

@@ -38,7 +38,7 @@ export interface FailureOptions {
   meanwhile?: (() => unknown) | undefined;
 }
 
-/** Throws InvalidArgument, NotFound if the failure would affect nobody, or NoLeader. */
+/** Throws InvalidArgument, NotFound if the failure would affect no member, or NoLeader. */
 export async function triggerFailure(
   target: FailureTarget,
   failure: Failure,

@@ -91,7 +91,7 @@ it('drops expired faults of a node that does not respond', async () => {
   expect(sent()).toEqual(['n1', '']);
 });
 
-it('does not count a link that was healed on its own', () => {
+it('does not report a link without delay or loss as a fault', () => {
   const { faults, sent } = follow();
   faults.note('n1', FaultSet.fromPartial({ links: [{ peer: 2n, delayMs: 5 }] }));
   faults.note('n1', FaultSet.fromPartial({ links: [{ peer: 2n }] }));

@@ -20,7 +20,7 @@ const words = (reportsSinceMs: number | null) =>
     ({ kind, node, term }) => `${kind} ${node} ${term}`,
   );
 
-it('tells of leaders where the members do not: the one before leads no more', () => {
+it('derives leader changes for members that report no events', () => {
   expect(words(null)).toEqual([
     'leaderKnown n1 1',
     'started n2 0',
@@ -32,20 +32,20 @@ it('tells of leaders where the members do not: the one before leads no more', ()
   ]);
 });
 
-it('tells of the first election of a cluster that was started before its eyes', () => {
+it('reports the first election of a cluster whose start was observed', () => {
   const events = [event(2, 'leader', 'n1', 2), event(1, 'started', 'n1')];
   expect(observedEvents(events, () => null).map(({ kind }) => kind)).toEqual(['started', 'role']);
 });
 
-it('tells only of processes where the members tell the rest', () => {
+it('keeps only process events if the members report their own Raft events', () => {
   expect(words(0)).toEqual(['killed n1 0']);
 });
 
-it('remembers who led before the process that tells now was started', () => {
+it('keeps leader events from before the reporting process started', () => {
   expect(words(4_500)).toEqual(['leaderKnown n1 1', 'leaderLost n1 2', 'role n2 2', 'killed n1 0']);
 });
 
-it('leaves the start of the process that tells to itself, which is a moment later', () => {
+it('omits a start event that the started process reports itself', () => {
   const events = [event(3, 'started', 'n1'), event(2, 'stopped', 'n1'), event(1, 'started', 'n1')];
   const seen = (reportsSinceMs: number | null) =>
     observedEvents(events, () => reportsSinceMs).map(({ kind, atMs }) => `${kind} ${atMs}`);
@@ -73,7 +73,7 @@ it('marks the first leader after a restore', () => {
   expect(marked).toMatchObject([{ kind: 'leaderKnown', node: 'n3', term: 2 }]);
 });
 
-it('gives each of them an id of its own', () => {
+it('gives each event a unique ID', () => {
   const ids = observedEvents(EVENTS, () => null).map(({ id }) => id);
   expect(new Set(ids).size).toBe(ids.length);
 });

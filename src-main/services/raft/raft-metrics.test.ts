@@ -30,7 +30,7 @@ afterEach(() => {
   server.closeAllConnections();
 });
 
-it('tells the mean of what came since the reading before', async () => {
+it('reports the means since the previous scrape', async () => {
   const metrics = new RaftMetrics(new Access(), { nowMs: () => nowMs, setTimer: () => () => {} });
   const read = async (said: string | null) => {
     answer = said;
@@ -58,7 +58,7 @@ it('tells the mean of what came since the reading before', async () => {
   expect(await read(null)).toBeNull();
 });
 
-it('takes no figures of the member that a gateway leads to next', async () => {
+it('ignores the metrics of another member behind a gateway', async () => {
   const metrics = new RaftMetrics(new Access(), { nowMs: () => nowMs, setTimer: () => () => {} });
   const read = async (id: string, changes: number) => {
     answer = `etcd_server_id{server_id="${id}"} 1\netcd_server_leader_changes_seen_total ${changes}`;

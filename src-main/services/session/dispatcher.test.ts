@@ -76,7 +76,7 @@ async function settle(): Promise<void> {
 const LOGS = { clusterId: 'dev', tail: 0 };
 
 describe('Session: calls', () => {
-  it('answers', async () => {
+  it('returns the result of a call', async () => {
     const { session, frames } = setUp();
     session.receive({ t: 'call', id: 7, name: 'settings.get', input: {} });
     await settle();
@@ -85,7 +85,7 @@ describe('Session: calls', () => {
     ]);
   });
 
-  it('takes a call whose input was left out by the encoder', async () => {
+  it('accepts a call whose input the encoder omitted', async () => {
     const { session, frames } = setUp();
     session.receive({ t: 'call', id: 1, name: 'settings.get' });
     await settle();
@@ -104,7 +104,7 @@ describe('Session: calls', () => {
     ['keys.count', [1, 2], 'InvalidArgument', /object/],
     ['notes.list', {}, 'NotFound', /no notes/],
     ['clusters.list', {}, 'Internal', /a defect/],
-  ])('refuses %s(%j) with %s', async (name, input, code, message) => {
+  ])('rejects %s(%j) with %s', async (name, input, code, message) => {
     const { session, frames } = setUp();
     session.receive({ t: 'call', id: 1, name, input });
     await settle();
@@ -114,14 +114,14 @@ describe('Session: calls', () => {
     expect(frame?.t === 'error' && frame.error.message).toMatch(message);
   });
 
-  it('passes the hint on', async () => {
+  it('includes the hint in an error', async () => {
     const { session, frames } = setUp();
     session.receive({ t: 'call', id: 1, name: 'notes.list', input: {} });
     await settle();
     expect(frames[0]).toMatchObject({ error: { hint: 'write some' } });
   });
 
-  it('cancels, and sends no late result', async () => {
+  it('aborts a cancelled call, and sends no late result', async () => {
     const { session, frames, waiting } = setUp();
     session.receive({ t: 'call', id: 3, name: 'app.info', input: {} });
     session.receive({ t: 'cancel', id: 3 });
@@ -133,7 +133,7 @@ describe('Session: calls', () => {
     session.receive({ t: 'cancel', id: 99 });
   });
 
-  it('refuses an id that is in use, and more calls than its limit', async () => {
+  it('rejects an ID that is in use, and more calls than its limit', async () => {
     const { session, frames, waiting } = setUp();
     for (let id = 0; id < MAX_CALLS; id++) {
       session.receive({ t: 'call', id, name: 'app.info', input: {} });
@@ -150,7 +150,7 @@ describe('Session: calls', () => {
     expect(frames[2]).toEqual({ t: 'result', id: 0, output: { done: true } });
   });
 
-  it('aborts its calls and is silent once disposed', async () => {
+  it('aborts its calls and sends nothing after dispose()', async () => {
     const { session, frames, waiting, sources } = setUp();
     session.receive({ t: 'call', id: 1, name: 'app.info', input: {} });
     session.receive({ t: 'open', id: 2, name: 'clusters.follow', input: {}, credits: 1 });
@@ -190,7 +190,7 @@ describe('Session: malformed frames', () => {
     { t: 'call', id: 1.5, name: 'settings.get' },
     { t: 'call', id: '1', name: 'settings.get' },
     new Uint8Array(8),
-  ])('cannot even answer %j', async (frame) => {
+  ])('rejects %j without a response', async (frame) => {
     const { session, frames } = setUp();
     expect(session.receive(frame)).toBe(false);
     await settle();
@@ -206,7 +206,7 @@ describe('Session: malformed frames', () => {
     { t: 'open', id: 1, name: 'logs.follow', input: LOGS, credits: 0 },
     { t: 'open', id: 1, name: 'logs.follow', input: LOGS, credits: Number.NaN },
     { t: 'credit', id: 1, credits: -5 },
-  ])('answers %j with an error', async (frame) => {
+  ])('responds to %j with InvalidArgument', async (frame) => {
     const { session, frames } = setUp();
     expect(session.receive(frame)).toBe(true);
     await settle();
@@ -223,7 +223,7 @@ describe('Session: streams', () => {
     return { ...all, source, push: (item: unknown) => source.sink.push(item as never) };
   }
 
-  it('sends what arrives together as one batch, for one credit', async () => {
+  it('sends items that arrive together as one batch, for one credit', async () => {
     const { frames, push } = await openLogs(2);
     push('a');
     push('b');
@@ -238,7 +238,7 @@ describe('Session: streams', () => {
     ]);
   });
 
-  it('goes on when credits come', async () => {
+  it('resumes sending when credits arrive', async () => {
     const { session, frames, push } = await openLogs(1);
     for (const item of ['a', 'b', 'c']) {
       push(item);
@@ -250,7 +250,7 @@ describe('Session: streams', () => {
     expect(frames[1]).toEqual({ t: 'items', id: 1, items: ['b', 'c'] });
   });
 
-  it('keeps only the newest whole state for a slow client', async () => {
+  it('keeps only the newest state for a slow client', async () => {
     const { session, frames, sources } = setUp();
     session.receive({ t: 'open', id: 1, name: 'clusters.follow', input: {}, credits: 1 });
     await settle();
@@ -284,7 +284,7 @@ describe('Session: streams', () => {
     expect(items.at(-1)).toBe('in its hands');
   });
 
-  it('ends a stream whose source does not stop', async () => {
+  it('fails a stream whose source ignores backpressure', async () => {
     const { session, frames, source, push } = await openLogs(1);
     for (let i = 0; i <= STREAM_QUEUE_ITEMS * 4; i++) push(i);
     expect(source.disposed).toBe(true);
@@ -293,7 +293,7 @@ describe('Session: streams', () => {
     expect(frames.at(-1)).toMatchObject({ t: 'end', id: 1, error: { code: 'Internal' } });
   });
 
-  it('sends what is queued before the end', async () => {
+  it('sends the queued items before the end frame', async () => {
     const { session, frames, source, push } = await openLogs(1);
     push('a');
     await settle();
@@ -315,7 +315,7 @@ describe('Session: streams', () => {
     expect(frames).toHaveLength(3);
   });
 
-  it('is closed by the client', async () => {
+  it('disposes the source and sends nothing after the client closes the stream', async () => {
     const { session, frames, source, push } = await openLogs(8);
     push('a');
     session.receive({ t: 'close', id: 1 });
@@ -327,7 +327,7 @@ describe('Session: streams', () => {
     expect(source.disposed).toBe(true);
   });
 
-  it('ends at once with what the handler threw', async () => {
+  it('ends a stream with an error if its handler throws, or its name or input is invalid', async () => {
     const { session, frames } = setUp();
     const input = { clusterId: 'x', key: new Uint8Array(1) };
     session.receive({ t: 'open', id: 1, name: 'watch.open', input, credits: 1 });

@@ -46,7 +46,7 @@ const isWrite = (effect: Effect) => effect === 'write' || effect === 'destroy';
 type AnyCall = (input: object, context: object) => unknown;
 type AnyStream = { open: (input: object, sink: object, context: object) => Promise<object> };
 
-describe('a cluster that is read-only', () => {
+describe('a read-only cluster', () => {
   it.each(CALL_NAMES)(
     '%s is rejected if it writes, and otherwise reaches its handler',
     async (name) => {
@@ -79,7 +79,7 @@ describe('a cluster that is read-only', () => {
     } else expect(await refused).toHaveProperty('dispose');
   });
 
-  it('is named by every call that writes', () => {
+  it('can be identified by the clusterId of every call that writes', () => {
     for (const name of CALL_NAMES) {
       if (!isWrite(CALLS[name].effect)) continue;
       expect(CALLS[name].input.shape, name).toHaveProperty('clusterId');
@@ -87,7 +87,7 @@ describe('a cluster that is read-only', () => {
   });
 });
 
-describe('a cluster that is guarded', () => {
+describe('a guarded cluster', () => {
   it.each(CALL_NAMES)('%s requires the name if it is destructive', async (name) => {
     const { handlers, reached } = noting();
     const call = protect(handlers).calls[name] as unknown as AnyCall;
@@ -111,7 +111,7 @@ describe('a cluster that is guarded', () => {
     expect(await attempt({ confirm: 'Europe' })).toHaveProperty('dispose');
   });
 
-  it('and read-only stays read-only, whatever is confirmed', async () => {
+  it('rejects a confirmed write if it is also read-only', async () => {
     const call = protect(noting().handlers).calls['clusters.unguard'] as unknown as AnyCall;
     const refused = (async () => call({ clusterId: 'both' }, { confirm: 'Both' }))();
     await expect(refused).rejects.toMatchObject({ code: 'PermissionDenied' });
@@ -159,14 +159,14 @@ describe('capabilities', () => {
   });
 });
 
-describe('the marks', () => {
+describe('read-only marks', () => {
   let dir = '';
   beforeEach(async () => {
     dir = await mkdtemp(join(tmpdir(), 'marks-'));
   });
   afterEach(() => rm(dir, { recursive: true, force: true }));
 
-  it('persist', async () => {
+  it('persist across a restart', async () => {
     const marks = await ClusterMarks.open(dir, 'read-only', silentLogger);
     await marks.set('a', true);
     await marks.set('b', true);

@@ -16,7 +16,7 @@ const TEXT = [
 ].join('\n');
 
 describe('Metrics', () => {
-  it('tells values, sums over labels, and one value for each label', () => {
+  it('returns plain values, sums over labels, and values by label', () => {
     const metrics = new Metrics(TEXT);
     expect(metrics.value('etcd_server_quota_backend_bytes')).toBe(2_147_483_648);
     expect(metrics.value('etcd_debugging_mvcc_compact_revision')).toBe(-1);
@@ -43,7 +43,7 @@ async function answering(body: Buffer, headers: Record<string, string>) {
 }
 
 describe('readMetrics', () => {
-  it('unpacks what comes packed, and gives up what is damaged or far too large', async () => {
+  it('decompresses gzip, and returns null for a truncated or oversized response', async () => {
     const packed = { 'content-encoding': 'gzip' };
     const metrics = await answering(gzipSync(TEXT), packed);
     expect(metrics?.value('grpc_server_handled_total')).toBe(7);
@@ -51,7 +51,7 @@ describe('readMetrics', () => {
     expect(await answering(gzipSync(Buffer.alloc(5 * 1024 * 1024, 'a')), packed)).toBeNull();
   });
 
-  it('is null where there are none to be had', async () => {
+  it('returns null after a 404 or if the server is down', async () => {
     const server = createServer((request, response) => {
       response.statusCode = request.url === '/metrics' ? 200 : 404;
       response.end(TEXT);

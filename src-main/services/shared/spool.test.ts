@@ -16,7 +16,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-it('gives what was written, also what comes while it is read, and leaves no file', async () => {
+it('streams data that is written before or during a read, and leaves no file', async () => {
   await spool.write(Buffer.from('first,'));
   const reader = spool.read();
   expect((await reader.next()).value).toEqual(Buffer.from('first,'));
@@ -28,13 +28,13 @@ it('gives what was written, also what comes while it is read, and leaves no file
   expect(await readdir(folder)).toEqual([]);
 });
 
-it('tells its reader at once that it broke off', async () => {
+it('fails the reader immediately if the writer ended with an error', async () => {
   await spool.write(Buffer.from('half'));
   spool.end(new Error('gone'));
   await expect(spool.read().next()).rejects.toThrow('gone');
 });
 
-it('says before anything is written that the disk has no room', async () => {
+it('reports insufficient disk space before anything is written', async () => {
   await spool.expect(1);
   await expect(spool.expect(2 ** 60)).rejects.toMatchObject({
     code: 'FailedPrecondition',

@@ -25,10 +25,10 @@ async function check(...parts: Buffer[]): Promise<boolean> {
   return verifyChecksum(file, path).finally(() => file.close());
 }
 
-describe('a file to restore', () => {
+describe('a snapshot file to restore', () => {
   const digest = createHash('sha256').update(database()).digest();
 
-  it('may have its digest behind it, or none', async () => {
+  it('is accepted with or without a trailing checksum', async () => {
     expect([await check(database(), digest), await check(database())]).toEqual([true, false]);
   });
 

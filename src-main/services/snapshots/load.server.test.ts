@@ -140,7 +140,7 @@ const SERVERS: [name: string, binary: string | undefined, isAvailable: boolean][
 
 for (const [i, [name, binary, isAvailable]] of SERVERS.entries()) {
   describe.skipIf(!hasEtcd || !isAvailable)(name, i < 2 ? {} : inFull, () => {
-    test('responds from its snapshot as it does itself', async () => {
+    test('a loaded snapshot responds like the live server, and rejects writes', async () => {
       const member = await start(binary);
       const live = member.client;
       const head = await fill(live);

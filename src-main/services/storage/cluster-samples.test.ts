@@ -11,7 +11,7 @@ function overview(atMs: number, ...sizes: (number | null)[]): ClusterOverview {
   return { atMs, revision: atMs, nodes } as unknown as ClusterOverview;
 }
 
-test('tells every two seconds of the fullest and the slowest member, if any answers', () => {
+test('samples the largest size and latency every two seconds, if any member responds', () => {
   const samples = new ClusterSamples();
   samples.record(overview(1_000, null, null));
   for (let atMs = 2_000; atMs <= 6_000; atMs += 500) samples.record(overview(atMs, 10, 30, null));
@@ -21,7 +21,7 @@ test('tells every two seconds of the fullest and the slowest member, if any answ
   ]);
 });
 
-test('forgets what was long ago', () => {
+test('keeps only the newest 600 samples', () => {
   const samples = new ClusterSamples();
   for (let i = 0; i < 1_000; i++) samples.record(overview(i * 2_000, 1));
   expect(samples.after(-1)).toHaveLength(600);

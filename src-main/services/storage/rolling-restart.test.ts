@@ -56,7 +56,7 @@ function cluster(
   return { rolling, done };
 }
 
-it('restarts one after the other, the leader last', async () => {
+it('restarts nodes one at a time, the leader last', async () => {
   const { rolling, done } = cluster();
   const told: string[] = [];
   rolling.restarting.on(() => told.push(rolling.waiting.join(' ')));
@@ -69,7 +69,7 @@ it('restarts one after the other, the leader last', async () => {
   expect(rolling.waiting).toEqual([]);
 });
 
-it('leaves alone those that run with it already', async () => {
+it('skips nodes that are already up to date', async () => {
   const { rolling, done } = cluster({ newest: 'n2' });
   await rolling.run(async () => {});
   expect(done).toEqual(['n3', 'n1']);

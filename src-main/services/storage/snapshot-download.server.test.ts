@@ -69,7 +69,7 @@ class StallingLine {
   }
 }
 
-describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
+describe.skipIf(!hasEtcd)('a snapshot download', inFull, () => {
   let member: TestMember;
   let direct: EtcdConnection;
   let cluster: Cluster;
@@ -108,7 +108,7 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
     return { source, ends };
   };
 
-  it('that nobody takes from the app keeps the member from nothing, and is whole later on', async () => {
+  it('with a paused reader does not block the member, and completes later', async () => {
     await look(member.clientUrl);
     const items: SnapshotItem[] = [];
     const { source, ends } = open((item) => {
@@ -132,7 +132,7 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
     expect(items.at(-1)).toMatchObject({ kind: 'done', isVerified: true });
   });
 
-  it('on a line that stalls has a defragmentation refused at once, and the member goes on', async () => {
+  it('that stalls makes a defragmentation fail immediately, while writes continue', async () => {
     const line = new StallingLine(new URL(member.clientUrl));
     rest.push(line);
     await look(await line.listen());

@@ -67,10 +67,10 @@ async function scan(store: Store, prefix = ''): Promise<SpaceReport[]> {
 const named = (report: SpaceReport | undefined) =>
   report?.groups.map((g) => [Buffer.from(g.key).toString(), g.keys, g.bytes, g.writes]);
 
-describe('the space by prefix', () => {
+describe('scanSpace', () => {
   const rows = [row('/a/x', 96, 3), row('/a/y/z', 94), row('/b/x', 6), row('lone', 1)];
 
-  it('sums keys, values and writes by the next part of the path, most bytes first', async () => {
+  it('sums keys, bytes and writes by path segment, largest first', async () => {
     const last = (await scan(new Store(rows))).at(-1);
     expect(named(last)).toEqual([
       ['/a/', 2, 200, 4],
@@ -82,7 +82,7 @@ describe('the space by prefix', () => {
     expect(last?.groups.map((group) => group.isFolder)).toEqual([true, true, false]);
   });
 
-  it('goes into a folder', async () => {
+  it('groups the keys below a prefix', async () => {
     const last = (await scan(new Store(rows), '/a/')).at(-1);
     expect(named(last)).toEqual([
       ['/a/x', 1, 100, 3],
@@ -90,11 +90,11 @@ describe('the space by prefix', () => {
     ]);
   });
 
-  it('says of nothing that it is nothing', async () => {
+  it('reports zero keys for an empty prefix', async () => {
     expect(await scan(new Store(rows), '/none/')).toMatchObject([{ keys: 0, isDone: true }]);
   });
 
-  it('tells how far it is, and asks for more at once where values are small', async () => {
+  it('reports progress, and uses large pages for small values', async () => {
     const many = Array.from({ length: 5_000 }, (_, i) => row(`/k/${i}`, 8));
     const store = new Store(many);
     const reports = await scan(store);
@@ -104,7 +104,7 @@ describe('the space by prefix', () => {
     expect(new Set(store.requests.slice(1).map(({ revision }) => revision))).toEqual(new Set([7]));
   });
 
-  it('never asks for more than a message takes: large values behind small ones', async () => {
+  it('completes within the message size limit if large values follow small ones', async () => {
     const MIB = 1024 * 1024;
     const small = Array.from({ length: 2_000 }, (_, i) => row(`a${String(i).padStart(5, '0')}`, 8));
     const large = Array.from({ length: 12 }, (_, i) => row(`b${i}`, MIB));
@@ -112,7 +112,7 @@ describe('the space by prefix', () => {
     expect(last).toMatchObject({ keys: 2_012, isDone: true });
   });
 
-  it('goes on at a newer revision when its own is compacted, and says so', async () => {
+  it('continues at a newer revision after a compaction, and marks the result as mixed', async () => {
     const store = new Store(Array.from({ length: 100 }, (_, i) => row(`k${i}`, 1)));
     store.compactAt = 3;
     const last = (await scan(store)).at(-1);
@@ -143,8 +143,8 @@ describe('the space by prefix', () => {
   });
 });
 
-describe('what a compaction removes', () => {
-  it('is the versions since the last one, less one for each key that stays', async () => {
+describe('compactionEffect', () => {
+  it('counts the versions since the last compaction, minus one for each kept key', async () => {
     // Revisions 2 to 11 wrote the same key, and revision 12 wrote another.
     const counts: Record<number, number> = { 5: 1, 12: 2 };
     const etcd = {
@@ -163,23 +163,23 @@ describe('what a compaction removes', () => {
   });
 });
 
-describe('sums of the members', () => {
+describe('hashVerdict', () => {
   const sum = (hash: number | null, compactRevision: number | null) => ({ hash, compactRevision });
 
-  it('agree or differ where they were compacted alike', () => {
+  it('compares hashes that have the same compact revision', () => {
     expect(hashVerdict([sum(1, 5), sum(1, 5), sum(null, null)])).toBe('equal');
     expect(hashVerdict([sum(1, 5), sum(2, 5), sum(1, 5)])).toBe('differ');
     expect(hashVerdict([sum(0, 0), sum(1, 0)])).toBe('differ');
   });
 
-  it('say nothing about each other where they were not, or where there is one', () => {
+  it('returns unknown for different compact revisions or fewer than two hashes', () => {
     expect(hashVerdict([sum(1, 5), sum(2, 6)])).toBe('unknown');
     expect(hashVerdict([sum(1, 5), sum(null, null)])).toBe('unknown');
     expect(hashVerdict([])).toBe('unknown');
   });
 });
 
-describe('a comparison of the members', () => {
+describe('compareHashes', () => {
   const clusterOf = (members: { revision: number; applied: number }[]) => {
     const nodes = members.map((_, i) => ({ name: `n${i}`, clientUrl: `${i}`, memberId: null }));
     const answers = members.map(({ revision, applied }) => ({
@@ -197,10 +197,10 @@ describe('a comparison of the members', () => {
 
   it.each([
     ['all are empty', [1, 1, 1], [5, 5, 5], 1, 'equal'],
-    ['some hold nothing of what they applied', [20_002, 1, 1], [9, 9, 9], 20_002, 'differ'],
+    ['some are empty at the same applied index', [20_002, 1, 1], [9, 9, 9], 20_002, 'differ'],
     ['one has lost its newest keys', [101, 101, 91], [9, 9, 9], 91, 'differ'],
     ['one has only begun to catch up', [20_002, 20_000, 1], [9, 7, 2], 20_000, 'equal'],
-  ] as const)('is about what they hold now: %s', async (...given) => {
+  ] as const)('chooses the revision and the verdict if %s', async (...given) => {
     const [, revisions, applied, revision, verdict] = given;
     const members = revisions.map((one, i) => ({ revision: one, applied: applied[i] ?? 0 }));
     const { signal } = new AbortController();
@@ -210,7 +210,7 @@ describe('a comparison of the members', () => {
     expect(isMissing).toEqual(revisions.map((one) => one < revision && one === 1));
   });
 
-  it('keeps writes waiting on one of them at a time, on the leader last', async () => {
+  it('hashes one member at a time, the leader last', async () => {
     const roles = { n1: 'leader', n2: 'follower', n3: 'follower' } as const;
     const nodes = Object.entries(roles).map(([name, role]) => ({
       ...{ name, role, clientUrl: `http://${name}:1`, memberId: null },
@@ -238,7 +238,7 @@ describe('a comparison of the members', () => {
   });
 });
 
-describe('the digest behind a snapshot', () => {
+describe('TrailingDigest', () => {
   const database = Buffer.alloc(1_024, 7);
   const digest = createHash('sha256').update(database).digest();
   const sumOf = (bytes: Buffer, step: number) => {
@@ -247,14 +247,14 @@ describe('the digest behind a snapshot', () => {
     return trailing.finish();
   };
 
-  it('is found however the file comes in pieces', () => {
+  it('verifies the checksum for any chunk size', () => {
     for (const step of [1, 31, 32, 33, 512, 4_096]) {
       const sha256 = digest.toString('hex');
       expect(sumOf(Buffer.concat([database, digest]), step)).toEqual({ sha256, isVerified: true });
     }
   });
 
-  it('tells a flipped byte, a cut and a missing digest', () => {
+  it('detects a flipped byte, a truncation and a missing checksum', () => {
     const flipped = Buffer.concat([database, digest]);
     flipped[100] = 8;
     expect(sumOf(flipped, 512).isVerified).toBe(false);
@@ -265,14 +265,14 @@ describe('the digest behind a snapshot', () => {
 });
 
 describe('the timeline of revisions', () => {
-  it('starts again if the revision decreases', () => {
+  it('restarts if the revision decreases', () => {
     const timeline = new RevisionTimeline();
     for (const [hour, revision] of [2, 90, 5].entries())
       timeline.record(hour * 3_600_000, revision);
     expect(timeline.entries()).toEqual([{ atMs: 7_200_000, revision: 5 }]);
   });
 
-  it('is fine lately and coarse before', () => {
+  it('keeps recent entries at a fine resolution, and older ones at a coarse one', () => {
     const timeline = new RevisionTimeline();
     for (let second = 0; second <= 3_600; second++) timeline.record(second * 1_000, second);
     const entries = timeline.entries();

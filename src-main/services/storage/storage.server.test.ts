@@ -18,7 +18,7 @@ import { StorageInspector } from './storage.ts';
 import { compareHashes } from './storage-checks.ts';
 import { unreachableReason } from './unreachable-reason.ts';
 
-it('says why a member tells no size, and blames none that may be well', () => {
+it('unreachableReason explains why a member reports no size', () => {
   const why = (change: object) => {
     const node = { name: 'n1', memberId: 'ab', error: null, process: null, reach: 'silent' };
     return unreachableReason({ ...node, ...change } as NodeView).why;
@@ -32,7 +32,7 @@ it('says why a member tells no size, and blames none that may be well', () => {
   expect(why({ error: 'connection refused' })).toBeUndefined();
 });
 
-describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
+describe.skipIf(!hasEtcd)('storage inspection of a real etcd', () => {
   let member: TestMember;
   let etcd: EtcdConnection;
   let monitor: ClusterMonitor;
@@ -60,7 +60,7 @@ describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
     await member?.dispose();
   });
 
-  it('is followed without a trace in the log, whatever alarm is on', inFull, async () => {
+  it('polls without adding Raft log entries while an alarm is active', inFull, async () => {
     const action = AlarmRequest_AlarmAction.ACTIVATE;
     await etcd.alarm({ action, memberID: 0n, alarm: AlarmType.CORRUPT });
     const views: StorageView[] = [];
@@ -79,7 +79,7 @@ describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
     });
   });
 
-  it('has a hash also where nothing was written since the compaction', async () => {
+  it('returns a hash even if nothing was written since the compaction', async () => {
     const { header } = await etcd.put({ key: Buffer.from('a') });
     const revision = header?.revision ?? 0;
     await etcd.compact({ revision, physical: true });
@@ -93,7 +93,7 @@ describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
     expect(compared).toMatchObject({ revision, members: [member] });
   });
 
-  it('is not rewritten while the member lacks what the others have', async () => {
+  it('refuses to defragment a member that is behind', async () => {
     const { header, raftAppliedIndex } = await etcd.status(member.clientUrl);
     const memberId = idToHex(header?.memberId ?? 0n);
     const node = { name: 'm0', memberId, clientUrl: member.clientUrl } as NodeView;

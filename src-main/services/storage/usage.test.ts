@@ -18,7 +18,7 @@ function version(key: string, bytes: number, change: Partial<RetainedVersion> = 
 }
 
 describe('the usage tree', () => {
-  it('skips lone folders, and ranks by size, writes and rate', () => {
+  it('skips single-child folders, and ranks by size, writes and rate', () => {
     const tree = new UsageTree(ALL, { compactRevision: 5, observedRevision: 8 });
     tree.add(version('/registry/pods/a/big', 900));
     for (const revision of [6, 7, 8]) {
@@ -44,7 +44,7 @@ describe('the usage tree', () => {
     expect(names(tree.level(ALL, 'bytes', 99).topKeys).sort()).toEqual([...keys].sort());
   });
 
-  it('drops small entries to stay within its budget, and keeps the totals and the culprits', () => {
+  it('drops small entries to stay within its budget, and keeps the totals and the top keys', () => {
     const tree = new UsageTree(ALL, { compactRevision: 0 }, 100_000);
     tree.add(version('/config/tiny', 12));
     for (let i = 0; i < 20_000; i++) {
@@ -61,7 +61,7 @@ describe('the usage tree', () => {
   });
 });
 
-it('finds the current revision of every key, and of no other', () => {
+it('CurrentRevisions returns the revision of every stored key, and 0 for other keys', () => {
   const current = new CurrentRevisions();
   const key = (i: number) => Buffer.from(`/registry/pods/${i}`);
   for (let i = 1; i <= 20_000; i++) current.set(key(i), i);
@@ -88,7 +88,7 @@ it('measures a write rate only over a period whose writes are all retained', () 
   expect([since(30, 21_000), since(0, 615_000)]).toEqual([undefined, 30]);
 });
 
-it('distrusts the size in use from a compaction until later writes', () => {
+it('treats the size in use as stale from a compaction until later writes', () => {
   const lag = new InUseLag();
   const isStale = (compactRevision: number, revision: number) =>
     lag.isStale({ compactRevision, revision });

@@ -100,16 +100,19 @@ for (const [server, options, command] of SERVERS) {
       ['read /a', 'both /a', '', 'Conflict'],
       ['', 'read /a', 'both /a, read /b', 'Conflict'],
       [null, 'read /a', 'both /b', 'AlreadyExists'],
-    ])('seen "%s", now "%s", saved "%s" gives "%s"', async (seen, now, saved, expected) => {
-      await rig.addRole('gw', ...parse(now));
-      const code = await setRole(saved, seen).then(
-        () => null,
-        (error: { code: string }) => error.code,
-      );
-      const result = (await rig.permissionsOf('gw'))?.join(', ');
-      expect(code ?? result).toBe(expected);
-      if (code !== null) expect(result).toBe(now);
-    });
+    ])(
+      'merges a role edit: loaded "%s", now "%s", saved "%s" gives "%s"',
+      async (seen, now, saved, expected) => {
+        await rig.addRole('gw', ...parse(now));
+        const code = await setRole(saved, seen).then(
+          () => null,
+          (error: { code: string }) => error.code,
+        );
+        const result = (await rig.permissionsOf('gw'))?.join(', ');
+        expect(code ?? result).toBe(expected);
+        if (code !== null) expect(result).toBe(now);
+      },
+    );
 
     it('does not bring back a role that another client deleted', async () => {
       await expect(setRole('read /a', 'both /a')).rejects.toMatchObject({ code: 'Conflict' });

@@ -50,7 +50,7 @@ describe.each([
   const put = (key: string) =>
     client.call('keys.put', { clusterId, key: bytes(key), value: bytes('1') });
 
-  it('are made, switched on without locking the app out, and seen by those who may', async () => {
+  it('can be managed, enabled without locking the app out, and listed according to permissions', async () => {
     expect(await table()).toMatchObject({ enabled: false, me: null, users: [], roles: [] });
     const shop = { right: 'both', key: bytes('/shop/'), rangeEnd: bytes('/shop0') } as const;
     const one = { right: 'read', key: bytes('/config'), rangeEnd: bytes('') } as const;
@@ -123,7 +123,7 @@ describe.each([
 });
 
 it.skipIf(TELLS_ROOT_ALONE === undefined)(
-  'somebody without rights is shown where etcd tells root alone that access control is on',
+  'lists a user without permissions on an etcd that restricts AuthStatus to root',
   inFull,
   async () => {
     const etcd = await startMember('etcd', [], { command: [TELLS_ROOT_ALONE as string] });

@@ -115,14 +115,14 @@ describe('Kubernetes objects', () => {
   });
 });
 
-describe('assignments', () => {
+describe('protobuf type assignments', () => {
   const content = Buffer.from(
     'syntax = "proto3"; message A { int32 a = 1; } message B { int32 b = 1; }',
   );
   const files = [{ name: 'ab.proto', content }];
   const assign = (prefix: string, type: string) => ({ prefix: Buffer.from(prefix), type });
 
-  it('apply by the longest prefix, and a value that does not fit falls back', async () => {
+  it('apply by the longest prefix, and a value that does not match is shown as plain text', async () => {
     const decoder = new ValueDecoder(null);
     await decoder.setSchemas(files, [assign('/x/y/', 'B'), assign('/x/', 'A')]);
     const items = ['/x/1', '/x/y/1', '/z'].map((key) => item(key, field(1, 7)));

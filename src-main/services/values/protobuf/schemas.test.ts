@@ -92,7 +92,7 @@ describe('protobuf messages', () => {
     expect(encode(edited, stored(1))).toBe(hex(stored(2)));
   });
 
-  it('keep the unknown fields of list elements that were moved, changed or left', () => {
+  it('keep the unknown fields of list elements that were moved, changed or untouched', () => {
     const item = (sku: string, count: number, mark?: string) =>
       field(3, field(1, sku), field(2, count), ...(mark === undefined ? [] : [field(7, mark)]));
     const stored = Buffer.concat([item('a', 1, 'A'), item('b', 2, 'B'), item('c', 3, 'C')]);
@@ -117,7 +117,7 @@ describe('protobuf messages', () => {
     [field(77, 1), 'none of its fields'],
     [field(4, field(2, 'EUR')).subarray(0, 4), 'not a protobuf message'],
     [field(10, field(1, 'x/other.Type'), field(2, field(1, 1))), 'other.Type'],
-  ])('are reported if they do not fit: %#', (value, reason) => {
+  ])('are reported if they do not match the schema: %#', (value, reason) => {
     const decoded = schemas.decode(TYPE, value);
     expect(decoded.ok ? '' : String(decoded.problem)).toContain(reason);
   });

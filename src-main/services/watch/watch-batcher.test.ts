@@ -51,8 +51,8 @@ class Bench implements Clock {
   }
 }
 
-describe('the batcher', () => {
-  it('sends a lone event at once and gathers those that follow it closely', () => {
+describe('WatchBatcher', () => {
+  it('sends a single event immediately, and batches those that follow closely', () => {
     const bench = new Bench();
     bench.batcher.push(events(1, 1));
     expect(bench.sent).toEqual([[1, 1]]);
@@ -70,7 +70,7 @@ describe('the batcher', () => {
     expect(bench.sent).toHaveLength(3);
   });
 
-  it('sends a full batch at once, by number or by bytes, and keeps the order', () => {
+  it('sends a batch immediately at its count or byte limit, and keeps the order', () => {
     const bench = new Bench();
     bench.batcher.push(events(1, 2 * MAX_BATCH_EVENTS + 5));
     expect(bench.sent).toEqual([
@@ -82,7 +82,7 @@ describe('the batcher', () => {
     expect(bench.timers).toEqual([]);
   });
 
-  it('leaves no timer behind', () => {
+  it('sends nothing from a pending timer after dispose()', () => {
     const bench = new Bench();
     bench.batcher.push(events(1, 1));
     bench.batcher.push(events(2, 2));

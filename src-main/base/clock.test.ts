@@ -15,7 +15,7 @@ test('a timer beyond the limit of setTimeout fires on time', () => {
   expect(fired).toHaveBeenCalledOnce();
 });
 
-test('such a timer can be cancelled at any time', () => {
+test('a timer beyond the limit of setTimeout can be cancelled after that limit', () => {
   const fired = vi.fn();
   const cancel = systemClock.setTimer(60 * DAY_MS, fired);
   vi.advanceTimersByTime(30 * DAY_MS);

@@ -9,11 +9,11 @@ it.each([
   ['32 ones', Buffer.alloc(32, 0xff), 0x62a8ab43],
   ['ascending', Buffer.from(Array.from({ length: 32 }, (_, i) => i)), 0x46dd794e],
   ['descending', Buffer.from(Array.from({ length: 32 }, (_, i) => 31 - i)), 0x113fdb5c],
-])('gives the known sum of %s', (_, bytes, sum) => {
+])('computes the known checksum of %s', (_, bytes, sum) => {
   expect(crc32c(bytes)).toBe(sum);
 });
 
-it('goes on where another sum ended, wherever the bytes are cut', () => {
+it('continues from a previous checksum at any split point', () => {
   const bytes = Buffer.from(Array.from({ length: 50 }, (_, i) => (i * 37) & 0xff));
   for (let cut = 0; cut <= bytes.length; cut++) {
     expect(crc32c(bytes.subarray(cut), crc32c(bytes.subarray(0, cut)))).toBe(crc32c(bytes));

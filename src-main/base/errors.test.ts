@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { StacklessError } from './errors.ts';
 
-test('an error without a stack says what is wrong, and leaves the stacks of others', () => {
+test('StacklessError has a message and a cause but no stack, and other errors keep their stacks', () => {
   const error = new StacklessError('too large', { cause: 1 });
   expect(error).toMatchObject({ message: 'too large', cause: 1 });
   expect(error.stack).not.toContain(' at ');

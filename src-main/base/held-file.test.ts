@@ -10,13 +10,13 @@ function heldFor(times: number, code = 'EPERM') {
   };
 }
 
-it('waits on Windows until nobody holds the file', async () => {
+it('retries on Windows until the file is no longer held', async () => {
   const act = heldFor(2, 'EBUSY');
   expect(await retryWhileHeld(async () => act(), 'win32')).toBe('moved');
   expect(retryWhileHeldSync(heldFor(1), 'win32')).toBe('moved');
 });
 
-it('takes other answers, and those of other systems, as they are', async () => {
+it('throws for other error codes, on other platforms, and if the file stays held', async () => {
   const act = heldFor(1, 'ENOENT');
   await expect(retryWhileHeld(async () => act(), 'win32')).rejects.toThrow('ENOENT');
   expect(() => retryWhileHeldSync(heldFor(1), 'linux')).toThrow('EPERM');

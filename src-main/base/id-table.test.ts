@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { homeSlot, IdTable } from './id-table.ts';
 import { seededRandom } from './prng.ts';
 
-describe('a table of ids', () => {
+describe('IdTable', () => {
   it.each([1, 2 ** 31 - 500, 2 ** 40])('leaves gaps between consecutive IDs from %i', (first) => {
     const slots = 2048;
     const taken = new Array(slots).fill(' ');
@@ -12,7 +12,7 @@ describe('a table of ids', () => {
     expect(taken.join('')).not.toContain('x'.repeat(8));
   });
 
-  it.each([1, 2, 3, 4])('does what a map does, seed %i', (seed) => {
+  it.each([1, 2, 3, 4])('behaves like a Map under random operations, seed %i', (seed) => {
     const random = seededRandom(seed);
     const table = new IdTable<{ of: number }>();
     const model = new Map<number, { of: number }>();

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { displayBytes, parseEscapes, utf8Encode } from './escapes.ts';
 
-describe('escapes of a command line', () => {
-  it('say what stands there, whatever the bytes', () => {
+describe('command-line escapes', () => {
+  it('round-trip arbitrary bytes', () => {
     expect(displayBytes(utf8Encode('C:\\x\n\t\r'))).toBe('C:\\\\x\\n\\t\\r');
     let seed = 1;
     const random = () => {
@@ -15,7 +15,7 @@ describe('escapes of a command line', () => {
     }
   });
 
-  it('are told where there is none', () => {
+  it('are rejected with their position if they are invalid', () => {
     expect(parseEscapes('ab\\q')).toEqual({ ok: false, at: 2 });
     expect(parseEscapes('\\x4')).toEqual({ ok: false, at: 0 });
     expect(parseEscapes('\\')).toEqual({ ok: false, at: 0 });

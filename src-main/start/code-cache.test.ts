@@ -38,7 +38,7 @@ beforeEach(async () => {
 });
 afterEach(() => rmSync(dir, { recursive: true }));
 
-test('a second start takes what the first has left, and other flags have their own', () => {
+test('a second start reuses the cache, and different V8 flags get separate cache files', () => {
   expect(start()).toBe('one.js');
   const first = inodes();
   expect(first).toHaveLength(2);
@@ -46,7 +46,7 @@ test('a second start takes what the first has left, and other flags have their o
   expect([start('--max-semi-space-size=8'), cached().length]).toEqual(['one.js', 4]);
 });
 
-test('a changed file is run as it is now, although it is as long as before', () => {
+test('a changed source file invalidates the cache even if its length is the same', () => {
   start();
   say('two');
   expect(start()).toBe('two.js');
@@ -64,18 +64,21 @@ test('a damaged cache is not run, and is replaced', () => {
   expect(statSync(main).size).toBeGreaterThan(0);
 });
 
-test.skipIf(process.platform === 'win32')('others cannot write it, whatever the umask', () => {
-  start('--import', 'data:text/javascript,process.umask(0)');
-  const modes = [at('cache'), ...cached()].map((path) => statSync(path).mode & 0o777);
-  expect(modes).toEqual([0o755, 0o644, 0o644]);
-});
+test.skipIf(process.platform === 'win32')(
+  'the cache is not writable by other users, even with a umask of 0',
+  () => {
+    start('--import', 'data:text/javascript,process.umask(0)');
+    const modes = [at('cache'), ...cached()].map((path) => statSync(path).mode & 0o777);
+    expect(modes).toEqual([0o755, 0o644, 0o644]);
+  },
+);
 
-test('in Electron nothing is written', () => {
+test('no cache is written in Electron', () => {
   expect(start('--import', 'data:text/javascript,process.versions.electron="1"')).toBe('one.js');
   expect(readdirSync(dir)).not.toContain('cache');
 });
 
-test('a program starts where no cache can be written', () => {
+test('a program starts even if the cache cannot be written', () => {
   writeFileSync(at('cache'), 'in the way');
   expect(start()).toBe('one.js');
 });

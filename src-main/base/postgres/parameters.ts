@@ -153,7 +153,7 @@ export function checkParameters(
     if (isParameter(name)) parameters[name] = value;
     else if (name === 'requiressl') parameters.sslmode = value[0] === '1' ? 'require' : 'prefer';
     else {
-      // What does not look like a parameter may be the rest of a password.
+      // A name that does not resemble a parameter may be the rest of a password.
       const isName = (isSecret(entries[i - 1]?.[0]) ? /^[a-z_]{5,}$/ : /^[\w.-]+$/).test(name);
       throw isName
         ? new ConnectionStringError(message('unknown', { name }), message('unknownHint'))

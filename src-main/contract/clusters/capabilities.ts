@@ -1,4 +1,5 @@
-// What each type of connection supports. Handlers and views call `can`; only this file looks at the kind and engine.
+// The capabilities of each connection type. Handlers and views call `can`; only this file checks
+// the kind and engine.
 import type { ClusterKind, ClusterTraits } from './summary.ts';
 
 export type Capability =

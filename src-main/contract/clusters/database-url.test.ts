@@ -28,7 +28,7 @@ test.each([
   ['postgres://me:50%off%@db/keys', 'postgres://me@db/keys', '50%25off%25'],
   ['postgres://me:x@db/my@keys', 'postgres://me@db/my@keys', 'x'],
   ['POSTGRES://me@db/keys', 'postgres://me@db/keys', undefined],
-])('keeps the password of %s apart', (text, url, password) => {
+])('separates the password from %s', (text, url, password) => {
   const parsed = parseDatabaseUrl(text);
   expect(parsed).toEqual({ url, password });
   // The reassembled URL has the same database and password.
@@ -36,7 +36,7 @@ test.each([
 });
 
 test.each(['', 'localhost:5432', 'http://db/keys', 'postgres://me:a/b@db/keys', 'mysql://db'])(
-  'takes %j for no database',
+  'rejects %j as a database URL',
   (text) => {
     expect(parseDatabaseUrl(text)).toBeNull();
   },

@@ -19,7 +19,7 @@ test('a learner changes no quorum until it is promoted', () => {
   expect(promoted.risk).toBe('none');
 });
 
-test('removing one that answers while another is down loses the quorum', () => {
+test('removing a working voter while another is down loses the quorum', () => {
   const members = [voter('a'), voter('b'), voter('c', false)];
   expect(quorumEffect(members, 'remove', 'b').risk).toBe('noQuorum');
   expect(quorumEffect(members, 'remove', 'c').risk).toBe('none');
@@ -33,11 +33,11 @@ test('a member whose URLs change counts as down', () => {
   });
 });
 
-test('promoting a learner that does not answer to the second voter stops a single one', () => {
+test('promoting an unresponsive learner in a single-voter cluster loses the quorum', () => {
   expect(quorumEffect([voter('a'), learner('b', false)], 'promote', 'b').risk).toBe('noQuorum');
 });
 
-test('the last voter stays', () => {
+test('removing the last voter is reported as the lastVoter risk', () => {
   expect(quorumEffect([voter('a'), learner('b')], 'remove', 'a').risk).toBe('lastVoter');
 });
 

@@ -11,7 +11,7 @@ const slow = node('running', 'silent');
 const stopped = node('stopped', 'silent');
 
 describe('the recovery from a lost quorum', () => {
-  it('does not take slow nodes for lost ones', () => {
+  it('does not count slow nodes as lost', () => {
     const overview = { nodes: [up, slow, stopped], quorum: 2 };
     expect(hasLostQuorum(overview)).toBe(false);
     expect(areSurvivorsKnown(overview)).toBe(false);

@@ -103,7 +103,7 @@ describe.each(PASTED_INTO)('pasted into %s', (_, shell, args, before) => {
     });
     return stdout.split('\n').filter((line) => /^([0-9a-f]{2})+$/.test(line));
   };
-  it.skipIf(!path)('commands say what they mean', () => {
+  it.skipIf(!path)('commands deliver their arguments, variables and input unchanged', () => {
     const env = { ODD: '$x "\'\n', OTHER: '=!! é' };
     const input = ['mod("/a!b") != "7"', '', `put "it's" "$x \\"%s\\x00\\""`, ''];
     const groups = oddWords(shell === 'powershell');
@@ -128,7 +128,7 @@ describe.each(PASTED_INTO)('pasted into %s', (_, shell, args, before) => {
   });
 });
 
-describe('no command is given', () => {
+describe('commandFor returns null', () => {
   const cases: [Shell, string, Partial<Command>][] = [
     ['bash', 'a zero byte', { words: ['a\0'] }],
     ['zsh', 'a longer word than a program takes', { words: ['a'.repeat(200_000)] }],
@@ -151,7 +151,7 @@ describe('no command is given', () => {
  * an argument as one backslash and the closing quote:
  * https://learn.microsoft.com/en-us/cpp/c-language/parsing-c-command-line-arguments
  */
-it('cmd gets words between quotes', () => {
+it('special arguments and variables are double-quoted for cmd', () => {
   const words = ['etcdctl', 'put', '/a', 'x & ^calc|', 'C:\\my files\\', '', '--rev=5'];
   expect(commandFor('cmd', { words })).toBe(
     'etcdctl put /a "x & ^calc|" "C:\\my files\\\\" "" --rev=5',

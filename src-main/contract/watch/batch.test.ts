@@ -24,7 +24,7 @@ const removed: WatchEventView = {
 };
 
 describe('a packed batch of events', () => {
-  it('gives back what was packed, from anywhere within a larger buffer', () => {
+  it('round-trips its events at an offset within a larger buffer', () => {
     const packed = packEvents([put, removed]);
     expect(packed.length).toBe(4 + packedBytes(put) + packedBytes(removed));
     const larger = new Uint8Array(packed.length + 20);
@@ -42,7 +42,7 @@ describe('a packed batch of events', () => {
     expect(new EventBatch(packEvents([])).length).toBe(0);
   });
 
-  it('is refused if a byte is missing or lengths do not add up', () => {
+  it('is rejected if it is truncated or has an invalid offset', () => {
     const packed = packEvents([put, removed]);
     expect(() => new EventBatch(packed.subarray(0, packed.length - 1))).toThrow(RangeError);
     expect(() => new EventBatch(packed.subarray(0, 60))).toThrow(RangeError);

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { browserPlaces, openAppWindow } from './app-window.ts';
 
-describe('a browser for a window of its own', () => {
-  it('is looked for where each system has it', () => {
+describe('the browser for an app window', () => {
+  it('is searched for in the install locations of each platform', () => {
     const linux = browserPlaces('linux', { PATH: '/usr/bin:/snap/bin' }, '/home/me');
     expect(linux[0]).toBe('/usr/bin/google-chrome');
     expect(linux).toContain('/snap/bin/chromium');
@@ -23,7 +23,7 @@ describe('a browser for a window of its own', () => {
   });
 
   it.runIf(process.platform === 'linux')(
-    'gives way to a tab where it cannot open one',
+    'falls back to a tab if it cannot open a window',
     async () => {
       const dir = await mkdtemp(join(tmpdir(), 'raftdeck-browser-'));
       onTestFinished(() => rm(dir, { recursive: true }));

@@ -5,7 +5,7 @@ import { decodeFrame } from './frame-codec.ts';
 const refused = { code: 'BadFrame' };
 
 describe('decodeFrame', () => {
-  it('gives back what was encoded, of every kind and length', () => {
+  it('round-trips values of every MessagePack type and length', () => {
     const values: unknown[] = [
       ...[0, 127, 128, 255, 256, 65_536, 2 ** 32, 2 ** 53 - 1, -1, -32, -33, -129, -40_000],
       ...[-(2 ** 33), 1.5, true, false, null, '', 'x', 'y'.repeat(31), 'z'.repeat(32)],
@@ -23,14 +23,14 @@ describe('decodeFrame', () => {
     }
   });
 
-  it('refuses a few bytes that announce millions of items', () => {
+  it('rejects a short message that declares millions of items', () => {
     // Nested arrays that each declare 2^25 items. Preallocating them would cost 8 bytes per item.
     const nested = Buffer.alloc(500, Buffer.from([0xdd, 0x02, 0, 0, 0]));
     const inputs = [nested, Buffer.from([0xdf, 0xff, 0xff, 0xff, 0xff]), Buffer.from([0xdc, 0, 9])];
     for (const input of inputs) expect(() => decodeFrame(input)).toThrow(/is truncated/);
   });
 
-  it('refuses what is nested without end, torn, or no MessagePack', () => {
+  it('rejects excessive nesting, truncated input and invalid MessagePack', () => {
     const deep = Buffer.alloc(100_000, 0x91);
     for (const input of [deep, Buffer.concat([deep, Buffer.from([0])])]) {
       expect(() => decodeFrame(input)).toThrow(/nested too deep/);

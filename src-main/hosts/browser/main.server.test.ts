@@ -72,14 +72,14 @@ describe('startBrowserHost', () => {
     },
   );
 
-  it('leaves a foreign folder as it is', async () => {
+  it('rejects a folder that contains unrelated files', async () => {
     await writeFile(join(dir, 'thesis.tex'), 'x');
     await expect(startBrowserHost({ open: false, dataDir: dir })).rejects.toMatchObject({
       code: 'DataDirForeign',
     });
   });
 
-  it('gives the data folder back when its port is taken', async () => {
+  it('releases the data folder if its port is in use', async () => {
     const [first, second] = [join(dir, 'first'), join(dir, 'second')];
     const engine = { kind: 'binary', path: join(dir, 'no-etcd') } as const;
     const host = await startBrowserHost({ open: false, dataDir: first, engine });

@@ -81,13 +81,13 @@ afterAll(async () => {
   await rm(dir, { recursive: true, force: true });
 });
 
-describe('access', () => {
+describe('access control', () => {
   it('listens on loopback, with a token of 32 bytes', () => {
     expect(url.hostname).toBe('127.0.0.1');
     expect(Buffer.from(url.searchParams.get('token') ?? '', 'base64url')).toHaveLength(32);
   });
 
-  it('trades the token for a cookie that no script can read and no other site can send', async () => {
+  it('exchanges the token for an HttpOnly, SameSite=Strict cookie', async () => {
     const answer = await get(`/${url.search}`);
     expect(answer.status).toBe(200);
     const [header = ''] = answer.headers['set-cookie'] ?? [];
@@ -95,7 +95,7 @@ describe('access', () => {
     expect(header).not.toContain(url.searchParams.get('token'));
   });
 
-  it('binds the cookie of a browser to a path that no other server is asked for', async () => {
+  it('binds the cookie of a browser to a secret path', async () => {
     const browser = { 'sec-fetch-mode': 'navigate' };
     const { headers, body } = await get(`/${url.search}`, browser);
     const [, home = ''] = /; Path=(\/[\w-]{43}\/)$/.exec(headers['set-cookie']?.[0] ?? '') ?? [];
@@ -109,7 +109,7 @@ describe('access', () => {
     socket.close();
   });
 
-  it('has addresses to open that let this user in, once', async () => {
+  it('accepts a ticket URL only once, and only from the same user', async () => {
     const { search } = new URL(server.addressToOpen());
     const code = `fetch('${url.origin}/${search}').then(({ status }) => console.log(status))`;
     // Only root can run a process as another user.
@@ -125,7 +125,7 @@ describe('access', () => {
   });
 
   it.each(['/', '/?token=', '/?token=wrong', '/index.html', '/assets/app.js'])(
-    'says why it refuses %s without token',
+    'rejects %s without a valid token, and explains why',
     async (path) => {
       const answer = await get(path);
       expect(answer.status).toBe(401);
@@ -134,27 +134,27 @@ describe('access', () => {
     },
   );
 
-  it('refuses a wrong cookie', async () => {
+  it('rejects a wrong cookie', async () => {
     const [name] = cookie.split('=');
     expect((await get('/', { cookie: `${name}=wrong` })).status).toBe(401);
     expect((await get('/', { cookie: `other=1; ${cookie}` })).status).toBe(200);
   });
 
   it.each(['evil.example', 'evil.example:1', '127.0.0.1.evil.example', 'localhost@evil', ':1'])(
-    'refuses the host %j, even with token and cookie',
+    'rejects the host %j, even with a token or cookie',
     async (host) => {
       expect((await page('/', { host })).status).toBe(403);
       expect((await get(`/${url.search}`, { host })).headers['set-cookie']).toBeUndefined();
     },
   );
 
-  it('refuses requests of other sites', async () => {
+  it('rejects cross-origin requests', async () => {
     expect((await page('/', { origin: 'http://evil.example' })).status).toBe(403);
     expect((await page('/', { origin: 'null' })).status).toBe(403);
     expect((await page('/', { origin: url.origin })).status).toBe(200);
   });
 
-  it('knows loopback by any port, and origin only by its own', () => {
+  it('accepts a loopback host on any port, but an origin only on the same port', () => {
     expect(isLoopbackHost('localhost:9999')).toBe(true);
     expect(isLoopbackHost('[::1]:80')).toBe(true);
     expect(isLoopbackHost(undefined)).toBe(false);
@@ -164,7 +164,7 @@ describe('access', () => {
   });
 });
 
-describe('files', () => {
+describe('the static file server', () => {
   it.each([
     ['/', 'text/html; charset=utf-8'],
     ['/assets/app.js', 'text/javascript; charset=utf-8'],
@@ -197,27 +197,30 @@ describe('files', () => {
     expect(answer.body).not.toContain('secret');
   });
 
-  it('answers GET and HEAD only', async () => {
+  it('supports HEAD and rejects POST', async () => {
     expect((await get('/', { cookie }, 'POST')).status).toBe(405);
     const head = await get('/', { cookie }, 'HEAD');
     expect([head.status, head.body]).toEqual([200, '']);
   });
 
-  it.each(['/', '/nothing', '/assets/app.js'])('sends the policy with %s', async (path) => {
-    const { headers } = await page(path);
-    const policy = headers['content-security-policy'] ?? '';
-    expect(policy).toContain("default-src 'none'");
-    expect(policy).toContain("script-src 'self'");
-    expect(policy).toContain("frame-ancestors 'none'");
-    expect(policy).not.toMatch(/unsafe|\*|https?:/);
-    expect(headers).toMatchObject({
-      'x-content-type-options': 'nosniff',
-      'referrer-policy': 'no-referrer',
-      'cache-control': 'no-store',
-    });
-  });
+  it.each(['/', '/nothing', '/assets/app.js'])(
+    'sends the security headers with %s',
+    async (path) => {
+      const { headers } = await page(path);
+      const policy = headers['content-security-policy'] ?? '';
+      expect(policy).toContain("default-src 'none'");
+      expect(policy).toContain("script-src 'self'");
+      expect(policy).toContain("frame-ancestors 'none'");
+      expect(policy).not.toMatch(/unsafe|\*|https?:/);
+      expect(headers).toMatchObject({
+        'x-content-type-options': 'nosniff',
+        'referrer-policy': 'no-referrer',
+        'cache-control': 'no-store',
+      });
+    },
+  );
 
-  it('survives what is no HTTP', async () => {
+  it('responds with 400 to invalid HTTP, and keeps serving', async () => {
     const socket = connect(Number(url.port), '127.0.0.1');
     socket.write('\x00\x01 nonsense\r\n\r\n');
     const [data] = (await once(socket, 'data')) as [Buffer];
@@ -250,8 +253,8 @@ async function ask(socket: WebSocket, frame: unknown): Promise<ServerFrame> {
   return decode(data) as ServerFrame;
 }
 
-describe('WebSocket', () => {
-  it('answers calls', async () => {
+describe('the WebSocket endpoint', () => {
+  it('responds to calls', async () => {
     const socket = open();
     await once(socket, 'open');
     const frame = await ask(socket, { t: 'call', id: 1, name: 'app.info', input: {} });
@@ -265,11 +268,11 @@ describe('WebSocket', () => {
     ['a rebound host', { host: 'evil.example', origin: 'http://evil.example' }, 403],
     ['no cookie', { cookie: '' }, 401],
     ['a wrong cookie', { cookie: 'raftdeck=1' }, 401],
-  ] as [string, Record<string, string>, number][])('refuses %s', async (_, headers, status) => {
+  ] as [string, Record<string, string>, number][])('rejects %s', async (_, headers, status) => {
     expect(await refusal(open(headers))).toBe(status);
   });
 
-  it('refuses a client without origin, and other paths', async () => {
+  it('rejects a client without an origin, and other paths', async () => {
     const bare = new WebSocket(`ws://${url.host}/ws`, { headers: { cookie } });
     expect(await refusal(bare)).toBe(403);
     expect(await refusal(open({}, '/other'))).toBe(404);
@@ -289,7 +292,7 @@ describe('WebSocket', () => {
     expect(closed).toBe(code);
   });
 
-  it('answers a malformed frame that has an id, and goes on', async () => {
+  it('returns an error for a malformed frame with an ID, and keeps the connection open', async () => {
     const socket = open();
     await once(socket, 'open');
     const refused = await ask(socket, { t: 'call', id: 9, name: 5 });
@@ -299,7 +302,7 @@ describe('WebSocket', () => {
     socket.close();
   });
 
-  it('closes on a frame that is too large, before it is read whole', async () => {
+  it('closes the connection on an oversized frame, and keeps serving', async () => {
     const socket = open();
     await once(socket, 'open');
     socket.on('error', () => {});
@@ -311,7 +314,7 @@ describe('WebSocket', () => {
 });
 
 describe('listen', () => {
-  it('names a port that is in use', async () => {
+  it('reports a port that is in use', async () => {
     const second = new BrowserServer(app, new StaticFiles(dir), silentLogger);
     await expect(second.listen(Number(url.port))).rejects.toMatchObject({
       code: 'PortInUse',
@@ -319,7 +322,7 @@ describe('listen', () => {
     });
   });
 
-  it('takes the port of the last time, so that the page finds what it kept, unless it is taken', async () => {
+  it('reuses the previous port unless it is taken', async () => {
     const start = async () => {
       const next = new BrowserServer(app, new StaticFiles(dir), silentLogger);
       const address = await listenAgain((port) => next.listen(port), dir);
@@ -334,7 +337,7 @@ describe('listen', () => {
     await Promise.all([again.next.close(), beside.next.close()]);
   });
 
-  it('says that the app is not built where there are no files', async () => {
+  it('responds with 503 and a build hint if the renderer files are missing', async () => {
     const empty = new BrowserServer(app, new StaticFiles(join(dir, 'none')), silentLogger);
     const address = new URL(await empty.listen(0));
     const entered = await fetch(address);

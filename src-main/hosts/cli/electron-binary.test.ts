@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { installedBinary, whyNoWindow } from './electron-binary.ts';
 
-describe('a window', () => {
+describe('an Electron window', () => {
   it('needs a display on Linux, X11 or Wayland, and a user who is not root', () => {
     expect(whyNoWindow('linux', {}, false)).toBe('there is no display');
     expect(whyNoWindow('linux', { DISPLAY: '' }, false)).toBe('there is no display');
@@ -13,7 +13,7 @@ describe('a window', () => {
     expect(whyNoWindow('linux', { DISPLAY: ':0' }, true)).toContain('root');
   });
 
-  it('can always be shown elsewhere', () => {
+  it('is always available on macOS and Windows', () => {
     expect(whyNoWindow('darwin', {}, true)).toBeNull();
     expect(whyNoWindow('win32', {}, false)).toBeNull();
   });
@@ -26,14 +26,14 @@ describe("electron's binary", () => {
     return dir;
   }
 
-  it('is not there before the first fetch, nor after half of one', async () => {
+  it('is not found before the download, or after a partial download', async () => {
     const dir = await packageDir();
     expect(installedBinary(dir, {})).toBeNull();
     await writeFile(join(dir, 'path.txt'), 'electron');
     expect(installedBinary(dir, {})).toBeNull();
   });
 
-  it('is where path.txt says, in the package or in the folder of the override', async () => {
+  it('is found through path.txt, in the package or in ELECTRON_OVERRIDE_DIST_PATH', async () => {
     const dir = await packageDir();
     await writeFile(join(dir, 'path.txt'), 'electron');
     await mkdir(join(dir, 'dist'));

@@ -7,7 +7,7 @@ import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { etcdctl } from '../../remote/testing/etcdctl.ts';
 import { said } from './testing/in-process.ts';
 
-describe.skipIf(!hasEtcd)("etcdctl's habits", () => {
+describe.skipIf(!hasEtcd)("a command line in etcdctl's style", () => {
   let member: TestMember;
   let dir: string;
   beforeAll(async () => {

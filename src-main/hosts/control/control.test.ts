@@ -23,7 +23,7 @@ async function openApp(dataDir: string): Promise<{ app: App; control: ControlSer
 }
 
 describe('the control server', () => {
-  it('speaks the contract with whoever can read the data folder', async () => {
+  it('serves calls and streams through an owner-only address file', async () => {
     const dataDir = await folder();
     const { control } = await openApp(dataDir);
     const client = await connectToApp(dataDir);
@@ -42,7 +42,7 @@ describe('the control server', () => {
     expect(await readAddress(dataDir)).toBeNull();
   });
 
-  it('tells where a browser finds the app, if one does', async () => {
+  it('reports the browser address of the app, if it has one', async () => {
     const dataDir = await folder();
     const { app, control } = await openApp(dataDir);
     expect(await runningAddress(dataDir)).toBeNull();
@@ -54,7 +54,7 @@ describe('the control server', () => {
     expect(await runningAddress(dataDir)).toBeNull();
   });
 
-  it('is waited for where a command holds the folder, but not an app', async () => {
+  it('has a starting app wait for a command that holds the folder, but not for another app', async () => {
     const options = { dataDir: await folder(), logger: silentLogger };
     const command = await createApp({ ...options, hostKind: 'cli' });
     const told: string[] = [];
@@ -69,7 +69,7 @@ describe('the control server', () => {
     await app.close();
   });
 
-  it('lets nobody in without the token', async () => {
+  it('rejects a client with a wrong token', async () => {
     const dataDir = await folder();
     const { control } = await openApp(dataDir);
     const address = await readAddress(dataDir);
@@ -79,7 +79,7 @@ describe('the control server', () => {
     await control.close();
   });
 
-  it('calls under way fail when the app ends', async () => {
+  it('fails pending and later requests when it closes', async () => {
     const dataDir = await folder();
     const { control } = await openApp(dataDir);
     const client = await connectToApp(dataDir);
@@ -90,7 +90,7 @@ describe('the control server', () => {
     await expect(client?.call('app.info', {})).rejects.toMatchObject({ code: 'Unavailable' });
   });
 
-  it('an address that a killed app left leads nowhere, and the next app takes its place', async () => {
+  it('ignores a stale or malformed address file, and replaces a stale one', async () => {
     const dataDir = await folder();
     await mkdir(dataDir);
     await writeFile(join(dataDir, 'raftdeck.json'), '{"raftdeck":1,"kind":"app"}');
@@ -106,7 +106,7 @@ describe('the control server', () => {
     expect(await readAddress(join(dataDir, 'raftdeck.json'))).toBeNull();
   });
 
-  it('finds a shorter place for a folder whose name is too long for a socket', async () => {
+  it('uses a shorter socket path if the path of the data folder is too long', async () => {
     const dataDir = await folder('d'.repeat(120));
     const { control } = await openApp(dataDir);
     const path = (await readAddress(dataDir))?.path ?? '';
@@ -118,7 +118,7 @@ describe('the control server', () => {
     expect(JSON.parse(await readFile(join(dataDir, 'raftdeck.json'), 'utf8')).kind).toBe('app');
   });
 
-  it('is the same within one process', async () => {
+  it('has an in-process client that supports calls and streams', async () => {
     const { app, control } = await openApp(await folder());
     const client = clientOf(app);
     expect(await client.call('clusters.list', {})).toEqual([]);

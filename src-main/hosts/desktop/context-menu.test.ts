@@ -25,20 +25,20 @@ function menuOf(target: Partial<ContextTarget>, options: Partial<ContextMenuOpti
   return { done, labels: items.map(({ type, label }) => label ?? type) };
 }
 
-describe('a right click', () => {
-  it('offers nothing where nothing can be done', () => {
+describe('the context menu', () => {
+  it('is empty without a selection, a field or an external link', () => {
     expect(menuOf({}).labels).toEqual([]);
     expect(menuOf({ linkURL: 'app://raftdeck/index.html#/c/dev/keys' }).labels).toEqual([]);
   });
 
-  it('copies text, and links that lead somewhere', () => {
+  it('offers to copy selected text, and to open or copy an external link', () => {
     expect(menuOf({ selectionText: 'x' }).labels).toEqual(['Copy']);
     const link = menuOf({ linkURL: 'https://etcd.io/docs/', selectionText: 'docs' });
     expect(link.labels).toEqual(['Open link in browser', 'Copy link', 'separator', 'Copy']);
     expect(link.done).toEqual(['open https://etcd.io/docs/', 'copy https://etcd.io/docs/']);
   });
 
-  it('edits a field, with what is possible in it now', () => {
+  it('offers translated edit commands in a field, and disables the unavailable ones', () => {
     const editFlags = { ...all, canCut: false, canCopy: false };
     const items = contextMenu({
       ...{ messages: nativeMessages('zh', ''), isMac: false },
@@ -51,7 +51,7 @@ describe('a right click', () => {
     for (const { label } of items) expect(label ?? '中').toMatch(/[\u4e00-\u9fff]/);
   });
 
-  it('puts a misspelled word right, and looks words up on a Mac', () => {
+  it('offers spelling suggestions, and Look up on macOS', () => {
     const word = { isEditable: true, misspelledWord: 'clustr', selectionText: 'clustr' };
     const { done, labels } = menuOf(
       { ...word, dictionarySuggestions: ['cluster', 'clusters'] },
@@ -71,7 +71,7 @@ describe('zoom', () => {
     ...more,
   });
 
-  it('takes every key that says plus or minus', () => {
+  it('recognises plus, minus and zero with the modifier of the platform', () => {
     const steps = ['=', '+', '-', '_', '0', 'a'].map((name) => zoomStepOf(key(name), false));
     expect(steps).toEqual(['in', 'in', 'out', 'out', 'reset', null]);
     expect(zoomStepOf(key('='), true)).toBeNull();
@@ -81,7 +81,7 @@ describe('zoom', () => {
     expect(zoomStepOf(key('0', { alt: true }), false)).toBeNull();
   });
 
-  it('ends where nothing can be read any more', () => {
+  it('stays within its limits, and can be reset', () => {
     expect(nextZoom(0, 'in')).toBe(0.5);
     expect(nextZoom(5, 'in')).toBe(5);
     expect(nextZoom(-4, 'out')).toBe(-4);

@@ -11,14 +11,14 @@ const screen = { x: 0, y: 25, width: 1920, height: 1055 };
 const second = { x: 1920, y: 0, width: 1280, height: 720 };
 const saved = { x: 100, y: 100, width: 1000, height: 700, isMaximized: false };
 
-describe('the place of the window', () => {
-  it('is where it was, on either screen', () => {
+describe('the window position', () => {
+  it('is restored on either screen', () => {
     expect(placeWindow(saved, [screen])).toEqual(saved);
     const beside = { ...saved, x: 2000, y: 10, isMaximized: true };
     expect(placeWindow(beside, [screen, second])).toEqual(beside);
   });
 
-  it('is the middle of the main screen at first, and where its screen is gone', () => {
+  it('is centred on the first start, and if the saved position is off screen', () => {
     const middle = { width: 1280, height: 832, isMaximized: false };
     expect(placeWindow(null, [screen])).toEqual(middle);
     expect(placeWindow(null, [])).toEqual(middle);
@@ -28,7 +28,7 @@ describe('the place of the window', () => {
     expect(placeWindow({ ...saved, y: -300 }, [screen])).not.toHaveProperty('x');
   });
 
-  it('is pulled in where the screen is smaller now', () => {
+  it('is moved and shrunk to fit a smaller screen', () => {
     const wide = { ...saved, x: 1900, y: 300, width: 1800, height: 1000 };
     expect(placeWindow(wide, [second])).toMatchObject({ x: 1920, y: 0, width: 1280, height: 720 });
     expect(placeWindow({ ...saved, width: 1, x: 10 }, [screen])).not.toHaveProperty('x');
@@ -43,36 +43,39 @@ describe('the native menu', () => {
   const en = nativeMessages('system', 'de-DE');
   const zh = nativeMessages('zh', 'en-US');
 
-  it.each([true, false])('offers what the page offers, by the same keys (mac: %s)', (isMac) => {
-    const sent: AppCommand[] = [];
-    const menu = appMenu({
-      ...{ messages: en, isMac, isPackaged: true, openDocs: () => {} },
-      command: (command) => sent.push(command),
-    });
-    const items = flat(menu);
-    for (const item of items) if (item.label !== en.etcdDocs) item.click?.();
-    expect(sent.map((command) => command.name).sort()).toEqual([
-      ...[
-        'about',
-        'addCluster',
-        'diagnostics',
-        'find',
-        'openSnapshot',
-        'palette',
-        'settings',
-        'shortcuts',
-      ],
-    ]);
-    const accelerators = items.flatMap((item) => item.accelerator ?? []);
-    expect(accelerators.sort()).toEqual(Object.values(APP_SHORTCUTS).map(toAccelerator).sort());
-    expect(accelerators).toContain('CmdOrCtrl+K');
-    // The renderer handles these shortcuts itself.
-    for (const item of items) if (item.accelerator) expect(item.registerAccelerator).toBe(false);
-    expect(items.filter((item) => item.role === 'quit')).toHaveLength(1);
-    expect(items.some((item) => item.role === 'toggleDevTools')).toBe(false);
-  });
+  it.each([true, false])(
+    'offers the commands of the UI with the same shortcuts (mac: %s)',
+    (isMac) => {
+      const sent: AppCommand[] = [];
+      const menu = appMenu({
+        ...{ messages: en, isMac, isPackaged: true, openDocs: () => {} },
+        command: (command) => sent.push(command),
+      });
+      const items = flat(menu);
+      for (const item of items) if (item.label !== en.etcdDocs) item.click?.();
+      expect(sent.map((command) => command.name).sort()).toEqual([
+        ...[
+          'about',
+          'addCluster',
+          'diagnostics',
+          'find',
+          'openSnapshot',
+          'palette',
+          'settings',
+          'shortcuts',
+        ],
+      ]);
+      const accelerators = items.flatMap((item) => item.accelerator ?? []);
+      expect(accelerators.sort()).toEqual(Object.values(APP_SHORTCUTS).map(toAccelerator).sort());
+      expect(accelerators).toContain('CmdOrCtrl+K');
+      // The renderer handles these shortcuts itself.
+      for (const item of items) if (item.accelerator) expect(item.registerAccelerator).toBe(false);
+      expect(items.filter((item) => item.role === 'quit')).toHaveLength(1);
+      expect(items.some((item) => item.role === 'toggleDevTools')).toBe(false);
+    },
+  );
 
-  it('speaks the language of the app', () => {
+  it('uses the language of the app', () => {
     const options = { isMac: false, isPackaged: false, command: () => {}, openDocs: () => {} };
     const labels = flat(appMenu({ ...options, messages: zh })).map((item) => item.label ?? '');
     expect(labels).toContain('命令面板…');
@@ -154,7 +157,7 @@ describe('the native menu', () => {
   });
 });
 
-it('a page that ended is loaded again, but not for ever', () => {
+it('a crashed renderer is reloaded three times within a minute, then the user is prompted', () => {
   const recovery = new PageRecovery();
   expect(recovery.next('clean-exit', 0)).toBe('nothing');
   expect([1, 2, 3, 4].map((atMs) => recovery.next('crashed', atMs))).toEqual([

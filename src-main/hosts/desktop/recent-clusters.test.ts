@@ -21,7 +21,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-it('remembers which clusters were shown last, also at the next start', async () => {
+it('remembers the recently viewed clusters across a restart', async () => {
   const recents = await RecentClusters.open(dir, silentLogger);
   let changes = 0;
   recents.onChange(() => {
@@ -36,7 +36,7 @@ it('remembers which clusters were shown last, also at the next start', async () 
     .toEqual(recents.of(clusters));
 });
 
-it('offers them in the dock', () => {
+it('lists the recent clusters in the dock menu', () => {
   const done: string[] = [];
   const showCluster = (id: string) => void done.push(id);
   const addCluster = () => void done.push('add');
@@ -45,7 +45,7 @@ it('offers them in the dock', () => {
   expect(done).toEqual(['a', 'b', 'c', 'add']);
 });
 
-it('offers them in the jump list, without those that the user took out', () => {
+it('lists the recent clusters in the jump list, except those that the user removed', () => {
   const program = 'C:\\Program Files\\Raftdeck\\Raftdeck.exe';
   const options = { messages, recents: clusters, program, args: ['C:\\my app'], removed: [] };
   const [category] = jumpList(options);

@@ -18,7 +18,7 @@ async function pathWith(profile: string, timeoutMs?: number): Promise<string> {
 }
 
 describe.skipIf(process.platform === 'win32')('the PATH of the user’s shell', () => {
-  it('comes first, whatever else its start files say, ask or leave running', async () => {
+  it('comes first, even if startup files print, prompt or start background jobs', async () => {
     const path = await pathWith(`echo "Good morning"; read -r answer
 sleep 60 & echo $! > "$HOME/left"
 export PATH="/opt/my tools/bin:/usr/bin"`);
@@ -26,14 +26,14 @@ export PATH="/opt/my tools/bin:/usr/bin"`);
     process.kill(Number(await readFile(join(home, 'left'), 'utf8')));
   });
 
-  it('is guessed where the shell hangs, and nothing of that is left', async () => {
+  it('falls back to the usual folders if the shell hangs, and the shell is killed', async () => {
     const path = await pathWith('echo $$ > "$HOME/pid"; while :; do sleep 1; done', 500);
     expect(path).toBe('/opt/homebrew/bin:/usr/local/bin:/usr/bin:/bin');
     const pid = Number(await readFile(join(home, 'pid'), 'utf8'));
     await expect.poll(() => isAlive(pid)).toBe(false);
   });
 
-  it('comes with the variables of kubectl and proxies, unless the app has its own', async () => {
+  it('is imported with kubectl and proxy variables, unless the app already has them', async () => {
     const profile = 'export KUBECONFIG=/a:/b=c AWS_PROFILE=shell https_proxy=p NODE_OPTIONS=x';
     await writeFile(join(home, '.bash_profile'), profile);
     const env = { HOME: home, SHELL: '/bin/bash', AWS_PROFILE: 'own' };
@@ -42,7 +42,7 @@ export PATH="/opt/my tools/bin:/usr/bin"`);
     expect([added.AWS_PROFILE, added.NODE_OPTIONS]).toEqual([undefined, undefined]);
   });
 
-  it('is guessed where there is no such shell', async () => {
+  it('falls back to the usual folders if the shell does not exist', async () => {
     const { PATH: path } = await shellEnvironment({
       SHELL: join(home, 'none'),
       PATH: '/usr/local/bin:/bin',
@@ -51,7 +51,7 @@ export PATH="/opt/my tools/bin:/usr/bin"`);
   });
 });
 
-it('only an app that no terminal started asks for it, on a Mac', () => {
+it('the shell environment is needed only on macOS, if the app was not started from a terminal', () => {
   expect(lacksShellPath('darwin', {})).toBe(true);
   expect(lacksShellPath('darwin', { SHLVL: '1' })).toBe(false);
   expect(lacksShellPath('linux', {})).toBe(false);

@@ -29,7 +29,7 @@ function setUp(isMaximized = false) {
   };
 }
 
-it('the window is not shown before its page is painted, and grows before it is seen', () => {
+it('the window is shown only after its first paint, and is maximized before it is shown', () => {
   const { window, front, late } = setUp(true);
   front.show();
   expect(window.done).toEqual([]);
@@ -41,7 +41,7 @@ it('the window is not shown before its page is painted, and grows before it is s
   expect(window.done.slice(4)).toEqual(['restore', 'show', 'focus']);
 });
 
-it('a page that is never painted is shown all the same, unless its window was closed', () => {
+it('a window that never paints is shown after a timeout, unless it was closed', () => {
   const open = setUp();
   open.late();
   open.window.emit('ready-to-show');
@@ -52,7 +52,7 @@ it('a page that is never painted is shown all the same, unless its window was cl
   expect(closed.window.done).toEqual([]);
 });
 
-it('a window that fills the screen leaves it before it is hidden', () => {
+it('a full-screen window leaves full screen before it is hidden', () => {
   const { window, front } = setUp();
   front.hide();
   window.setFullScreen(true);
@@ -62,7 +62,7 @@ it('a window that fills the screen leaves it before it is hidden', () => {
   expect(window.done.at(-1)).toBe('hide');
 });
 
-it('the window has the colours of the page', () => {
+it('the window background matches the background colours of the UI', () => {
   const tokens = join(packageRoot(), 'src-renderer', 'styles', 'tokens.css');
   const grounds = readFileSync(tokens, 'utf8').match(/(?<=--bg-0: )#\w+/g);
   expect(grounds).toEqual([GROUND.light, GROUND.dark]);

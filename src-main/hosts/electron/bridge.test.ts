@@ -29,7 +29,7 @@ function setUp() {
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('Bridge', () => {
-  it('carries frames of our page', async () => {
+  it('forwards frames from the top frame of the app', async () => {
     const { bridge, page, sent } = setUp();
     bridge.onHello(page, ours);
     bridge.onFrame(page, ours, call);
@@ -51,7 +51,7 @@ describe('Bridge', () => {
     expect(sent).toEqual([]);
   });
 
-  it('gives a page that was loaded anew a session of its own', async () => {
+  it('starts a new session after a reload, and drops responses of the old one', async () => {
     const { bridge, page, sent, sessions } = setUp();
     bridge.onHello(page, ours);
     bridge.onFrame(page, ours, call);
@@ -61,7 +61,7 @@ describe('Bridge', () => {
     expect(sent).toEqual([]);
   });
 
-  it('ends the session of a page that sends what is no frame', async () => {
+  it('closes the session of a renderer that sends an invalid frame', async () => {
     const { bridge, page, sent } = setUp();
     bridge.onHello(page, ours);
     bridge.onFrame(page, ours, 'nonsense');
@@ -72,7 +72,7 @@ describe('Bridge', () => {
 });
 
 describe('toCloneable', () => {
-  it('gives bytes a buffer of exactly their own', () => {
+  it('copies a pooled Buffer into an array of its exact size', () => {
     const pooled = Buffer.from('key');
     const output = toCloneable({ rows: [{ key: pooled, lease: null }], count: 1 });
     expect(output).toEqual({ rows: [{ key: new Uint8Array(pooled), lease: null }], count: 1 });
@@ -83,7 +83,7 @@ describe('toCloneable', () => {
 });
 
 describe('windowEnvironment', () => {
-  it('names the data folder and does not let Electron run as Node', () => {
+  it('sets the data folder and removes ELECTRON_RUN_AS_NODE', () => {
     const env = windowEnvironment({ PATH: '/bin', ELECTRON_RUN_AS_NODE: '1' }, '/data');
     expect(env).toEqual({ PATH: '/bin', RAFTDECK_DATA_DIR: '/data' });
   });

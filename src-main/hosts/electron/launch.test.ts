@@ -19,13 +19,13 @@ async function executable(script: string): Promise<string> {
 }
 
 describe.skipIf(process.platform === 'win32')('startApp', () => {
-  it('runs the package with the data folder, and hands its exit code on', async () => {
+  it('runs the package with the data folder, and returns its exit code', async () => {
     const electronPath = await executable(`echo "$1 $RAFTDECK_DATA_DIR" > "${dir}/seen"; exit 3`);
     expect(await startApp({ electronPath, dataDir: '/some/data' })).toBe(3);
     expect(await readFile(join(dir, 'seen'), 'utf8')).toBe(`${packageRoot()} /some/data\n`);
   });
 
-  it('reports an end by signal, and an executable that is not there', async () => {
+  it('returns 130 after a signal, and 1 for a missing executable', async () => {
     const electronPath = await executable('kill -KILL $$');
     expect(await startApp({ electronPath, dataDir: '/some/data' })).toBe(130);
     expect(await startApp({ electronPath: join(dir, 'none'), dataDir: '/some/data' })).toBe(1);

@@ -1,6 +1,6 @@
 /**
- * Runs sandboxed beside the page, so it is CommonJS and imports nothing but Electron. It exposes
- * the Transport of contract/wire.ts as window.raftdeck, and nothing of Electron itself.
+ * The preload script. It runs in the renderer's sandbox, so it is CommonJS and imports only
+ * Electron. It exposes the Transport of contract/wire.ts as window.raftdeck, and no Electron API.
  */
 type Transport = import('../../contract/wire.ts', { with: {
   'resolution-mode': 'import',
@@ -18,12 +18,12 @@ const transport: Transport = {
     ipcRenderer.send(FRAME, frame);
   },
   onFrame(listener) {
-    // Without the event: it would hand the page an ipcRenderer.
+    // The event is not passed on, because it would expose ipcRenderer to the renderer.
     ipcRenderer.on(FRAME, (_event, frame) => listener(frame));
   },
   onState(listener) {
     ipcRenderer.on(CLOSED, () => listener('closed'));
-    // Main has taken the greeting below before any frame: messages keep their order.
+    // IPC messages are ordered, so the main process receives the hello below before any frame.
     listener('open');
   },
 };

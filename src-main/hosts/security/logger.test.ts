@@ -2,7 +2,7 @@ import { Writable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { streamLogger } from './logger.ts';
 
-it('goes on when nobody reads the log any more', async () => {
+it('keeps running after a write to the log stream fails with EPIPE', async () => {
   const closed = new Writable({ write: (_chunk, _encoding, done) => done(new Error('EPIPE')) });
   const isClosed = new Promise((resolve) => closed.on('close', resolve));
   const logger = streamLogger('warn', closed);

@@ -17,7 +17,7 @@ import {
 } from './window-policy.ts';
 
 describe('downloads', () => {
-  it('are what the page made, and nothing from elsewhere', () => {
+  it('are allowed only for blobs that the renderer created', () => {
     expect(isAllowedDownload('blob:app://raftdeck/0b9c')).toBe(true);
     for (const url of [
       'https://etcd.io/x.zip',
@@ -31,9 +31,9 @@ describe('downloads', () => {
   });
 });
 
-describe('URLs', () => {
+describe('the URL policy', () => {
   it.each([APP_URL, 'app://raftdeck/', 'app://raftdeck/index.html#/keys', 'app://raftdeck/?x'])(
-    'stays on %s',
+    'allows navigation to %s',
     (url) => {
       expect(isAllowedNavigation(url)).toBe(true);
     },
@@ -53,11 +53,11 @@ describe('URLs', () => {
     'blob:app://raftdeck/1',
     'about:blank',
     '',
-  ])('does not go to %j', (url) => {
+  ])('blocks navigation to %j', (url) => {
     expect(isAllowedNavigation(url)).toBe(false);
   });
 
-  it('loads nothing from elsewhere', () => {
+  it('allows requests only to the app and the bundled DevTools', () => {
     expect(isAllowedRequest('app://raftdeck/assets/app.js')).toBe(true);
     expect(isAllowedRequest('devtools://devtools/bundled/x.js')).toBe(true);
     expect(isAllowedRequest('https://etcd.io/x.js')).toBe(false);
@@ -76,11 +76,11 @@ describe('URLs', () => {
     'smb://etcd.io/share',
     'https:etcd',
     'x',
-  ])('does not open %s outside', (url) => {
+  ])('does not open %s in the external browser', (url) => {
     expect(externalUrl(url)).toBeNull();
   });
 
-  it('opens known sites outside', () => {
+  it('opens allowed sites in the external browser', () => {
     expect(externalUrl('https://etcd.io/docs/v3.5/')).toBe('https://etcd.io/docs/v3.5/');
   });
 
@@ -96,7 +96,7 @@ describe('URLs', () => {
 });
 
 describe('isTrustedSender', () => {
-  it('trusts our page in the top frame alone', () => {
+  it('trusts only the top frame of the app', () => {
     expect(isTrustedSender({ frameUrl: APP_URL, isMainFrame: true })).toBe(true);
     expect(isTrustedSender({ frameUrl: APP_URL, isMainFrame: false })).toBe(false);
     expect(isTrustedSender({ frameUrl: null, isMainFrame: true })).toBe(false);
@@ -115,7 +115,7 @@ describe('appResponse', () => {
 
   const ask = (url: string, method = 'GET') => appResponse({ url, method }, new StaticFiles(dir));
 
-  it('serves the page with the policy', async () => {
+  it('serves index.html with the content security policy', async () => {
     const response = await ask(APP_URL);
     expect(response.status).toBe(200);
     expect(response.headers.get('content-type')).toBe('text/html; charset=utf-8');

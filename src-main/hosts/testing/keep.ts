@@ -1,4 +1,7 @@
-/** Copies what explains a failed test out of a temporary cluster, before the cluster is deleted. */
+/**
+ * Copies the logs, requests and a snapshot out of a temporary cluster, to debug a failed test after
+ * the cluster is deleted.
+ */
 import { copyFile, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';

@@ -139,7 +139,7 @@ export class TemporaryNode {
     await Promise.all([guarding, this.takePorts().then(() => this.start())]);
   }
 
-  /** Ends the process and releases the ports permanently. */
+  /** Stops the process and releases the ports permanently. */
   close(): Promise<void> {
     this.#isClosed = true;
     this.#resume();

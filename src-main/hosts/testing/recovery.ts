@@ -95,8 +95,8 @@ export class Recovery {
   }
 
   /**
-   * Founds the cluster again with its original members and ports. It starts from a snapshot, because a client that
-   * resumes a watch would miss events if the revision went back.
+   * Bootstraps the cluster again with its original members and ports. It starts from a snapshot,
+   * because a client that resumes a watch would miss events if the revision went back.
    */
   async #rebuild(): Promise<void> {
     const file = join(this.#owner.folder, 'rebuild.db');

@@ -13,18 +13,18 @@ describe('ETCDCTL_DISCOVERY_SRV', () => {
   });
   afterAll(() => dns.close());
 
-  it('counts before the variable that has addresses, as in etcdctl', async () => {
+  it('takes precedence over ETCDCTL_ENDPOINTS, as in etcdctl', async () => {
     const found = await addressOf({}, env, dns.lookUp);
     expect(found?.endpoints).toEqual(['http://a.shop.example:2379']);
   });
 
-  it('may name one of several clusters', async () => {
+  it('selects a cluster with ETCDCTL_DISCOVERY_SRV_NAME', async () => {
     const one = { ...env, ETCDCTL_DISCOVERY_SRV_NAME: 'eu' };
     const found = await addressOf({}, one, dns.lookUp);
     expect(found?.endpoints).toEqual(['https://eu.shop.example:2381']);
   });
 
-  it('is not asked where a flag has addresses', async () => {
+  it('is not resolved if --endpoints is given', async () => {
     const lookUp = () => Promise.reject(new Error('was asked'));
     const found = await addressOf({ endpoints: 'b' }, env, lookUp);
     expect(found?.endpoints).toEqual(['http://b:2379']);

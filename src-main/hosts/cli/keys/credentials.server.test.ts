@@ -239,7 +239,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect([code, stderr.includes('secret')]).toEqual([2, false]);
   });
 
-  it('do not bypass the marks of a saved cluster', async () => {
+  it('do not bypass the protections of a saved cluster', async () => {
     const clusterId = saved.id;
     const limited = ['--cluster', 'saved', ...LIMITED];
     const deletion = ['keys', 'delete', '--prefix', '/app/m/', ...limited];

@@ -171,7 +171,7 @@ describe('raftdeck keys', () => {
     }
   });
 
-  it('writes what the name of the output file promises', async () => {
+  it('chooses the export format and compression from the output file name', async () => {
     for (const format of ['jsonl', 'decoded']) {
       const { stderr } = await keys('export', WEB.key, '/registry/', '--format', format);
       expect(stderr).toContain('Not found: 1 key.');

@@ -41,8 +41,8 @@ function jsonLines(text: string): Record<string, unknown>[] {
   return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
 }
 
-describe.runIf(hasEtcd)('one key after the other', () => {
-  it('writes, reads, lists and finds', async () => {
+describe.runIf(hasEtcd)('raftdeck keys on single keys', () => {
+  it('puts, gets, lists and searches keys', async () => {
     expect(await result('put', '/r/a', 'one')).toMatch(/^Written at revision \d+\n$/);
     await result('put', '/r/b', 'two\n');
     expect(await result('get', '/r/a')).toBe('one\n');
@@ -76,7 +76,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(await keys('put', '/t/a', 'x', '--ttl', '0')).toMatchObject({ code: 2 });
   });
 
-  it('restores nothing from a search for deletions that ended early, and says so', async () => {
+  it('reports a deletion search that reached its limit, and restores nothing', async () => {
     await result('put', '/e/a', 'one');
     await keys('delete', '/e/a');
     const { run } = DeletionWatch.prototype;
@@ -100,7 +100,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(await keys('history', '/e/a')).toMatchObject(early);
   });
 
-  it('writes only over what was expected', async () => {
+  it('does not overwrite an existing key with --if-rev 0', async () => {
     await result('put', '/i/a', 'one', '--if-rev', '0');
     const refused = await keys('put', '/i/a', 'two', '--if-rev', '0');
     expect(refused).toMatchObject({ code: 1, stdout: '' });
@@ -143,7 +143,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(await result('get', '/s/a')).toBe('kept\n');
   });
 
-  it('takes and gives any bytes', async () => {
+  it('round-trips arbitrary bytes with --escapes', async () => {
     const random = seededRandom(7);
     const some = (length: number) => Uint8Array.from({ length }, () => random.below(256));
     const names = Array.from({ length: 5 }, () => displayBytes(Buffer.from([0x62, ...some(24)])));
@@ -160,7 +160,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
   });
 });
 
-describe.runIf(hasEtcd)('bulk operations', () => {
+describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
   /** Returns the keys under a prefix, with their values. */
   async function below(prefix: string): Promise<Record<string, unknown>> {
     const entries = jsonLines(await result('export', '--prefix', prefix));
@@ -209,7 +209,7 @@ describe.runIf(hasEtcd)('bulk operations', () => {
     expect(gone.stderr).toContain('hint: pass the same --endpoints');
   });
 
-  it('writes a file back, and says what it would overwrite', async () => {
+  it('imports an exported file, and overwrites existing keys only on request', async () => {
     await imported(file({ '/f/a': '1', '/f/b': '2' }));
     const saved = join(dir, 'saved.yaml');
     await result('export', '--prefix', '/f/', '--output', saved);
@@ -269,7 +269,7 @@ describe.runIf(hasEtcd)('bulk operations', () => {
     expect(left).toBe('/u/a: modified by another client\n');
   });
 
-  it('takes keys off their lease', async () => {
+  it('attaches keys to a lease and detaches them', async () => {
     const connection = new EtcdConnection([etcd?.clientUrl ?? '']);
     await connection.leaseGrant({ TTL: 600, ID: 0x5an }).finally(() => connection.dispose());
     const lease = '5a';
@@ -358,7 +358,7 @@ describe('usage errors', () => {
     if (hint !== '') expect(stderr).toContain(`hint: ${hint}`);
   });
 
-  it('names a cluster as it was named', async () => {
+  it('quotes the cluster name that the user gave in a hint', async () => {
     const at = ['--data-dir', join(dir, 'local')];
     await said(['clusters', 'create', "Anna's shop", '--no-start', ...at]);
     const { stderr } = await said(['keys', 'list', '--cluster', "Anna's shop", ...at]);

@@ -90,7 +90,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     await kine?.dispose();
   });
 
-  it('refuses a write as the first call, and what kine lacks', async () => {
+  it('rejects a write as the first call, and features that kine lacks', async () => {
     const put = client.call('keys.put', { clusterId, key: bytes('/new'), value: bytes('x') });
     await expect(put).rejects.toMatchObject({
       code: 'Unsupported',
@@ -101,7 +101,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     });
   });
 
-  it('refuses every write of a command without a saved connection', async () => {
+  it('rejects every write of a command without a saved connection', async () => {
     const { modRevision } = JSON.parse((await lines('get', '/leased', '--json')).join(''));
     for (const args of [
       ['put', '/leased', 'v', '--if-rev', String(modRevision)],
@@ -123,7 +123,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     expect(allByEtcdctl(kine.url)).toEqual(expected);
   });
 
-  it('lends its connection to another program only after a confirmation', async () => {
+  it('requires confirmation for raftdeck exec', async () => {
     const at = ['--data-dir', join(dir, 'exec')];
     await said(['connections', 'add', 'k3s', '--endpoints', kine.url, ...at]);
     const etcdctl = ['--', programPath('etcdctl'), 'get', 'absent'];
@@ -133,7 +133,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     expect((await exec('--confirm', 'k3s')).code).toBe(0);
   });
 
-  it('refuses a write in the client, before anything is sent', async () => {
+  it('rejects a write in the client as unsupported', async () => {
     const etcd = new EtcdConnection([kine.url]);
     const put = etcd.put({ key: Buffer.from('/new') }).finally(() => etcd.dispose());
     await expect(put).rejects.toMatchObject({ code: 'Unsupported', outcome: 'refused' });
@@ -200,7 +200,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     expect(inventory.items.at(-1)).toMatchObject({ kind: 'done' });
   });
 
-  it('claims nothing about leaders, quorum or reclaimable space', async () => {
+  it('reports no leader, quorum or reclaimable space', async () => {
     const status = await run(kine.url, 'clusters', 'status');
     const doctor = await run(kine.url, 'doctor');
     expect(status.stdout).toMatch(/healthy.*kine \(read-only\)/);
@@ -253,7 +253,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     expect([names, second.next]).toEqual([['compact_rev_key', 'compact_rev_key_apiserver'], null]);
   });
 
-  it('reads the history that a compaction has left', async () => {
+  it('reads the history that remains after a compaction', async () => {
     execFileSync(programPath('etcdctl'), [
       '--endpoints',
       kine.url,

@@ -22,7 +22,7 @@ import { waitForLeader } from '../cluster-state.ts';
 import { type RunningApp, runningApp } from '../testing/running-app.ts';
 import { raftdeck, type Variables } from '../testing/shell.ts';
 
-describe.runIf(hasEtcd)('naming a cluster', () => {
+describe.runIf(hasEtcd)('cluster selection', () => {
   let near: TestMember;
   let far: TestMember;
   let dir: string;
@@ -111,7 +111,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
     expect(await put(both)).toMatch(/^1 .*different clusters/);
   });
 
-  it('keeps the marks of a cluster that matches only in part', async () => {
+  it('applies the protections of a saved cluster that matches only in part', async () => {
     const clusterId = await save('marked', [near.address]);
     await app.client.call('clusters.setReadOnly', { clusterId, readOnly: true });
     const extra = ['--endpoints', `${near.address},${far.address}`];
@@ -171,7 +171,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
     expect(etcdctl('--endpoints', second.address, 'get', '/u/a')).toBe('');
   });
 
-  it('keeps to the saved cluster ID when a command brings other credentials', async () => {
+  it('enforces the saved cluster ID when a command has other credentials', async () => {
     const [own, other] = await Promise.all([startMember('etcd'), startMember('etcd')]);
     onTestFinished(async () => void (await Promise.all([own.dispose(), other.dispose()])));
     await other.kill();

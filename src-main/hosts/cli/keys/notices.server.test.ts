@@ -14,7 +14,7 @@ import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { said } from '../testing/in-process.ts';
 
-describe.runIf(hasEtcd)('notices', () => {
+describe.runIf(hasEtcd)('raftdeck keys', () => {
   const dir = tempDir();
   let etcd: TestMember;
   const ctl = (...args: string[]) => etcdctl('--endpoints', etcd.address, ...args);
@@ -42,7 +42,7 @@ describe.runIf(hasEtcd)('notices', () => {
     expect((await keys('list', '/b/')).stdout).toBe('/b/config\n');
   });
 
-  it('previews the readings of an unclear file, and writes nothing until one is chosen', async () => {
+  it('previews the readings of an ambiguous file, and writes nothing until one is chosen', async () => {
     const file = join(dir, 'unclear');
     writeFileSync(file, Buffer.from('city/a:Wroc\xb3aw\ncity/b:Bern\n', 'latin1'));
     const first = await keys('import', file, '--skip-errors');

@@ -24,7 +24,7 @@ export interface OperationPlan {
 
 const SHOW_EVERY_MS = 100;
 
-/** A progress line that is redrawn in target. It prints nothing unless stderr is a terminal. */
+/** A progress line that is redrawn in place. It prints nothing unless stderr is a terminal. */
 export class StatusLine {
   readonly #output: Output;
   #shownAtMs = Number.NEGATIVE_INFINITY;

@@ -173,7 +173,7 @@ async function requireSameAccess(
   if (login instanceof Error) throw login;
 }
 
-/** A command that keeps nothing does not have to wait for the lock of a shared folder. */
+/** A command that stores no operations does not have to wait for the lock of a shared folder. */
 export async function inTemporaryFolder<T>(
   work: (dataDir: string) => Promise<T>,
   handlesSignals = false,

@@ -15,15 +15,15 @@ const hasty: Clock = {
   },
 };
 
-describe.runIf(has('ps'))('an adopted process where start times are dear', () => {
+describe.runIf(has('ps'))('an adopted process on a system without /proc', () => {
   const ended = (child: AdoptedChild) => new Promise((resolve) => child.onExit(resolve));
 
-  it('has ended when its number is another one’s', async () => {
+  it('counts as exited if its pid belongs to another process', async () => {
     const child = new AdoptedChild(process.ppid, { startTime: 'before' }, hasty, 'darwin');
     await ended(child);
   });
 
-  it('is stopped, but nobody who has its number now', async () => {
+  it('is signalled only if its start time still matches', async () => {
     const bystander = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
     onTestFinished(() => void bystander.kill('SIGKILL'));
     await once(bystander, 'spawn');

@@ -82,7 +82,8 @@ export class AdoptedChild implements ChildHandle {
     const identity = this.#identity;
     if ('lockedDir' in identity) {
       const lock = folderLock(identity.lockedDir);
-      // The lock file may have been deleted under a running node, and one of the state is released before the exit.
+      // The lock file may have been deleted under a running node, and the lock on the state folder
+      // is released before the process exits.
       return lock === null
         ? isAlive(this.pid) && processStat(this.pid)?.isZombie !== true
         : lock.pid === this.pid && lock.isHeld !== false;

@@ -13,7 +13,7 @@ const definition = composeDefinition({
   ...{ id: 'safe', name: 'safe', nodes: 1, basePort: 24_000, secure: true },
 });
 
-it('a cluster has an authority, and certificates that it renews near their end', async () => {
+it('a secure cluster gets a CA and certificates, which are renewed shortly before they expire', async () => {
   const dir = await tempDir();
   const files = certificateFiles(dir);
   const read = () =>
@@ -42,7 +42,7 @@ it('a cluster has an authority, and certificates that it renews near their end',
   expect(new X509Certificate(newNode).verify(authority.publicKey)).toBe(true);
 });
 
-it('a cluster that stays open renews them, too', async () => {
+it('a running supervisor renews expiring certificates', async () => {
   const clusterDir = await tempDir();
   const clock = new FakeClock();
   const supervisor = await ClusterSupervisor.open({ definition, clusterDir, clock });
@@ -58,7 +58,7 @@ it('a cluster that stays open renews them, too', async () => {
   await expect.poll(program).not.toBe(before);
 });
 
-it('its nodes serve nobody without one', () => {
+it('the nodes of a secure cluster require client and peer certificates', () => {
   const [node] = definition.nodes;
   if (node === undefined) throw new Error('one node');
   const args = nodeArgs(definition, node, nodePaths('/c', node));

@@ -73,7 +73,7 @@ async function eventualLeader(supervisor: ClusterSupervisor): Promise<string> {
 }
 
 describe.runIf(hasEtcd)('a cluster of real etcd', () => {
-  it('elects, survives the crash of its leader, and keeps its data over a restart', async () => {
+  it('elects a leader, survives its crash, and keeps its data across a restart', async () => {
     const supervisor = await openEtcd();
     await supervisor.start();
     const leader = await eventualLeader(supervisor);
@@ -114,7 +114,7 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     expect(line?.atMs).toBeGreaterThan(Date.now() - 600_000);
   });
 
-  it('elects another leader while the first is paused, takes it back, and stops without waiting', async () => {
+  it('elects another leader while the first is paused, and stops without a leadership transfer timeout', async () => {
     const supervisor = await openEtcd();
     await supervisor.start();
     const first = await eventualLeader(supervisor);
@@ -137,7 +137,7 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     expect(reasons.filter((reason) => reason !== 'etcdserver: unhealthy cluster')).toEqual([]);
   });
 
-  it('starts no node when the port of one is taken', async () => {
+  it('starts no node if one of the ports is in use', async () => {
     const supervisor = await openEtcd();
     const port = supervisor.definition.nodes[1]?.peerPort ?? 0;
     const server = createServer().listen(port, '127.0.0.1');

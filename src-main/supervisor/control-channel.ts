@@ -48,7 +48,7 @@ async function open(dir: string, signal: AbortSignal): Promise<{ socket: Socket;
   return { socket, token };
 }
 
-/** Does not wait for the end of the stream, which a node that pauses itself may not get to send. */
+/** Does not wait for the end of the stream, because a node that pauses itself may not send it. */
 async function firstLine(socket: Socket): Promise<string> {
   let received = '';
   for await (const chunk of socket.setEncoding('utf8')) {

@@ -11,7 +11,7 @@ import { processInfo } from './process-info.ts';
 import { tempDir } from './testing/fixtures.ts';
 
 describe('default data folder', () => {
-  it('follows the variable, then the platform', () => {
+  it('is RAFTDECK_DATA_DIR, or else the standard location of the platform', () => {
     expect(defaultDataDir({ RAFTDECK_DATA_DIR: 'x' }, 'linux', '/h')).toBe(resolve('x'));
     expect(defaultDataDir({}, 'linux', '/h')).toBe(join('/h', '.local', 'share', 'raftdeck'));
     expect(defaultDataDir({ XDG_DATA_HOME: '/d' }, 'linux', '/h')).toBe(join('/d', 'raftdeck'));
@@ -29,7 +29,7 @@ describe('data folder', () => {
     expect(await readdir(dir)).toEqual(['raftdeck.json']);
   });
 
-  it('is refused, and left alone, when it holds something else', async () => {
+  it('is rejected and left unchanged if it contains unrelated files', async () => {
     const dir = await tempDir();
     await writeFile(join(dir, 'thesis.txt'), 'precious');
     const error = await prepareDataDir(dir, 'up').catch((e: unknown) => e);
@@ -52,26 +52,29 @@ describe('data folder', () => {
     expect(await readdir(dir)).toContain('raftdeck.json');
   });
 
-  it('is refused if it holds the temporary file of another name', async () => {
+  it('is rejected if it contains a temporary file other than that of the marker', async () => {
     const dir = await tempDir();
     await writeFile(temporaryName(join(dir, 'thesis.txt')), '');
     await expect(prepareDataDir(dir, 'app')).rejects.toMatchObject({ code: 'DataDirForeign' });
   });
 
-  it('is refused when it is of the other kind', async () => {
+  it('is rejected if its marker is of the other kind', async () => {
     const dir = await tempDir();
     await prepareDataDir(dir, 'app');
     await expect(prepareDataDir(dir, 'up')).rejects.toMatchObject({ code: 'DataDirForeign' });
   });
 
-  it.each(['not json', '{"raftdeck":2,"kind":"app"}', '[]'])('refuses marker %s', async (text) => {
-    const dir = await tempDir();
-    await writeFile(join(dir, 'raftdeck.json'), text);
-    await expect(prepareDataDir(dir, 'app')).rejects.toMatchObject({ code: 'DataDirForeign' });
-    expect(await readFile(join(dir, 'raftdeck.json'), 'utf8')).toBe(text);
-  });
+  it.each(['not json', '{"raftdeck":2,"kind":"app"}', '[]'])(
+    'rejects the marker %s',
+    async (text) => {
+      const dir = await tempDir();
+      await writeFile(join(dir, 'raftdeck.json'), text);
+      await expect(prepareDataDir(dir, 'app')).rejects.toMatchObject({ code: 'DataDirForeign' });
+      expect(await readFile(join(dir, 'raftdeck.json'), 'utf8')).toBe(text);
+    },
+  );
 
-  it('is refused when a part of its path is a file', async () => {
+  it('is rejected if a part of its path is a file', async () => {
     const dir = await tempDir();
     await writeFile(join(dir, 'file'), '');
     for (const path of [join(dir, 'file'), join(dir, 'file', 'below')]) {
@@ -83,13 +86,16 @@ describe('data folder', () => {
   });
 
   // File modes do not restrict root, but nobody can write to /proc.
-  it.runIf(process.platform === 'linux')('is refused when nobody can write there', async () => {
-    await expect(prepareDataDir('/proc/raftdeck', 'app')).rejects.toMatchObject({
-      code: 'DataDirUnwritable',
-    });
-  });
+  it.runIf(process.platform === 'linux')(
+    'is rejected if it cannot be created, even by root',
+    async () => {
+      await expect(prepareDataDir('/proc/raftdeck', 'app')).rejects.toMatchObject({
+        code: 'DataDirUnwritable',
+      });
+    },
+  );
 
-  it.skipIf(process.getuid?.() === 0)('is refused when its mode forbids writing', async () => {
+  it.skipIf(process.getuid?.() === 0)('is rejected if its mode forbids writing', async () => {
     const dir = join(await tempDir(), 'locked');
     await mkdir(dir);
     await chmod(dir, 0o500);
@@ -106,7 +112,7 @@ async function locksIn(dir: string): Promise<string[]> {
 }
 
 describe('instance lock', () => {
-  it('is held once, names its holder, and can be had again after release', async () => {
+  it('is exclusive, names its holder, and can be acquired again after release', async () => {
     const dir = await tempDir();
     const lock = await InstanceLock.acquire(dir);
     await expect(InstanceLock.acquire(dir)).rejects.toMatchObject({
@@ -118,7 +124,7 @@ describe('instance lock', () => {
     await (await InstanceLock.acquire(dir)).release();
   });
 
-  it('is had by one of many who ask at once, and again after each release', async () => {
+  it('is acquired by exactly one of several concurrent callers, again after each release', async () => {
     const dir = await tempDir();
     await writeFile(lockFile(dir, 4), '{"pid":1,"startTime":"long ago","released":false}');
     for (let round = 0; round < 10; round++) {
@@ -140,7 +146,7 @@ describe('instance lock', () => {
     expect(await readdir(dir)).toEqual(['supervisor.lock.5']);
   });
 
-  it('stays with a process of another host, and says whose it is and what to do', async () => {
+  it('is not taken over from another host, and the error names the holder and the fix', async () => {
     const dir = await tempDir();
     const gone = { pid: 4_194_305, startTime: 'another boot:1', released: false };
     await writeFile(lockFile(dir, 4), JSON.stringify({ ...gone, host: 'anna-pc' }));
@@ -157,7 +163,7 @@ describe('instance lock', () => {
     await (await InstanceLock.acquire(dir)).release();
   });
 
-  it('is taken over from a process that has ended', async () => {
+  it('is taken over from a process that has exited', async () => {
     const dir = await tempDir();
     const child = spawn(process.execPath, ['-e', '']);
     const { pid } = child;
@@ -167,7 +173,7 @@ describe('instance lock', () => {
     await (await InstanceLock.acquire(dir)).release();
   });
 
-  it('is taken over from a pid that another process has now', async () => {
+  it('is taken over if its pid now belongs to another process', async () => {
     const dir = await tempDir();
     const stale = { pid: process.pid, startTime: 'another boot:1', released: false };
     await writeFile(lockFile(dir, 4), JSON.stringify(stale));
@@ -175,21 +181,24 @@ describe('instance lock', () => {
   });
 
   // Linux ignores the flags that request exclusive access on the other platforms, and opens the file anyway.
-  it.each(['darwin', 'win32'] as const)('needs no start times for that: %s', async (platform) => {
-    const dir = await tempDir();
-    const stale = { pid: process.ppid, startTime: null, alone: true, released: false };
-    await writeFile(lockFile(dir, 4), JSON.stringify(stale));
-    const held = join(dir, 'supervisor.held');
-    await mkdir(held);
-    // Simulates another process holding the file.
-    await expect(InstanceLock.acquire(dir, { platform })).rejects.toMatchObject({
-      code: 'DataDirInUse',
-    });
-    await rmdir(held);
-    await (await InstanceLock.acquire(dir, { platform })).release();
-  });
+  it.each(['darwin', 'win32'] as const)(
+    'uses the guard file instead of start times to detect a stale holder: %s',
+    async (platform) => {
+      const dir = await tempDir();
+      const stale = { pid: process.ppid, startTime: null, alone: true, released: false };
+      await writeFile(lockFile(dir, 4), JSON.stringify(stale));
+      const held = join(dir, 'supervisor.held');
+      await mkdir(held);
+      // Simulates another process holding the file.
+      await expect(InstanceLock.acquire(dir, { platform })).rejects.toMatchObject({
+        code: 'DataDirInUse',
+      });
+      await rmdir(held);
+      await (await InstanceLock.acquire(dir, { platform })).release();
+    },
+  );
 
-  it('is taken over when it is not readable as a lock', async () => {
+  it('is taken over if the lock file is malformed', async () => {
     const dir = await tempDir();
     await writeFile(lockFile(dir, 4), '');
     await (await InstanceLock.acquire(dir)).release();

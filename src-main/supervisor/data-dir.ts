@@ -20,7 +20,10 @@ const MARKER_VERSION = 1;
 
 export type DataDirKind = 'app' | 'up';
 
-/** A function, so that a command that only needs the folder's path does not pay for zod's start. */
+/**
+ * Built lazily, so that a command that only needs the folder's path does not pay for initializing
+ * the schema.
+ */
 const markerSchema = () => z.object({ raftdeck: z.number().int(), kind: z.enum(['app', 'up']) });
 
 /**

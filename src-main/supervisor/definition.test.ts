@@ -17,7 +17,7 @@ import { tempDir } from './testing/fixtures.ts';
 const sample = () => composeDefinition({ id: 'dev', name: 'dev', nodes: 3, basePort: 24_000 });
 
 describe('cluster definition', () => {
-  it('comes back as it was written, and leaves no temporary file', async () => {
+  it('round-trips through its file, and leaves no temporary file', async () => {
     const dir = await tempDir();
     const definition = sample();
     await writeDefinition(dir, definition);
@@ -35,7 +35,7 @@ describe('cluster definition', () => {
     expect(sample().timing).toEqual(LOCAL_TIMING);
   });
 
-  it('is null where there is no file', async () => {
+  it('is null if the file does not exist', async () => {
     expect(await readDefinition(await tempDir())).toBeNull();
   });
 
@@ -43,7 +43,7 @@ describe('cluster definition', () => {
     ['half a file', '{"schemaVersion":1,"id":"d', 'not valid JSON'],
     ['foreign JSON', '{"name":"my-package","version":"1.0.0"}', 'schemaVersion'],
     ['an unknown field', JSON.stringify({ ...sample(), tls: true }), 'tls'],
-  ])('refuses %s, names the file and leaves it alone', async (_, text, why) => {
+  ])('rejects %s, names the file and leaves it unchanged', async (_, text, why) => {
     const dir = await tempDir();
     const file = join(dir, 'cluster.json');
     await writeFile(file, text);
@@ -54,13 +54,13 @@ describe('cluster definition', () => {
     expect(await readFile(file, 'utf8')).toBe(text);
   });
 
-  it('refuses a newer schema with a message that says so', async () => {
+  it('rejects a newer schema version with DefinitionVersion', async () => {
     const dir = await tempDir();
     await writeFile(join(dir, 'cluster.json'), '{"schemaVersion":9}');
     await expect(readDefinition(dir)).rejects.toMatchObject({ code: 'DefinitionVersion' });
   });
 
-  it('refuses a cluster.json that is a folder', async () => {
+  it('rejects a cluster.json that is a folder', async () => {
     const dir = await tempDir();
     await mkdir(join(dir, 'cluster.json'));
     await expect(readDefinition(dir)).rejects.toMatchObject({ code: 'DefinitionCorrupt' });
@@ -72,25 +72,25 @@ describe('cluster definition', () => {
     ['a port used twice', { peerPort: 24_002 }, 'port 24002 is used twice'],
     ['a name used twice', { name: 'n2' }, 'node name n2 is used twice'],
     ['a name with a slash', { name: '../n1' }, 'nodes.0.name'],
-  ])('refuses %s', (_, change, message) => {
+  ])('rejects %s', (_, change, message) => {
     const { nodes, ...rest } = sample();
     const changed = { ...rest, nodes: nodes.map((n, i) => (i === 0 ? { ...n, ...change } : n)) };
     expect(() => checkDefinition(changed)).toThrow(message);
   });
 
-  it('refuses an election time-out below five heartbeats, as etcd does', () => {
+  it('rejects an election timeout below five heartbeats, as etcd does', () => {
     const timing = { heartbeatMs: 100, electionMs: 499 };
     expect(() => checkDefinition({ ...sample(), timing })).toThrow('5 times');
   });
 
-  it('refuses ports past 65535', () => {
+  it('rejects ports above 65535', () => {
     const compose = () => composeDefinition({ id: 'x', name: 'x', nodes: 3, basePort: 65_533 });
     expect(compose).toThrow('nodes.1');
   });
 });
 
 describe('node flags', () => {
-  it("give every member, the node's own URLs and etcd's names", () => {
+  it("include the node's name, paths and URLs, and all initial members", () => {
     const definition = sample();
     const node = definition.nodes[1];
     if (node === undefined) throw new Error('three nodes');
@@ -107,7 +107,7 @@ describe('node flags', () => {
     expect(args).not.toContain('--auto-compaction-mode');
   });
 
-  it('name no log file where it would be read as a list or a URL', () => {
+  it('send the log to stderr if its path would be parsed as a list or a URL', () => {
     const definition = sample();
     const [node] = definition.nodes as [NodeDefinition];
     const outputOf = (cluster: ClusterDefinition, dir: string) => {

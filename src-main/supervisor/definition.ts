@@ -36,8 +36,9 @@ export const DEFAULT_SNAPSHOT_COUNT = 10_000;
 /** etcd's defaults, for links with real latency. */
 export const ETCD_TIMING: Timing = { heartbeatMs: 100, electionMs: 1_000 };
 /**
- * On one machine a round trip takes well under a millisecond, but on a busy one the leader can wait over 200 ms for a
- * CPU. The timeout leaves room for that, and still allows leases of one second (1.5 election timeouts).
+ * On one machine a round trip takes well under a millisecond, but on a busy one the leader can wait
+ * over 200 ms for a CPU. The timeout allows for that, and still permits leases of one second (1.5
+ * election timeouts).
  */
 export const LOCAL_TIMING: Timing = { heartbeatMs: 50, electionMs: 600 };
 /** etcd requires an election timeout of at least five heartbeats. */

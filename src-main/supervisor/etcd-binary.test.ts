@@ -18,8 +18,8 @@ async function script(folder: string, says: string, mode = 0o755): Promise<strin
   return path;
 }
 
-describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
-  it('is the first on PATH that can be run', async () => {
+describe.skipIf(process.platform === 'win32')('an installed etcd binary', () => {
+  it('is the first executable etcd on PATH', async () => {
     await script('plain', 'true', 0o644);
     const second = await script('second', 'true');
     await script('third', 'true');
@@ -29,7 +29,7 @@ describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
     expect(await findEtcd({})).toBeNull();
   });
 
-  it('says its version', async () => {
+  it('reports its version', async () => {
     const path = await script('a', 'echo "etcd Version: 3.6.1\nGit SHA: abc"');
     expect(await inspectEtcd(path)).toEqual({ path, version: '3.6.1' });
   });
@@ -38,7 +38,7 @@ describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
     ['another program', 'echo "GNU tar 1.35"', 'is not etcd'],
     ['one that is too old', 'echo "etcd Version: 3.3.25"', 'is etcd 3.3.25; 3.4 or newer'],
     ['one that does not know the question', 'exit 3', 'is not etcd'],
-  ])('is not %s', async (_, says, message) => {
+  ])('is rejected if it is %s', async (_, says, message) => {
     const path = await script('a', says);
     await expect(inspectEtcd(path)).rejects.toMatchObject({
       code: 'EngineUnusable',
@@ -46,7 +46,7 @@ describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
     });
   });
 
-  it('is not a path that leads nowhere, or that depends on the folder', async () => {
+  it('is rejected if its path is missing or relative', async () => {
     const code = 'EngineUnusable';
     await expect(inspectEtcd(join(dir, 'none'))).rejects.toMatchObject({ code });
     await expect(inspectEtcd('etcd')).rejects.toMatchObject({ code });

@@ -14,8 +14,8 @@ async function begun() {
   return { dir, restore: () => restoreWithEtcd(definition, dir, new AbortController().signal) };
 }
 
-describe('a restore that was cut short', () => {
-  it('goes on where all was laid out and not yet in its place', async () => {
+describe('an interrupted restore', () => {
+  it('is completed if all data folders were staged but not yet moved', async () => {
     const { dir, restore } = await begun();
     await mkdir(join(dir, 'nodes', 'n1', 'data'), { recursive: true });
     for (const name of ['n2', 'n3']) await mkdir(join(dir, 'restored', name), { recursive: true });
@@ -25,7 +25,7 @@ describe('a restore that was cut short', () => {
     await restore();
   });
 
-  it('by the first release is named: nodes without data would serve an empty store', async () => {
+  it('of the first release is rejected if only some nodes have data', async () => {
     const { dir, restore } = await begun();
     await mkdir(join(dir, 'nodes', 'n1', 'data'), { recursive: true });
     await expect(restore()).rejects.toMatchObject({
@@ -34,7 +34,7 @@ describe('a restore that was cut short', () => {
     });
   });
 
-  it('says what is missing to go on', async () => {
+  it('reports the missing snapshot file or restore tool', async () => {
     const { dir, restore } = await begun();
     await expect(restore()).rejects.toThrow('backup.db is missing. Put the file back');
     await writeFile(join(dir, 'backup.db'), 'x');

@@ -19,7 +19,7 @@ async function openTail(): Promise<{ tail: LogTail; file: string }> {
 }
 
 describe('log lines', () => {
-  it('of our nodes are read', () => {
+  it('of the bundled node are parsed', () => {
     const text = '{"level":"warn","ts":"2026-11-22T10:00:00.500Z","node":"n1","msg":"slow","ms":7}';
     expect(parseLogLine(text)).toEqual({
       atMs: Date.UTC(2026, 10, 22, 10, 0, 0, 500),
@@ -29,14 +29,14 @@ describe('log lines', () => {
     });
   });
 
-  it("of etcd's zap are read, in both of its time formats", () => {
+  it("of etcd's zap logger are parsed in both time formats", () => {
     const iso = parseLogLine('{"level":"fatal","ts":"2026-11-22T10:00:00.500+0100","msg":"no"}');
     expect(iso).toMatchObject({ level: 'error', atMs: Date.UTC(2026, 10, 22, 9, 0, 0, 500) });
     expect(parseLogLine('{"ts":1700000000.25,"msg":"x"}').atMs).toBe(1_700_000_000_250);
   });
 
   it.each(['panic: oh', '[1,2]', 'null', '"text"', '{"half":'])(
-    'that are no object stay: %s',
+    'that are not JSON objects are kept as plain text: %s',
     (t) => {
       expect(parseLogLine(t)).toEqual({ atMs: null, level: 'info', message: t, fields: {} });
     },
@@ -44,7 +44,7 @@ describe('log lines', () => {
 });
 
 describe('log tail', () => {
-  it('reads what is there, then what comes, and tells subscribers', async () => {
+  it('reads existing and appended lines, and notifies subscribers', async () => {
     const { tail, file } = await openTail();
     await writeFile(file, json('a'));
     const told: string[] = [];
@@ -62,7 +62,7 @@ describe('log tail', () => {
     expect(tail.query().map((line) => line.seq)).toEqual([1, 2, 3]);
   });
 
-  it('rests while nobody listens, and tells who comes then what is new', async () => {
+  it('idles without subscribers, and sends a new subscriber only the new lines', async () => {
     const { tail, file } = await openTail();
     await writeFile(file, json('old'));
     tail.follow();
@@ -90,7 +90,7 @@ describe('log tail', () => {
     expect(messages(tail)).toEqual(['born']);
   });
 
-  it('holds half lines back, even within a character', async () => {
+  it('buffers a partial line, even if it ends inside a character', async () => {
     const { tail, file } = await openTail();
     const bytes = Buffer.from(json('grün'));
     const middle = bytes.indexOf(0xbc);
@@ -113,7 +113,7 @@ describe('log tail', () => {
     expect(messages(tail)).toEqual(['a', 'last of the old', 'first of the new']);
   });
 
-  it('goes on with the renamed file while there is no new one', async () => {
+  it('keeps reading the renamed file until the new one exists', async () => {
     const { tail, file } = await openTail();
     await writeFile(file, json('a'));
     await tail.poll();
@@ -123,7 +123,7 @@ describe('log tail', () => {
     expect(messages(tail)).toEqual(['a', 'b']);
   });
 
-  it('starts anew after a truncation, without the half line before it', async () => {
+  it('restarts after a truncation, and discards the partial line', async () => {
     const { tail, file } = await openTail();
     await writeFile(file, `${json('a, long enough to be seen shrinking')}{"msg":"ha`);
     await tail.poll();
@@ -133,7 +133,7 @@ describe('log tail', () => {
     expect(messages(tail)).toEqual(['a, long enough to be seen shrinking', 'b']);
   });
 
-  it('reads the end of a large old log from a whole line on', async () => {
+  it('reads only the end of a large log, from a line boundary, and loads older lines on request', async () => {
     const { tail, file } = await openTail();
     const line = json('x'.repeat(1_000));
     await writeFile(file, line.repeat(1_000) + json('newest'));
@@ -153,7 +153,7 @@ describe('log tail', () => {
     expect(await tail.older(1, 2)).toEqual([]);
   });
 
-  it('cuts a line without end instead of holding it', async () => {
+  it('splits an overlong line instead of buffering it', async () => {
     const { tail, file } = await openTail();
     await writeFile(file, 'y'.repeat(300 * 1024));
     await tail.poll();
@@ -177,7 +177,7 @@ describe('log ring', () => {
     expect(ring.query().map((l) => l.seq)).toEqual([8, 9, 10]);
   });
 
-  it('keeps within its characters', () => {
+  it('drops old lines beyond its character limit', () => {
     const ring = new LogRing({ maxLines: 100, maxChars: 25 });
     for (let i = 1; i <= 5; i++) ring.push(line(i, 'info', ''), 'x'.repeat(10));
     expect(ring.query().map((l) => l.seq)).toEqual([4, 5]);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { networkFolder } from './network-folder.ts';
 
-it('tells folders of other machines from those of this one', async () => {
+it('distinguishes network folders from local ones', async () => {
   const of = (type: number) => networkFolder('/home', () => Promise.resolve(type), 'linux');
   expect(await of(0x6969)).toBe('NFS');
   // Some systems return the type as a signed number.

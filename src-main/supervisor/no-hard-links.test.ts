@@ -16,7 +16,7 @@ const { InstanceLock } = await import('./instance-lock.ts');
 vi.doUnmock('node:fs');
 vi.resetModules();
 
-it('is held by one of many who ask at once, and again after each release', async () => {
+it('without hard links, exactly one concurrent caller acquires the lock after each release', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-fat-'));
   try {
     for (let round = 1; round <= 5; round++) {

@@ -62,7 +62,10 @@ export function resume({ child, controlDir }: NodeProcess): void {
   if (HAS_SIGNALS) signalIfAlive(child.pid, 'SIGCONT');
 }
 
-/** Removes what the previous process left. Its lock would describe the next process if that got the same pid. */
+/**
+ * Removes the control files of the previous process. Its lock would describe the next process if
+ * that got the same pid.
+ */
 export function prepareControl(controlDir: string): void {
   clearPause(controlDir);
   removeReleasedLock(controlDir);

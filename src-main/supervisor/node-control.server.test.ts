@@ -107,7 +107,7 @@ async function suspendBeforeLock(recorded: Partial<PidFile>) {
 }
 
 it.runIf(process.platform === 'linux')(
-  'adopts a node that has hung since long ago without locking its folder',
+  'adopts a node that was launched long ago and hung before locking its folder',
   async () => {
     const { reopen, paths, pid } = await suspendBeforeLock({ launchedAtMs: 0 });
     await expect(requireStopped('n1', paths)).rejects.toMatchObject({ code: 'ClusterRunning' });

@@ -20,7 +20,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-it('deletes what a node leaves, or sets it aside, and may be told so twice', async () => {
+it('deletes or renames the folder of a removed node, idempotently', async () => {
   const [n1, n2] = cluster('a', 20_000).nodes as [NodeDefinition, NodeDefinition];
   for (const node of [n1, n2]) {
     await mkdir(join(dir, node.dataDir), { recursive: true });
@@ -35,14 +35,14 @@ it('deletes what a node leaves, or sets it aside, and may be told so twice', asy
   expect(await readdir(join(dir, 'nodes', left[0] ?? '', 'data'))).toEqual(['wal']);
 });
 
-it('gives no name that a node has or had', async () => {
+it('chooses a node name that no current or former node has', async () => {
   const { nodes } = cluster('a', 20_000);
   expect(await freeNodeName(dir, nodes)).toBe('n4');
   await mkdir(join(dir, 'nodes', 'n4'), { recursive: true });
   expect(await freeNodeName(dir, nodes)).toBe('n5');
 });
 
-it('knows the ports of stopped clusters, and passes over broken ones', async () => {
+it('lists the ports of stopped clusters, and skips corrupt definitions', async () => {
   for (const [id, port] of [
     ['a', 20_000],
     ['b', 20_010],
@@ -58,7 +58,7 @@ it('knows the ports of stopped clusters, and passes over broken ones', async () 
   );
 });
 
-it('starts a joining node into the cluster that exists, and never from a snapshot', () => {
+it('starts a joining node with the cluster state "existing", and never from a snapshot', () => {
   const definition = { ...cluster('a', 20_000), restoreFrom: '/snapshot.db' };
   const [n1, n2] = definition.nodes as [NodeDefinition, NodeDefinition];
   const half = { ...n2, name: 'n9', joins: true, change: 'adding' as const };

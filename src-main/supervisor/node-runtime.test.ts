@@ -13,7 +13,7 @@ import {
 const dir = mkdtempSync(join(tmpdir(), 'raftdeck-runtime-'));
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it('the node runs with little room for young objects, and what the user set stays', async () => {
+it('the node starts with its V8 and allocator settings, and user variables take precedence', async () => {
   const path = join(dir, 'entry.mjs');
   const stderrFile = join(dir, 'out');
   writeFileSync(
@@ -31,7 +31,7 @@ console.log(JSON.stringify([process.execArgv, MALLOC_ARENA_MAX, MALLOC_TRIM_THRE
   expect(JSON.parse(readFileSync(stderrFile, 'utf8'))).toEqual([NODE_EXEC_ARGV, '7', '131072']);
 });
 
-it('a command replaces itself with a tuned node, unless that would lose something', () => {
+it('a command replaces itself with a tuned node, unless that would lose descriptors or Node flags', () => {
   const replace = (args: string[], given: object = {}) => {
     let command: string[] | undefined;
     const execve = (_file: string, words: string[]) => {
@@ -49,14 +49,14 @@ it('a command replaces itself with a tuned node, unless that would lose somethin
   expect(replace([], { platform: 'win32' })).toBeUndefined();
 });
 
-it('the node runs in Electron’s own executable, too', () => {
+it('ELECTRON_RUN_AS_NODE is set for the node only under Electron', () => {
   const asNode = (versions: object) =>
     nodeRuntimeEnvironment({}, versions as NodeJS.ProcessVersions).ELECTRON_RUN_AS_NODE;
   expect(asNode({ node: '24.0.0', electron: '45.0.0' })).toBe('1');
   expect(asNode({ node: '24.0.0' })).toBeUndefined();
 });
 
-it('the node goes on without the app, but not without the files of an AppImage', () => {
+it('a node outlives the app unless it runs from an AppImage', () => {
   const env = { APPDIR: '/tmp/.mount_raft' };
   expect(outlivesApp(env, '/tmp/.mount_raft/raftdeck')).toBe(false);
   expect(outlivesApp(env, '/usr/bin/node')).toBe(true);

@@ -73,7 +73,7 @@ function pidOf(supervisor: ClusterSupervisor): number {
 }
 
 describe('a supervised node', () => {
-  it('goes from stopped through starting to running, and back when asked', async () => {
+  it('passes through starting, running, stopping and stopped on request', async () => {
     const { open, pidFile } = await rig('serve');
     const supervisor = await open();
     const states = ['stopped'];
@@ -91,7 +91,7 @@ describe('a supervised node', () => {
     expect(existsSync(pidFile)).toBe(false);
   });
 
-  it('warns in its log where its data is on a network file system', async () => {
+  it('logs a warning if its data is on a network file system', async () => {
     const { open } = await rig('serve');
     const supervisor = await open({ networkFolder: () => Promise.resolve('NFS') });
     await supervisor.start();
@@ -104,7 +104,7 @@ describe('a supervised node', () => {
     expect(here.logs('n1').query({ minLevel: 'warn' })).toHaveLength(1);
   });
 
-  it('is one process, however often its start is asked for', async () => {
+  it('runs as one process after concurrent or repeated starts', async () => {
     const { open } = await rig('serve');
     const supervisor = await open();
     await Promise.all([supervisor.start(), supervisor.startNode('n1'), supervisor.startNode('n1')]);
@@ -113,7 +113,7 @@ describe('a supervised node', () => {
     expect(pidOf(supervisor)).toBe(pid);
   });
 
-  it('is started again after a crash, with the signal told', async () => {
+  it('is restarted after a crash, and reports the signal', async () => {
     const { open } = await rig('serve');
     const supervisor = await open();
     await supervisor.start();
@@ -128,7 +128,7 @@ describe('a supervised node', () => {
     expect(lastExit && describeExit(lastExit)).toBe('killed by SIGKILL');
   });
 
-  it('stays down after five quick failures, with its last words as reason', async () => {
+  it('stays down after five quick failures, with its last output as the reason', async () => {
     const { open, fake } = await rig('crash');
     const supervisor = await open();
     await supervisor.start();
@@ -142,7 +142,7 @@ describe('a supervised node', () => {
     expect(n1(supervisor).restarts).toBe(0);
   });
 
-  it('says that its disk is full, and goes on by itself when there is room', async () => {
+  it('reports a full disk, and restarts automatically when space is free', async () => {
     const { open, fake } = await rig('crash');
     let isFull = true;
     const supervisor = await open({ isDiskFull: async () => isFull });
@@ -158,20 +158,23 @@ describe('a supervised node', () => {
     expect(n1(supervisor).restarts).toBe(1);
   });
 
-  it.skipIf(process.platform === 'win32')('logs beside the last words of a binary', async () => {
-    const path = join(await tempDir(), 'etcd');
-    const said = `echo '{"level":"info","ts":"2026-01-02T03:04:05Z","msg":"begins"}' >&2`;
-    await writeFile(path, `#!/bin/sh\n${said}\necho 'panic: disk on fire' >&2\nexit 7\n`);
-    await chmod(path, 0o700);
-    const { open } = await rig('serve', { kind: 'binary', path });
-    const supervisor = await open();
-    await supervisor.start();
-    await inState(supervisor, 'crashed');
-    expect(n1(supervisor).lastExit).toMatchObject({ code: 7, reason: 'panic: disk on fire' });
-    expect(supervisor.logs('n1').query({ search: 'begins' })).toHaveLength(5);
-  });
+  it.skipIf(process.platform === 'win32')(
+    'separates the JSON log of a binary from its crash output on stderr',
+    async () => {
+      const path = join(await tempDir(), 'etcd');
+      const said = `echo '{"level":"info","ts":"2026-01-02T03:04:05Z","msg":"begins"}' >&2`;
+      await writeFile(path, `#!/bin/sh\n${said}\necho 'panic: disk on fire' >&2\nexit 7\n`);
+      await chmod(path, 0o700);
+      const { open } = await rig('serve', { kind: 'binary', path });
+      const supervisor = await open();
+      await supervisor.start();
+      await inState(supervisor, 'crashed');
+      expect(n1(supervisor).lastExit).toMatchObject({ code: 7, reason: 'panic: disk on fire' });
+      expect(supervisor.logs('n1').query({ search: 'begins' })).toHaveLength(5);
+    },
+  );
 
-  it('is not started again after a configuration error', async () => {
+  it('is not restarted after a configuration error', async () => {
     const { open } = await rig('config');
     const supervisor = await open();
     await supervisor.start();
@@ -182,7 +185,7 @@ describe('a supervised node', () => {
     });
   });
 
-  it('is not started again after a kill on purpose', async () => {
+  it('is not restarted after a requested kill', async () => {
     const { open } = await rig('serve');
     const supervisor = await open();
     await supervisor.start();
@@ -195,7 +198,7 @@ describe('a supervised node', () => {
     });
   });
 
-  it('waits for its restart by the clock, twice as long each time', async () => {
+  it('doubles its restart delay after each crash', async () => {
     const { open } = await rig('crash');
     const clock = new FakeClock();
     const limits = { ...DEFAULT_RESTART_LIMITS, jitter: 0 };
@@ -215,7 +218,7 @@ describe('a supervised node', () => {
     expect(clock.pendingMs()).toEqual([]);
   });
 
-  it('stops waiting for its restart when told to stop', async () => {
+  it('cancels a pending restart when it is stopped', async () => {
     const { open } = await rig('crash');
     const supervisor = await open({
       restartLimits: { ...restartLimits, baseDelayMs: 60_000, maxDelayMs: 60_000 },
@@ -266,7 +269,7 @@ describe('a supervised node', () => {
     expect(n1(supervisor)).toMatchObject({ paused: false, lastExit: { code: 0, cause: 'stop' } });
   });
 
-  it('is not started on a port that somebody has', async () => {
+  it('is not started if its port is in use', async () => {
     const { open, clientPort } = await rig('serve');
     const supervisor = await open();
     const server = createServer().listen(clientPort, '127.0.0.1');
@@ -280,7 +283,7 @@ describe('a supervised node', () => {
     expect(n1(supervisor)).toMatchObject({ state: 'crashed', pid: null });
   });
 
-  it('says which program cannot be started', async () => {
+  it('names the program that cannot be started', async () => {
     const { open } = await rig('serve', { kind: 'binary', path: '/nowhere/etcd' });
     const supervisor = await open();
     await expect(supervisor.start()).rejects.toMatchObject({
@@ -290,7 +293,7 @@ describe('a supervised node', () => {
     expect(n1(supervisor).state).toBe('crashed');
   });
 
-  it('refuses names that it does not have', async () => {
+  it('is reported as missing if its name is unknown', async () => {
     const supervisor = await (await rig('serve')).open();
     expect(() => supervisor.logs('n9')).toThrow('has no node n9');
   });
@@ -308,7 +311,7 @@ describe('an orphan', () => {
     return { ...made, pid };
   }
 
-  it('is adopted, keeps its pid, and is started again when it crashes', async () => {
+  it('is adopted, keeps its pid, and is restarted when it crashes', async () => {
     const { open, pid } = await orphaned();
     const supervisor = await open();
     await inState(supervisor, 'running');
@@ -324,7 +327,7 @@ describe('an orphan', () => {
     });
   });
 
-  it('is found by its command where the former supervisor ended as it launched it', async () => {
+  it('is found by its command if the previous supervisor exited before recording the pid', async () => {
     const { open, pid, pidFile, paths } = await orphaned();
     const { command } = JSON.parse(await readFile(pidFile, 'utf8')) as { command: string[] };
     await writeLaunchMark(pidFile, command);
@@ -336,7 +339,7 @@ describe('an orphan', () => {
     expect(await findOrphan(paths)).toBeNull();
   });
 
-  it('is stopped once it was adopted', async () => {
+  it('can be stopped after it is adopted', async () => {
     const { open, pid } = await orphaned();
     const supervisor = await open();
     await supervisor.stop();
@@ -344,14 +347,14 @@ describe('an orphan', () => {
     expect(n1(supervisor)).toMatchObject({ state: 'stopped', lastExit: { cause: 'stop' } });
   });
 
-  it('is stopped at once where that is the policy', async () => {
+  it('is stopped immediately under the stop policy', async () => {
     const { open, pid } = await orphaned();
     const supervisor = await open({ orphans: 'stop' });
     expect(isAlive(pid)).toBe(false);
     expect(n1(supervisor).state).toBe('stopped');
   });
 
-  it('is reported where that is the policy, and adopted by a start', async () => {
+  it('is reported under the report policy, and adopted by a start', async () => {
     const { open, pid } = await orphaned();
     const supervisor = await open({ orphans: 'report' });
     expect(n1(supervisor)).toMatchObject({ state: 'orphaned', pid });
@@ -370,7 +373,7 @@ describe('a pid file', () => {
     return child as ChildProcess & { pid: number };
   }
 
-  it('finds its process while that lives', async () => {
+  it('identifies its process only while that process runs', async () => {
     const { pidFile, paths } = await rig('serve');
     const child = await bystander();
     await writePidFile(pidFile, child.pid, ['x']);
@@ -380,7 +383,7 @@ describe('a pid file', () => {
     expect(await findOrphan(paths)).toBeNull();
   });
 
-  it('whose pid another process has now leaves that process alone', async () => {
+  it('with a reused pid does not cause the other process to be stopped', async () => {
     const made = await rig('serve');
     const child = await bystander();
     await writePidFile(made.pidFile, child.pid, ['x']);
@@ -425,9 +428,12 @@ describe('a pid file', () => {
     },
   );
 
-  it.each(['', '{"pid":1}', 'garbage'])('that reads "%s" finds nothing', async (text) => {
-    const { pidFile, paths } = await rig('serve');
-    await writeFile(pidFile, text);
-    expect(await findOrphan(paths)).toBeNull();
-  });
+  it.each(['', '{"pid":1}', 'garbage'])(
+    'that contains "%s" identifies no process',
+    async (text) => {
+      const { pidFile, paths } = await rig('serve');
+      await writeFile(pidFile, text);
+      expect(await findOrphan(paths)).toBeNull();
+    },
+  );
 });

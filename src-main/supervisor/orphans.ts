@@ -76,7 +76,10 @@ function inLock(dir: string): Found | null {
   return lock.isHeld ? { pid, identity: { lockedDir: dir } } : { pid, identity: null };
 }
 
-/** Looks up etcd, a node of an earlier release, or a node that is too young to have locked its control folder. */
+/**
+ * Looks up etcd, a node of an earlier release, or a new node that has not locked its control folder
+ * yet.
+ */
 async function byRecord(recorded: PidFile, paths: NodePaths): Promise<Found | null> {
   if (recorded.command.includes(CONTROL_FLAG) && recorded.startTime === null) {
     const hadLock = folderLock(paths.controlDir)?.pid === recorded.pid;

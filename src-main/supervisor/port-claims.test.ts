@@ -18,20 +18,20 @@ afterEach(() => rm(dir, { recursive: true, force: true }));
 
 const claimedBy = (port: number, pid: number | '') => writeFile(join(dir, `${port}`), `${pid}`);
 
-test('ports that nobody is about to take are claimed', async () => {
+test('unclaimed ports are claimed with the pid of this process', async () => {
   expect(await claimPorts([7001, 7002], dir)).toBe(true);
   expect(await readdir(dir)).toEqual(['7001', '7002']);
   expect(await readFile(join(dir, '7001'), 'utf8')).toBe(String(process.pid));
 });
 
-test('a port that another process is about to take is left to it, and nothing is claimed', async () => {
+test('no port is claimed if another process has claimed one of them', async () => {
   await claimedBy(7002, OTHER_PID);
   expect(await claimPorts([7001, 7002], dir)).toBe(false);
   expect(await readdir(dir)).toEqual(['7002']);
   expect(await readFile(join(dir, '7002'), 'utf8')).toBe(String(OTHER_PID));
 });
 
-test('a claim that is just being written counts', async () => {
+test('an empty claim file that is still being written blocks the port', async () => {
   await claimedBy(7001, '');
   expect(await claimPorts([7001], dir)).toBe(false);
 });
@@ -40,13 +40,13 @@ test.each([
   ['of a process that is gone', DEAD_PID, 0],
   ['of this process', process.pid, 0],
   ['that is old', OTHER_PID, CLAIM_MS + 1_000],
-])('a claim %s counts no more', async (_what, pid, laterMs) => {
+])('a claim %s is replaced', async (_what, pid, laterMs) => {
   await claimedBy(7001, pid);
   expect(await claimPorts([7001], dir, () => Date.now() + laterMs)).toBe(true);
   expect(await readFile(join(dir, '7001'), 'utf8')).toBe(String(process.pid));
 });
 
-test('where nothing can be written, ports are as free as they look', async () => {
+test('claiming succeeds if the claims folder is not writable', async () => {
   const file = join(dir, 'a-file');
   await writeFile(file, '');
   expect(await claimPorts([7001], join(file, 'below'))).toBe(true);

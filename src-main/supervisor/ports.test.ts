@@ -14,15 +14,15 @@ async function occupy(port = 0): Promise<number> {
   return address.port;
 }
 
-describe('ports', () => {
-  it('knows a port that can be bound from one that cannot', async () => {
+describe('port allocation', () => {
+  it('distinguishes a free port from one in use', async () => {
     const [port = 0] = await freePorts(1);
     expect(await probePort(port)).toBeNull();
     await occupy(port);
     expect(await probePort(port)).toBe('EADDRINUSE');
   });
 
-  it('names port, node and owner of a collision', async () => {
+  it('names the port, node and owner of a collision', async () => {
     const port = await occupy();
     const [other = 0] = await freePorts(1);
     const definition = composeDefinition({ id: 'x', name: 'x', nodes: 1, basePort: 20_000 });
@@ -33,12 +33,12 @@ describe('ports', () => {
     if (process.platform === 'linux') expect(String(error)).toContain(`pid ${process.pid}`);
   });
 
-  it.runIf(process.platform === 'linux')('finds nobody on a free port', async () => {
+  it.runIf(process.platform === 'linux')('finds no owner for a free port', async () => {
     const [port = 0] = await freePorts(1);
     expect(await findPortOwner(port)).toBeNull();
   });
 
-  it('passes over blocks with a taken port or one to avoid', async () => {
+  it('skips blocks that contain a used or excluded port', async () => {
     const from = await findFreeBlock(5, 20_000);
     await occupy(from + 3);
     const second = await findFreeBlock(5, from);
@@ -48,12 +48,12 @@ describe('ports', () => {
     );
   });
 
-  it('says so when there is no block left', async () => {
+  it('fails with NoFreePorts if no block is left', async () => {
     await expect(findFreeBlock(3, 65_533)).rejects.toMatchObject({ code: 'NoFreePorts' });
   });
 });
 
-it('begins where RAFTDECK_BASE_PORT says, if that is a port for it', () => {
+it('uses RAFTDECK_BASE_PORT as the base port only if it is valid', () => {
   expect(basePortOf({})).toBe(24_790);
   expect(basePortOf({ RAFTDECK_BASE_PORT: '31000' })).toBe(31_000);
   for (const wrong of ['', '80', '70000', '2.5e3x', '1024.5']) {

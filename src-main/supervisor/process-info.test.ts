@@ -7,13 +7,13 @@ import { processInfo } from './process-info.ts';
 
 const powershell = findProgram('powershell');
 
-it.runIf(has('ps'))('asks ps where there is no /proc', async () => {
+it.runIf(has('ps'))('reads process information from ps on macOS', async () => {
   const own = await processInfo(process.pid, 'darwin');
   expect(own).toMatchObject({ startTime: expect.stringMatching(/ \d{4}$/), paused: false });
   expect(await processInfo(process.pid, 'darwin')).toEqual(own);
 });
 
-it.runIf(powershell)('starts PowerShell once for all who ask at once', async () => {
+it.runIf(powershell)('starts PowerShell once for concurrent queries', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-powershell-'));
   onTestFinished(() => rm(dir, { recursive: true }));
   const script = `#!/bin/sh\necho run >> '${dir}/runs'\nexec '${powershell}' "$@"\n`;

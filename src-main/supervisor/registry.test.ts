@@ -17,7 +17,7 @@ async function openRegistry(): Promise<ClusterRegistry> {
 }
 
 describe('cluster registry', () => {
-  it('makes "dev" of three nodes on the first run only', async () => {
+  it('creates the three-node cluster "dev" on the first run only', async () => {
     const registry = await openRegistry();
     const dev = await registry.createDefault();
     expect(dev?.nodes).toHaveLength(3);
@@ -27,7 +27,7 @@ describe('cluster registry', () => {
     expect(await registry.list()).toEqual({ clusters: [], broken: [] });
   });
 
-  it('gives clusters ids and ports of their own, though none of them runs', async () => {
+  it('assigns distinct IDs and ports, even if the clusters are not running', async () => {
     const registry = await openRegistry();
     const a = await registry.create({ name: 'My Test!', nodes: 3 });
     const b = await registry.create({ name: 'my test', nodes: 5 });
@@ -40,7 +40,7 @@ describe('cluster registry', () => {
     });
   });
 
-  it('gives them those also where they are made at the same time', async () => {
+  it('assigns distinct IDs and ports to clusters that are created concurrently', async () => {
     const registry = await openRegistry();
     const made = await Promise.all(
       ['a', 'a', 'a'].map((name) => registry.create({ name, nodes: 1 })),
@@ -50,7 +50,7 @@ describe('cluster registry', () => {
     expect(new Set(ports).size).toBe(3);
   });
 
-  it('refuses bad input before anything is written', async () => {
+  it('rejects invalid input before anything is written', async () => {
     const registry = await openRegistry();
     for (const bad of [
       { name: ' ', nodes: 3 },
@@ -74,7 +74,7 @@ describe('cluster registry', () => {
     }
   });
 
-  it('keeps the data of a forgotten cluster unless told otherwise', async () => {
+  it('keeps the folder of a removed cluster unless deleteData is set', async () => {
     const registry = await openRegistry();
     await registry.create({ name: 'kept', nodes: 1 });
     await registry.create({ name: 'gone', nodes: 1 });
@@ -86,7 +86,7 @@ describe('cluster registry', () => {
     expect((await registry.create({ name: 'kept', nodes: 1 })).id).toBe('kept-2');
   });
 
-  it('clears what a killed app left of clusters that it was making or deleting', async () => {
+  it('cleans up after a creation or deletion that a crash interrupted', async () => {
     const first = await openRegistry();
     const folder = (id: string) => first.clusterDir(id);
     await mkdir(folder('made'), { recursive: true });
@@ -132,7 +132,7 @@ describe('cluster registry', () => {
     await expect(registry.close()).resolves.toBeUndefined();
   });
 
-  it('deletes no cluster of which a node lives', async () => {
+  it('does not delete a cluster that has a running node', async () => {
     const registry = await openRegistry();
     const { nodes } = await registry.create({ name: 'a', nodes: 1 });
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
@@ -149,7 +149,7 @@ describe('cluster registry', () => {
     expect((await registry.list()).clusters).toHaveLength(1);
   });
 
-  it('lists a corrupt definition beside the sound ones', async () => {
+  it('lists a corrupt definition separately from the valid ones', async () => {
     const registry = await openRegistry();
     await registry.create({ name: 'sound', nodes: 1 });
     const dir = registry.clusterDir('broken');
@@ -161,7 +161,7 @@ describe('cluster registry', () => {
     expect((await registry.create({ name: 'broken', nodes: 1 })).id).toBe('broken-2');
   });
 
-  it('holds its folder for one process', async () => {
+  it('locks its data folder until it is closed', async () => {
     const registry = await openRegistry();
     await expect(ClusterRegistry.open(registry.dataDir)).rejects.toMatchObject({
       code: 'DataDirInUse',
@@ -172,7 +172,7 @@ describe('cluster registry', () => {
 });
 
 describe('standalone cluster', () => {
-  it('is made once and found again, whether or not its size is told', async () => {
+  it('is created once and reopened, with or without its node count', async () => {
     const dataDir = join(await tempDir(), 'new');
     const first = await openStandalone({ dataDir, nodes: 5 });
     await first.lock.release();
@@ -195,7 +195,7 @@ describe('standalone cluster', () => {
     await expect(open(TIMINGS.etcd)).rejects.toThrow('other settings: timing');
   });
 
-  it('takes another database, since nothing in the folder belongs to one', async () => {
+  it('accepts a different database URL on a later run', async () => {
     const dataDir = await tempDir();
     const open = async (url?: string) => {
       const settings = url === undefined ? {} : { engine: { kind: 'database', url } as const };
@@ -208,7 +208,7 @@ describe('standalone cluster', () => {
     expect(await open()).toEqual({ kind: 'database', url: 'postgres://db/right' });
   });
 
-  it('is not reshaped by flags, and lets go of the folder when it refuses', async () => {
+  it('rejects flags that conflict with the stored cluster, and releases the lock', async () => {
     const dataDir = await tempDir();
     const { lock, definition } = await openStandalone({ dataDir });
     await lock.release();

@@ -20,19 +20,19 @@ describe('restart policy', () => {
     expect(delays(policy, Array(7).fill(0))).toEqual([200, 400, 800, 1_600, 3_200, 5_000, 5_000]);
   });
 
-  it('starts anew after a healthy run', () => {
+  it('resets the delay after a healthy run', () => {
     const policy = new RestartPolicy(limits, seededRandom(1));
     expect(delays(policy, [0, 0, 0, 5_000, 0])).toEqual([200, 400, 800, 200, 400]);
   });
 
-  it('starts anew when somebody asks for a start', () => {
+  it('resets the delay for a requested start', () => {
     const policy = new RestartPolicy(limits, seededRandom(1));
     delays(policy, [0, 0, 0, 0, 0]);
     policy.reset();
     expect(delays(policy, [0])).toEqual([200]);
   });
 
-  it('spreads delays within the jitter, and not all alike', () => {
+  it('randomizes delays within the jitter range', () => {
     const random = seededRandom(42);
     const first = Array.from({ length: 200 }, () => {
       const policy = new RestartPolicy({ ...limits, jitter: 0.2 }, random);

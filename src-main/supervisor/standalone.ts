@@ -13,7 +13,10 @@ import { InstanceLock } from './instance-lock.ts';
 import { DEFAULT_NODES } from './limits.ts';
 import { checkPorts, findFreeBlock, UP_BASE_PORT } from './ports.ts';
 
-/** What earlier releases stored for `--timing local`. The same command must still restart those clusters. */
+/**
+ * The timing that earlier releases stored for `--timing local`. The same command must still restart
+ * those clusters.
+ */
 const FORMER_LOCAL_TIMING = { heartbeatMs: 50, electionMs: 300 };
 
 export interface StandaloneOptions {

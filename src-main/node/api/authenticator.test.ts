@@ -42,7 +42,7 @@ const current = (user: string): Principal => ({
 });
 
 describe('simple tokens', () => {
-  it('are known by either header, until they are not used for a while', async () => {
+  it('are accepted in either header, and expire when unused for their TTL', async () => {
     const authenticator = authenticatorWith();
     const token = await authenticator.logIn('ann', backend.state.users.revision);
     expect(authenticator.of(context({ token }))).toEqual(current('ann'));
@@ -55,7 +55,7 @@ describe('simple tokens', () => {
     expect(() => authenticator.of(context({ token }))).toThrow('invalid auth token');
   });
 
-  it('end with the password, the user, and access control', async () => {
+  it('are invalidated by a password change and by disabling auth', async () => {
     const authenticator = authenticatorWith();
     const logIn = () => authenticator.logIn('ann', backend.state.users.revision);
     const first = await logIn();
@@ -68,7 +68,7 @@ describe('simple tokens', () => {
     expect(() => authenticator.of(context({ token: second }))).toThrow('invalid auth token');
   });
 
-  it('are waited for if this member has yet to hear of them, and no others', async () => {
+  it('wait for a read barrier only if their index is valid and not yet applied', async () => {
     const authenticator = authenticatorWith();
     await authenticator.resolveToken(context({ token: `abc.${backend.state.appliedIndex}` }));
     await authenticator.resolveToken(context({ token: 'abc.99999999999999999999' }));
@@ -80,7 +80,7 @@ describe('simple tokens', () => {
 });
 
 describe('signed tokens', () => {
-  it('are checked once, and count with the revision of their login', async () => {
+  it('are verified once, carry the auth revision of the login, and expire', async () => {
     let checks = 0;
     const authenticator = authenticatorWith({
       sign: async (user, authRevision) => `${user}:${authRevision}`,
@@ -105,15 +105,15 @@ describe('signed tokens', () => {
   });
 });
 
-describe('the name in a certificate', () => {
-  it('counts where there is no token', async () => {
+describe('the common name in a client certificate', () => {
+  it('identifies the user only if the call has no token', async () => {
     const authenticator = authenticatorWith();
     expect(authenticator.of(context({}, 'ann'))).toEqual(current('ann'));
     expect(authenticator.of(context({}, ''))).toBeUndefined();
     expect(() => authenticator.of(context({ token: 'none' }, 'ann'))).toThrow('invalid auth token');
   });
 
-  it('is that of a gateway, not of who asks it, if the gateway says so', () => {
+  it('is ignored if the call comes through the gRPC gateway', () => {
     const call = context({ 'grpcgateway-accept': '*/*' }, 'root');
     expect(authenticatorWith().of(call)).toBeUndefined();
   });

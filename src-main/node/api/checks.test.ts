@@ -56,8 +56,8 @@ function codeOf(check: () => void): unknown {
   }
 }
 
-describe('the form of requests', () => {
-  it('wants keys and sort options that exist', () => {
+describe('request validation', () => {
+  it('rejects a range with an empty key or an unknown sort option', () => {
     const range = (partial: object) => RangeRequest.fromPartial({ key: bytes('a'), ...partial });
     expect(codeOf(() => checkRange(range({})))).toBeUndefined();
     expect(codeOf(() => checkRange(range({ key: bytes('') })))).toBe('EmptyKey');
@@ -65,7 +65,7 @@ describe('the form of requests', () => {
     expect(codeOf(() => checkRange(range({ sortTarget: 5 })))).toBe('InvalidSortOption');
   });
 
-  it('refuses what is given and ignored at once', () => {
+  it('rejects a put that both sets and ignores its value or lease', () => {
     const check = (partial: object) =>
       codeOf(() => checkPut(PutRequest.fromPartial({ key: bytes('a'), ...partial })));
     expect(check({ ignoreValue: true, ignoreLease: true })).toBeUndefined();
@@ -74,42 +74,58 @@ describe('the form of requests', () => {
   });
 });
 
-describe('keys written twice by a transaction', () => {
+describe('the duplicate key check of a transaction', () => {
   it.each([
-    ['puts of different keys', txn([put('a'), put('b')]), undefined],
-    ['a put in either branch', txn([put('a')], [put('a')]), undefined],
-    ['two puts', txn([put('a'), put('a')]), 'DuplicateKey'],
-    ['two puts in the other branch', txn([], [put('a'), put('a')]), 'DuplicateKey'],
-    ['a put and a delete', txn([del('a'), put('a')]), 'DuplicateKey'],
-    ['a put beside a delete', txn([del('a'), put('a\0')]), undefined],
-    ['a put in a deleted range', txn([put('b'), del('a', 'c')]), 'DuplicateKey'],
-    ['a put at the end of a deleted range', txn([put('c'), del('a', 'c')]), undefined],
-    ['a put at the start of a deleted range', txn([put('a'), del('a', 'c')]), 'DuplicateKey'],
-    ['a put in an open range is overlooked', txn([put('\xff'), del('a', '\0')]), undefined],
-    ['a put below an open range', txn([put('A'), del('a', '\0')]), undefined],
-    ['overlapping deletes', txn([del('a', 'c'), del('b')]), undefined],
-    ['keys that differ in a high byte', txn([put('\xc3'), put('\xc4')]), undefined],
-    ['a put in both branches of a nested one', txn([nested([put('a')], [put('a')])]), undefined],
-    ['puts by two nested ones', txn([nested([put('a')]), nested([], [put('a')])]), 'DuplicateKey'],
-    ['a put and a nested one', txn([put('a'), nested([], [put('a')])]), 'DuplicateKey'],
-    ['a put and a nested delete', txn([put('a'), nested([del('a', 'b')])]), 'DuplicateKey'],
-    ['a delete and a nested put', txn([del('a'), nested([], [put('a')])]), 'DuplicateKey'],
+    ['accepts puts of different keys', txn([put('a'), put('b')]), undefined],
+    ['accepts a put of the same key in each branch', txn([put('a')], [put('a')]), undefined],
+    ['rejects two puts of one key', txn([put('a'), put('a')]), 'DuplicateKey'],
+    ['rejects two puts in the failure branch', txn([], [put('a'), put('a')]), 'DuplicateKey'],
+    ['rejects a put and a delete of one key', txn([del('a'), put('a')]), 'DuplicateKey'],
+    ['accepts a put next to a deleted key', txn([del('a'), put('a\0')]), undefined],
+    ['rejects a put in a deleted range', txn([put('b'), del('a', 'c')]), 'DuplicateKey'],
+    ['accepts a put at the end of a deleted range', txn([put('c'), del('a', 'c')]), undefined],
     [
-      'a delete and a put in both branches of a nested one',
+      'rejects a put at the start of a deleted range',
+      txn([put('a'), del('a', 'c')]),
+      'DuplicateKey',
+    ],
+    ['accepts a put in an open-ended deleted range', txn([put('\xff'), del('a', '\0')]), undefined],
+    ['accepts a put below an open-ended range', txn([put('A'), del('a', '\0')]), undefined],
+    ['accepts overlapping deletes', txn([del('a', 'c'), del('b')]), undefined],
+    ['accepts keys that differ in a high byte', txn([put('\xc3'), put('\xc4')]), undefined],
+    [
+      'accepts a put in both branches of a nested txn',
+      txn([nested([put('a')], [put('a')])]),
+      undefined,
+    ],
+    [
+      'rejects puts by two nested txns',
+      txn([nested([put('a')]), nested([], [put('a')])]),
+      'DuplicateKey',
+    ],
+    ['rejects a put and a nested put', txn([put('a'), nested([], [put('a')])]), 'DuplicateKey'],
+    ['rejects a put and a nested delete', txn([put('a'), nested([del('a', 'b')])]), 'DuplicateKey'],
+    ['rejects a delete and a nested put', txn([del('a'), nested([], [put('a')])]), 'DuplicateKey'],
+    [
+      'rejects a delete and a put in both branches of a nested txn',
       txn([del('a'), nested([put('a')], [put('a')])]),
       'DuplicateKey',
     ],
     [
-      'a nested delete and a later nested put',
+      'rejects a nested delete and a later nested put',
       txn([nested([del('a')]), nested([put('a')])]),
       'DuplicateKey',
     ],
-    ['deep down', txn([nested([nested([put('a')])]), put('a')]), 'DuplicateKey'],
+    [
+      'rejects a put and a doubly nested put',
+      txn([nested([nested([put('a')])]), put('a')]),
+      'DuplicateKey',
+    ],
   ])('%s', (_, request, expected) => {
     expect(codeOf(() => checkTxn(request, 128))).toBe(expected);
   });
 
-  it('counts operations along a path, not over all', () => {
+  it('limits the operations along one path, not their total', () => {
     const four = Array.from({ length: 4 }, (_, i) => put(`k${i}`));
     expect(codeOf(() => checkTxn(txn(four, four), 4))).toBeUndefined();
     expect(codeOf(() => checkTxn(txn(four), 3))).toBe('TooManyOps');
@@ -120,7 +136,7 @@ describe('keys written twice by a transaction', () => {
   });
 });
 
-describe('the size of requests', () => {
+describe('the request size check', () => {
   const encodedLimit = 4096;
 
   it('is exact near the limit', () => {
@@ -137,7 +153,7 @@ describe('the size of requests', () => {
     expect(encoded).toBeGreaterThan(encodedLimit - 32);
   });
 
-  it('is never underestimated', () => {
+  it('never underestimates the size of a random request', () => {
     const random = seededRandom(7);
     const text = () => Buffer.alloc(random.below(700));
     const op = (depth: number): RequestOp => {

@@ -17,8 +17,8 @@ function setUp() {
   return { backend, caller: new TestCaller(backend) };
 }
 
-describe('changes of the membership', () => {
-  it('answer the members as they are then, without a revision', async () => {
+describe('membership changes', () => {
+  it('return the updated member list, with revision 0 in the header', async () => {
     const { backend, caller } = setUp();
     const request = MemberAddRequest.fromPartial({ peerURLs: ['http://a:1'], isLearner: true });
     const added = await caller.unary(ClusterService.memberAdd, request);
@@ -43,7 +43,7 @@ describe('changes of the membership', () => {
 });
 
 describe('a learner', () => {
-  it('answers serializable reads and its status, and refuses the rest', async () => {
+  it('serves serializable reads and Status, and rejects other calls', async () => {
     const { backend, caller } = setUp();
     backend.currentStatus.isLearner = true;
     const range = (serializable: boolean) =>
@@ -65,7 +65,7 @@ describe('a learner', () => {
 });
 
 describe('a cluster that has no version yet', () => {
-  it('serves nothing if capability is strict', async () => {
+  it('rejects calls under strict capability until it has a version', async () => {
     const { backend, caller } = setUp();
     backend.isCapable = false;
     const refused = { status: RpcStatus.UNAVAILABLE, message: 'etcdserver: not capable' };
@@ -76,7 +76,7 @@ describe('a cluster that has no version yet', () => {
   });
 });
 
-describe('the status of a call that this member does not serve', () => {
+describe('the status code of a call that this member cannot serve', () => {
   it.each([
     ['3.4', RpcStatus.UNAVAILABLE],
     ['3.5', RpcStatus.UNAVAILABLE],

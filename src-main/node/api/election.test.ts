@@ -40,7 +40,7 @@ function setUp(...leases: bigint[]) {
 const unknown = (message: string) => ({ status: RpcStatus.UNKNOWN, message });
 
 describe('a campaign', () => {
-  it('is won at once where nobody else stands', async () => {
+  it('is won immediately if there is no other candidate', async () => {
     const { campaign, leader } = setUp(0xabn);
     const won = await campaign(0xabn, 'me');
     expect(won).toMatchObject({ header: { revision: 2 }, leader: { rev: 2, lease: 0xabn } });
@@ -48,7 +48,7 @@ describe('a campaign', () => {
     expect((await leader()).kv).toMatchObject({ value: bytes('me'), createRevision: 2 });
   });
 
-  it('waits for its turn, and answers the revision that it began at', async () => {
+  it('waits for the leader to resign, and returns the revision at which it began', async () => {
     const { campaign, elect, resign } = setUp(1n, 2n);
     const first = await elect(1n, 'one');
     const second = campaign(2n, 'two');
@@ -57,7 +57,7 @@ describe('a campaign', () => {
     expect(await second).toMatchObject({ header: { revision: 3 }, leader: { rev: 3 } });
   });
 
-  it('proclaims another value of the one who leads already', async () => {
+  it("by the current leader only updates the leader's value", async () => {
     const { backend, campaign, elect, leader } = setUp(1n);
     const first = await elect(1n, 'one');
     expect((await campaign(1n, 'one')).leader).toEqual(first);
@@ -66,7 +66,7 @@ describe('a campaign', () => {
     expect((await leader()).kv).toMatchObject({ value: bytes('other'), version: 2 });
   });
 
-  it('is withdrawn when the caller gives up, and stays after any other failure', async () => {
+  it('is withdrawn when the caller cancels, but keeps its key after a read failure', async () => {
     const { backend, campaign, elect } = setUp(1n, 2n, 3n);
     await elect(1n, 'one');
     const abort = new AbortController();
@@ -82,7 +82,7 @@ describe('a campaign', () => {
     expect(backend.machine.read('e/', 'e0')).toEqual(['e/1=one', 'e/3=three']);
   });
 
-  it('of the leader that ends early does not end the leadership', async () => {
+  it('by the current leader keeps the leadership when it is cancelled', async () => {
     const { backend, campaign, elect } = setUp(1n);
     await elect(1n, 'one');
     const abort = new AbortController();
@@ -92,8 +92,8 @@ describe('a campaign', () => {
   });
 });
 
-describe('a leader', () => {
-  it('proclaims and resigns under its key', async () => {
+describe('an election leader', () => {
+  it('proclaims a value and resigns with its leader key', async () => {
     const { backend, elect, proclaim, resign, leader } = setUp(1n);
     const key = await elect(1n, 'one');
     expect((await proclaim(key, 'two')).header?.revision).toBe(3);
@@ -103,7 +103,7 @@ describe('a leader', () => {
     expect(backend.state.leases()).toHaveLength(1);
   });
 
-  it('that is none any more cannot proclaim, and resigns without an effect', async () => {
+  it('with a stale key cannot proclaim, and its resignation has no effect', async () => {
     const { backend, elect, proclaim, resign } = setUp(1n, 2n);
     const old = await elect(1n, 'one');
     await resign(old);
@@ -113,7 +113,7 @@ describe('a leader', () => {
     expect(backend.machine.read('e/', 'e0')).toEqual(['e/1=again']);
   });
 
-  it('has to say under which key', async () => {
+  it('cannot proclaim or resign without a leader key', async () => {
     const { proclaim, resign } = setUp();
     const missing = unknown('"leader" field must be provided');
     await expect(proclaim(undefined, 'x')).rejects.toMatchObject(missing);
@@ -127,8 +127,8 @@ const seen = ({ received }: TestServerStream<{ kv: unknown; header: unknown }>):
     ({ kv, header }) => `${kv?.value}@${header?.revision}`,
   );
 
-describe('an observer', () => {
-  it('sees the present leader, what it proclaims, and the next one', async () => {
+describe('an election observer', () => {
+  it('receives the current leader, its proclamations, and the next leader', async () => {
     const { backend, campaign, elect, proclaim, resign, observe } = setUp(1n, 2n);
     const first = await elect(1n, 'one');
     backend.machine.put('other');
@@ -146,7 +146,7 @@ describe('an observer', () => {
     expect(backend.state.hub.watcherCount).toBe(0);
   });
 
-  it('waits for the first leader, and for one after the last has gone', async () => {
+  it('waits while the election has no leader', async () => {
     const { elect, resign, observe } = setUp(1n, 2n);
     const stream = observe();
     await settle();
@@ -159,7 +159,7 @@ describe('an observer', () => {
     stream.cancel();
   });
 
-  it('that does not read is sent nothing more until it does', async () => {
+  it('receives nothing while its stream is full, and catches up after a drain', async () => {
     const { backend, elect, proclaim, observe } = setUp(1n);
     const leader = await elect(1n, 'one');
     const stream = observe();
@@ -190,7 +190,7 @@ describe('an observer', () => {
     await stream.ended;
   });
 
-  it('that was overtaken by compaction looks for the leader again', async () => {
+  it('reads the leader again if its revision has been compacted', async () => {
     const { backend, elect, proclaim, observe } = setUp(1n);
     const leader = await elect(1n, 'one');
     const stream = observe();
@@ -207,13 +207,13 @@ describe('an observer', () => {
     stream.cancel();
   });
 
-  it('ends, as in etcd without an error, when the leader cannot be read', async () => {
+  it('closes without an error, as in etcd, if reading the leader fails', async () => {
     const { backend, observe } = setUp();
     backend.readFailure = nodeError('Timeout');
     await observe().ended;
   });
 
-  it('ends when the member loses its leader, if it asked for one', async () => {
+  it('that requires a Raft leader fails when the member has none', async () => {
     const { backend, caller, observe } = setUp();
     const stream = observe({ hasleader: 'true' });
     await settle();

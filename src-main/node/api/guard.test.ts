@@ -6,7 +6,7 @@ import { Guard } from './guard.ts';
 import { TestBackend } from './testing/backend.ts';
 import { TEST_SECRETS } from './testing/secrets.ts';
 
-it('lets a learner serve the streams that are for learners', async () => {
+it('lets a learner serve only the streams that are marked for learners', async () => {
   const backend = new TestBackend();
   backend.currentStatus.isLearner = true;
   const guard = new Guard(backend, {

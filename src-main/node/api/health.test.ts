@@ -12,8 +12,8 @@ function setUp() {
   return { backend, caller: new TestCaller(backend) };
 }
 
-describe('health', () => {
-  it('serves as a whole, and knows no service by name', async () => {
+describe('the health service', () => {
+  it('reports SERVING for the server, and NOT_FOUND for a named service', async () => {
     const { caller } = setUp();
     expect(await caller.unary(HealthService.check, { service: '' })).toEqual(SERVING);
     const unknown = caller.unary(HealthService.check, { service: 'etcdserverpb.KV' });
@@ -23,7 +23,7 @@ describe('health', () => {
     });
   });
 
-  it('answers where the other services refuse', async () => {
+  it('reports SERVING without a leader, even if the client requires one', async () => {
     const { backend, caller } = setUp();
     backend.currentStatus = { ...backend.currentStatus, leader: 0n };
     const check = caller.unary(HealthService.check, { service: '' }, { hasleader: 'true' });
@@ -35,7 +35,7 @@ describe('health', () => {
     ['', SERVING],
     ['none', SERVICE_UNKNOWN],
   ])(
-    'watched as "%s" it answers at once and stays until the call ends',
+    'sends the status of "%s" to a watch immediately, and stays open until cancelled',
     async (service, status) => {
       const { caller } = setUp();
       const stream = caller.serverStream(HealthService.watch, { service });

@@ -35,7 +35,7 @@ function header() {
   return { clusterId, memberId, revision: pick(NUMBERS), raftTerm: pick(NUMBERS) };
 }
 
-test('requests are read as the generated codec reads them', () => {
+test('decodes put and range requests like the generated codec', () => {
   for (let i = 0; i < 300; i++) {
     const put = PutRequest.fromPartial({
       key: bytes(),
@@ -57,7 +57,7 @@ test('requests are read as the generated codec reads them', () => {
   }
 });
 
-test('answers are written as the generated codec writes them', () => {
+test('encodes put and range responses like the generated codec', () => {
   const headers = new HeaderWriter();
   for (let i = 0; i < 300; i++) {
     const put: PutResponse = {
@@ -76,7 +76,7 @@ test('answers are written as the generated codec writes them', () => {
   }
 });
 
-test('requests that are cut short are refused or read as the generated codec reads them', () => {
+test('rejects or decodes truncated requests like the generated codec', () => {
   const put = PutRequest.fromPartial({ key: bytes(130), value: bytes(300) });
   const range = RangeRequest.fromPartial({ key: bytes(130), serializable: true });
   const cases = [
@@ -91,7 +91,7 @@ test('requests that are cut short are refused or read as the generated codec rea
   }
 });
 
-test('an over-long length and a field that comes twice are read as the generated codec reads them', () => {
+test('decodes over-long lengths and repeated fields like the generated codec', () => {
   const odd = [
     [0x0a, 0x81, 0x80, 0x80, 0x80, 0x00, 0x6b],
     [0x0a, 0x01, 0x6b, 0x12, 0x01, 0x76, 0x12, 0x01, 0x77],

@@ -25,7 +25,7 @@ function setUp() {
 }
 
 describe('range', () => {
-  it('waits for the quorum before it reads, and fills the header', async () => {
+  it('waits for a read barrier, and fills the response header', async () => {
     const { backend, caller } = setUp();
     backend.rangeResponse = RangeResponse.fromPartial({ count: 5, more: true });
     const response = await caller.unary(KVService.range, range());
@@ -39,13 +39,13 @@ describe('range', () => {
     });
   });
 
-  it('reads local state if the client says so', async () => {
+  it('skips the read barrier if it is serializable', async () => {
     const { backend, caller } = setUp();
     await caller.unary(KVService.range, range({ serializable: true }));
     expect(backend.asked).toEqual(['range']);
   });
 
-  it('answers what stops the read, and does not read then', async () => {
+  it('returns the error of a failed read barrier without reading', async () => {
     const { backend, caller } = setUp();
     backend.failures.linearizableRead = nodeError('NoLeader');
     await expect(caller.unary(KVService.range, range())).rejects.toMatchObject({
@@ -55,7 +55,7 @@ describe('range', () => {
     expect(backend.asked).toEqual(['linearizableRead']);
   });
 
-  it('maps what the state machine throws', async () => {
+  it('maps a state machine error to its gRPC status', async () => {
     const { backend, caller } = setUp();
     backend.failures.range = nodeError('Compacted');
     await expect(caller.unary(KVService.range, range())).rejects.toMatchObject({
@@ -66,7 +66,7 @@ describe('range', () => {
 });
 
 describe('put', () => {
-  it('proposes and answers with the revision of the write', async () => {
+  it('proposes the request and returns the revision of the write', async () => {
     const { backend, caller } = setUp();
     backend.proposalRevision = 7;
     const request = PutRequest.fromPartial({ key, value: Buffer.from('1'), prevKv: true });
@@ -75,7 +75,7 @@ describe('put', () => {
     expect(response.header?.revision).toBe(7);
   });
 
-  it('checks before it proposes', async () => {
+  it('rejects an oversized request or an empty key without proposing it', async () => {
     const { backend, caller } = setUp();
     const tooLarge = PutRequest.fromPartial({ key, value: Buffer.alloc(5000) });
     await expect(caller.unary(KVService.put, tooLarge)).rejects.toMatchObject({
@@ -91,27 +91,27 @@ describe('put', () => {
 
 describe('txn', () => {
   it.each([
-    ['reads', { success: [readOp(false)] }, ['linearizableRead', 'readOnlyTxn']],
+    ['linearizable reads', { success: [readOp(false)] }, ['linearizableRead', 'readOnlyTxn']],
     ['serializable reads', { success: [readOp(true)] }, ['readOnlyTxn']],
     [
       'a mixture of reads',
       { success: [readOp(true)], failure: [readOp(false)] },
       ['linearizableRead', 'readOnlyTxn'],
     ],
-    ['compares alone', {}, ['linearizableRead', 'readOnlyTxn']],
+    ['no operations', {}, ['linearizableRead', 'readOnlyTxn']],
     ['a write in either branch', { success: [readOp(true)], failure: [writeOp] }, ['propose txn']],
     [
-      'a nested one',
+      'a nested transaction',
       { success: [{ request: { $case: 'requestTxn' as const, value: {} } }] },
       ['propose txn'],
     ],
-  ])('of %s', async (_, request, asked) => {
+  ])('chooses between a read and a proposal for %s', async (_, request, asked) => {
     const { backend, caller } = setUp();
     await caller.unary(KVService.txn, TxnRequest.fromPartial(request));
     expect(backend.asked).toEqual(asked);
   });
 
-  it('tells each operation the revision that it saw', async () => {
+  it("reports in each operation's header the revision that the operation saw", async () => {
     const { backend, caller } = setUp();
     backend.proposalRevision = 8;
     const readAnswer = { response: { $case: 'responseRange' as const, value: {} } };
@@ -145,7 +145,7 @@ describe('txn', () => {
     ]);
   });
 
-  it('that wrote nothing saw the current revision throughout', async () => {
+  it('reports the current revision for an operation if it wrote nothing', async () => {
     const { backend, caller } = setUp();
     backend.responses.txn = TxnResponse.fromPartial({
       responses: [{ response: { $case: 'responseRange', value: {} } }],
@@ -157,14 +157,14 @@ describe('txn', () => {
 });
 
 describe('compact', () => {
-  it('answers once it is decided', async () => {
+  it('responds without waiting for the physical compaction', async () => {
     const { backend, caller } = setUp();
     backend.compactionFinished = new Promise(() => {});
     const response = await caller.unary(KVService.compact, { revision: 5, physical: false });
     expect(response.header?.revision).toBe(10);
   });
 
-  it('waits for the last byte if the client wants it physical', async () => {
+  it('waits for the compaction to finish if physical is set', async () => {
     const { backend, caller } = setUp();
     const events: string[] = [];
     let finish = () => {};
@@ -182,7 +182,7 @@ describe('compact', () => {
     expect(events).toEqual(['finished', 'answered']);
   });
 
-  it('maps what the state machine decided', async () => {
+  it('maps a future revision to OUT_OF_RANGE', async () => {
     const { backend, caller } = setUp();
     backend.failures['propose compaction'] = nodeError('FutureRev');
     await expect(

@@ -12,7 +12,7 @@ function setUp() {
 }
 
 describe('leases', () => {
-  it('are granted under the id that the client wants, or one of ours', async () => {
+  it('are granted with the requested ID, or a generated one for ID 0', async () => {
     const { backend, caller } = setUp();
     backend.responses.leaseGrant = LeaseGrantResponse.fromPartial({ ID: 9n, TTL: 60 });
     expect(await caller.unary(LeaseService.leaseGrant, { ID: 9n, TTL: 60 })).toMatchObject({
@@ -27,21 +27,21 @@ describe('leases', () => {
     ]);
   });
 
-  it('outlive an election, however short they are wanted', async () => {
+  it('have a short TTL raised to the minimum', async () => {
     const { backend, caller } = setUp();
     await caller.unary(LeaseService.leaseGrant, { ID: 9n, TTL: 1 });
     const TTL = backend.limits.minLeaseTtlSeconds;
     expect(backend.proposed.map(({ value }) => value)).toEqual([{ ID: 9n, TTL }]);
   });
 
-  it('answer the revision of their revocation', async () => {
+  it('return the revision of their revocation', async () => {
     const { backend, caller } = setUp();
     backend.proposalRevision = 12;
     const response = await caller.unary(LeaseService.leaseRevoke, { ID: 5n });
     expect(response.header?.revision).toBe(12);
   });
 
-  it('tell their time, and their keys after a quorum said that we have them all', async () => {
+  it('report their TTL, and their keys after a second read barrier', async () => {
     const { backend, caller } = setUp();
     const ask = (ID: bigint, keys: boolean) =>
       caller.unary(LeaseService.leaseTimeToLive, { ID, keys });
@@ -72,7 +72,7 @@ describe('leases', () => {
 });
 
 describe('keepalive', () => {
-  it('answers each request in turn, with TTL 0 for a lease that is gone', async () => {
+  it('responds to each request in order, with TTL 0 for an unknown lease', async () => {
     const { caller } = setUp();
     const stream = caller.bidi(LeaseService.leaseKeepAlive);
     for (const ID of [5n, 6n, 5n]) stream.send({ ID });
@@ -109,7 +109,7 @@ describe('keepalive', () => {
     stream.cancel();
   });
 
-  it('asks for no more while the client does not read', async () => {
+  it('renews no more leases while the response stream is full', async () => {
     const { backend, caller } = setUp();
     const stream = caller.bidi(LeaseService.leaseKeepAlive);
     stream.full = true;
@@ -129,7 +129,7 @@ describe('keepalive', () => {
     ]);
   });
 
-  it('ends when the client is gone, even in the middle of a full sink', async () => {
+  it('finishes when the client cancels while the response stream is full', async () => {
     const { caller } = setUp();
     const stream = caller.bidi(LeaseService.leaseKeepAlive);
     stream.full = true;
@@ -139,7 +139,7 @@ describe('keepalive', () => {
     await stream.ended;
   });
 
-  it('ends with the error that a renewal meets', async () => {
+  it('fails with the error of a failed renewal', async () => {
     const { backend, caller } = setUp();
     backend.failures['leaseRenew 5'] = nodeError('LeaderChanged');
     const stream = caller.bidi(LeaseService.leaseKeepAlive);

@@ -30,7 +30,7 @@ function setUp(leases: bigint[] = []) {
 }
 
 describe('a lock', () => {
-  it('is a key of the name and the lease, made in one transaction', async () => {
+  it('is a key built from its name and lease, created without a read barrier', async () => {
     const { backend, lock, unlock } = setUp([0x1abn]);
     const { header, key } = await lock(0x1abn).answer;
     expect(key.toString()).toBe('l/1ab');
@@ -41,7 +41,7 @@ describe('a lock', () => {
     expect(backend.machine.read('l/', 'l0')).toEqual([]);
   });
 
-  it('gets a lease of a minute where the caller brings none', async () => {
+  it('gets a 60-second lease if the caller passes none', async () => {
     const { backend, lock } = setUp();
     const { key } = await lock(0n).answer;
     const [lease] = backend.state.leases();
@@ -49,7 +49,7 @@ describe('a lock', () => {
     expect(key.toString()).toBe(`l/${lease?.id.toString(16)}`);
   });
 
-  it('is had again at once by the lease that has it', async () => {
+  it('is acquired again immediately by the lease that holds it', async () => {
     const { lock } = setUp([1n]);
     const first = await lock(1n).answer;
     expect(await lock(1n).answer).toEqual(first);
@@ -74,7 +74,7 @@ describe('a lock', () => {
     expect(backend.state.hub.watcherCount).toBe(0);
   });
 
-  it('skips who left the queue in the middle', async () => {
+  it('skips a waiter that cancelled in the middle of the queue', async () => {
     const { backend, lock, unlock, acquired } = setUp([1n, 2n, 3n]);
     lock(1n);
     await settle();
@@ -91,7 +91,7 @@ describe('a lock', () => {
     expect(acquired).toEqual([1n, 3n]);
   });
 
-  it('is not left behind by a call that ends while its key is made', async () => {
+  it('leaves no key if the call is cancelled while the key is created', async () => {
     const { backend, lock } = setUp([1n]);
     const call = lock(1n);
     backend.beforeApply = () => call.cancel();
@@ -99,7 +99,7 @@ describe('a lock', () => {
     expect(backend.machine.read('l/', 'l0')).toEqual([]);
   });
 
-  it('is kept by the one who had it when a repeated call ends early', async () => {
+  it('stays with its holder when the holder cancels a repeated call', async () => {
     const { backend, lock } = setUp([1n]);
     await lock(1n).answer;
     const again = lock(1n);
@@ -108,7 +108,7 @@ describe('a lock', () => {
     expect(backend.machine.read('l/', 'l0')).toEqual(['l/1=']);
   });
 
-  it('is refused when its turn comes to a lease that has ended', async () => {
+  it('fails for a waiter whose lease was revoked, even if the ID is granted again', async () => {
     const { backend, lock, unlock } = setUp([1n, 2n]);
     await lock(1n).answer;
     const { answer } = lock(2n);
@@ -124,7 +124,7 @@ describe('a lock', () => {
     });
   });
 
-  it('leaves the queue when it cannot be read whose turn it is', async () => {
+  it('removes a waiter whose read of the queue fails', async () => {
     const { backend, lock } = setUp([1n, 2n]);
     await lock(1n).answer;
     backend.readFailure = nodeError('Timeout');
@@ -135,7 +135,7 @@ describe('a lock', () => {
     expect(backend.machine.read('l/', 'l0')).toEqual(['l/1=']);
   });
 
-  it('is not waited for by a server that stops, and its key is removed', async () => {
+  it('fails its waiters and removes their keys when the server stops', async () => {
     const { backend, lock, stopping } = setUp([1n, 2n, 3n]);
     await lock(1n).answer;
     const waiting = lock(2n);
@@ -147,7 +147,7 @@ describe('a lock', () => {
     expect(backend.machine.read('l/', 'l0')).toEqual(['l/1=']);
   });
 
-  it('keeps to the errors and the limits of transactions', async () => {
+  it('rejects an unknown lease, an empty key and an oversized name', async () => {
     const { backend, lock, unlock } = setUp();
     const refused = async (answer: Promise<unknown>, message: string) =>
       expect(answer).rejects.toMatchObject({ status: RpcStatus.UNKNOWN, message });
@@ -157,7 +157,7 @@ describe('a lock', () => {
     await refused(lock(1n, name).answer, 'etcdserver: request is too large');
   });
 
-  it('is refused without a leader where the client asks for one', async () => {
+  it('is rejected without a Raft leader if the client requires one', async () => {
     const { backend, lock } = setUp([1n]);
     backend.status = () => ({ ...LiveBackend.prototype.status.call(backend), leader: 0n });
     await expect(lock(1n, 'l', { hasleader: 'true' }).answer).rejects.toMatchObject({

@@ -20,7 +20,7 @@ function setUp() {
 }
 
 describe('maintenance', () => {
-  it('tells the status', async () => {
+  it('returns every field of the member status', async () => {
     const { backend, caller } = setUp();
     backend.currentStatus.errors = ['NOSPACE'];
     expect(await caller.unary(MaintenanceService.status, {})).toEqual({
@@ -44,19 +44,19 @@ describe('maintenance', () => {
     [0, '3.4', 'invalid downgrade target version'],
     [1, '3.4.0', 'invalid downgrade target version'],
     [1, 'old', 'wrong downgrade target version format'],
-  ] as const)('refuses the downgrade %i to "%s"', async (action, version, message) => {
+  ] as const)('rejects downgrade action %i to version "%s"', async (action, version, message) => {
     const { caller } = setUp();
     const asked = caller.unary(MaintenanceService.downgrade, { action, version });
     await expect(asked).rejects.toMatchObject({ message: `etcdserver: ${message}` });
   });
 
-  it('has no downgrade to cancel, which is no error', async () => {
+  it('accepts cancelling a downgrade when none is in progress', async () => {
     const { caller } = setUp();
     const done = await caller.unary(MaintenanceService.downgrade, { action: 2, version: '' });
     expect(done.version).toBe('3.7');
   });
 
-  it('lists alarms by a read and changes them by an entry', async () => {
+  it('lists alarms with a read, and changes them with a proposal', async () => {
     const { backend, caller } = setUp();
     backend.alarms = [
       { memberID: 22n, alarm: 1 },
@@ -75,7 +75,7 @@ describe('maintenance', () => {
     ]);
   });
 
-  it('hands leadership to a voter, if it has it', async () => {
+  it('moves leadership only from the leader to a voting member', async () => {
     const { backend, caller } = setUp();
     backend.memberList = [22n, 33n, 44n].map((ID) =>
       Member.fromPartial({ ID, isLearner: ID === 44n }),
@@ -95,7 +95,7 @@ describe('maintenance', () => {
 });
 
 describe('members', () => {
-  it('are listed by a quorum’s word if the client wants it, without a revision', async () => {
+  it('are listed without a revision, after a read barrier only if linearizable is set', async () => {
     const { backend, caller } = setUp();
     const { header, members } = await caller.unary(ClusterService.memberList, {
       linearizable: true,
@@ -111,7 +111,7 @@ describe('a client that requires a leader', () => {
   const hasleader = 'true';
   const range = RangeRequest.fromPartial({ key: Buffer.from('a'), serializable: true });
 
-  it('is refused without one, while others are served', async () => {
+  it('is rejected while there is no leader, but other clients are served', async () => {
     const { backend, caller } = setUp();
     await caller.unary(KVService.range, range, { hasleader });
     backend.currentStatus.leader = 0n;
@@ -123,7 +123,7 @@ describe('a client that requires a leader', () => {
     await expect(stream.ended).rejects.toMatchObject({ status: RpcStatus.UNAVAILABLE });
   });
 
-  it('keeps its stream through an election and loses it when no leader comes', async () => {
+  it('keeps its stream through a short election, and loses it if no leader is elected', async () => {
     const { backend, caller } = setUp();
     const stream = caller.bidi(WatchService.watch, { hasleader });
     const ended = expect(stream.ended).rejects.toMatchObject({ message: 'etcdserver: no leader' });
@@ -139,7 +139,7 @@ describe('a client that requires a leader', () => {
     expect(caller.clock.pendingTimers).toBe(0);
   });
 
-  it('leaves no timer behind when its stream ends', async () => {
+  it('leaves no timer behind when its stream is cancelled', async () => {
     const { caller } = setUp();
     const stream = caller.bidi(WatchService.watch, { hasleader });
     stream.cancel();

@@ -34,13 +34,13 @@ async function stream(partial: object): Promise<RangeStreamResponse[]> {
   return answers;
 }
 
-describe('a range in parts', () => {
+describe('a streamed range', () => {
   it.each([
     [{}, 100, false],
     [{ limit: 35 }, 35, true],
     [{ limit: 100 }, 100, false],
     [{ countOnly: true }, 0, false],
-  ])('with %j is the same as in one', async (partial, count, more) => {
+  ])('with %j returns the same result as a single range', async (partial, count, more) => {
     const answers = await stream(partial);
     const parts = answers.map(({ rangeResponse }) => rangeResponse as RangeResponse);
     const names = parts.flatMap(({ kvs }) => kvs.map(({ key }) => key.toString()));
@@ -50,7 +50,7 @@ describe('a range in parts', () => {
     expect(Math.max(...parts.map(({ kvs }) => kvs.length))).toBeLessThanOrEqual(40);
   });
 
-  it('is of one revision, and waits for the others once', async () => {
+  it('reads every part at one revision, with a read barrier only for the first', async () => {
     await stream({});
     const [first, ...others] = asked;
     expect(first).toMatchObject({ revision: 0, serializable: false });
@@ -62,7 +62,7 @@ describe('a range in parts', () => {
     { sortOrder: 2 },
     { sortOrder: 1, sortTarget: 1 },
     { minModRevision: 3 },
-  ])('is refused with %j, as by etcd', (partial) => {
+  ])('is rejected with %j, as in etcd', (partial) => {
     expect(() => checkRangeStream(RangeRequest.fromPartial(partial))).toThrow('does not support');
   });
 });

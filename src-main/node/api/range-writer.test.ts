@@ -25,7 +25,7 @@ function pair() {
   };
 }
 
-test('an answer is written as the generated codec writes it, however long the one before was', () => {
+test('encodes a range response like the generated codec, whatever the size of the previous one', () => {
   const writer = new RangeWriter(new HeaderWriter());
   for (const keys of [0, 1, 400, 3, 500, 40, 2]) {
     const header = { clusterId: 1n, memberId: 2n, revision: pick(NUMBERS), raftTerm: 3 };

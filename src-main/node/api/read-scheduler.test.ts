@@ -45,12 +45,12 @@ function nextTurn(): void {
   timers.shift()?.();
 }
 
-test('small reads pass at once, however many they are', () => {
+test('runs any number of small reads immediately', () => {
   for (let i = 0; i < 10_000; i++) ask('a', 100);
   expect(read).toHaveLength(10_000);
 });
 
-test('one large read is a turn, and clients take turns', async () => {
+test('runs one large read per event-loop tick, alternating between clients', async () => {
   const last = [ask('a'), ask('a'), ask('a'), ask('b'), ask('b')].at(-1);
   expect(read).toEqual(['a']);
   nextTurn();
@@ -62,7 +62,7 @@ test('one large read is a turn, and clients take turns', async () => {
   expect(await last?.answer).toBe('b');
 });
 
-test('a client that does not take its answers waits alone', () => {
+test('delays the reads of a congested client without delaying other clients', () => {
   const slow = ask('a', 100, { aborted: false, isCongested: true });
   nextTurn();
   ask('b', 100);
@@ -72,7 +72,7 @@ test('a client that does not take its answers waits alone', () => {
   expect(read).toEqual(['b', 'a']);
 });
 
-test('nothing is read for a client that has gone', async () => {
+test('skips the queued read of a cancelled call', async () => {
   const { answer, state } = ask('a', 100, { aborted: false, isCongested: true });
   state.aborted = true;
   nextTurn();
@@ -80,7 +80,7 @@ test('nothing is read for a client that has gone', async () => {
   expect(read).toEqual([]);
 });
 
-test('a read that fails fails its call alone', async () => {
+test('fails only the call whose read throws', async () => {
   ask('a');
   const reader = { peer: 'b', aborted: false };
   const failing = turns.take(
@@ -97,7 +97,7 @@ test('a read that fails fails its call alone', async () => {
   expect(await next.answer).toBe('c');
 });
 
-test('the cost of an answer grows with its entries and their values', () => {
+test('the cost of a response grows with its entries and their values', () => {
   const entry = KeyValue.fromPartial({ value: Buffer.alloc(1_000) });
   expect(costOf([])).toBe(0);
   expect(costOf([entry, entry])).toBe(2 * costOf([entry]));

@@ -43,7 +43,7 @@ function create(key: string, rangeEnd = '', startRevision = 0): WatchRequest {
   return WatchRequest.fromPartial({ requestUnion: { $case: 'createRequest', value } });
 }
 
-it('a watch ends before the next event', async () => {
+it('cancels a watch before the next event once its permission is revoked', async () => {
   const stream = caller.bidi(WatchService.watch, { token });
   await settled();
   stream.send(create('a/', 'a0'));
@@ -63,7 +63,7 @@ it('a watch ends before the next event', async () => {
   stream.cancel();
 });
 
-it('a watch of nobody ends when access control is switched on', async () => {
+it('cancels an unauthenticated watch when auth is enabled', async () => {
   backend.machine.do('authDisable', {});
   const stream = caller.bidi(WatchService.watch);
   stream.send(create('a/1'));
@@ -74,7 +74,7 @@ it('a watch of nobody ends when access control is switched on', async () => {
   stream.cancel();
 });
 
-it('a watch for one key gets that key alone, and none gets what lies behind it', async () => {
+it('permission for one key allows watching that key, but not the range from it', async () => {
   const { machine } = backend;
   machine.do('roleRevokePermission', editor);
   const perm = { permType: Permission_Type.READ, key: bytes('a/1'), rangeEnd: bytes('') };
@@ -91,7 +91,7 @@ it('a watch for one key gets that key alone, and none gets what lies behind it',
   stream.cancel();
 });
 
-it('a signed token from before a change of users makes no watch', async () => {
+it('rejects a new watch with a signed token from before a password change', async () => {
   const { revision } = backend.state.users;
   const signed: SignedTokens = {
     sign: async () => 'signed',
@@ -220,7 +220,7 @@ it('a follower acknowledges a later watch with a start revision before the barri
   stream.cancel();
 });
 
-it('a lease is no longer renewed', async () => {
+it('closes a keepalive stream once the permission for the keys of its lease is revoked', async () => {
   backend.machine.grant(5n);
   backend.machine.put('a/1', '', { lease: 5n });
   const stream = caller.bidi(LeaseService.leaseKeepAlive, { token });
@@ -233,7 +233,7 @@ it('a lease is no longer renewed', async () => {
   expect(stream.received).toHaveLength(1);
 });
 
-it('a leader is no longer told', async () => {
+it('closes an election observer once its permission is revoked', async () => {
   const name = bytes('a/chair');
   backend.machine.put('a/chair/1', 'first');
   const stream = caller.serverStream(ElectionService.observe, { name }, { token });

@@ -22,7 +22,7 @@ interface MethodShape {
   responseStream: boolean;
 }
 
-it('implements every method of every service, as the kind that it is', () => {
+it('implements every method of every service with the declared streaming kind', () => {
   const services = createServices(new TestBackend(), {
     logger: silentLogger,
     clock: new FakeClock(),

@@ -55,7 +55,7 @@ const OPENED = ['openSnapshot'];
 const settle = () => new Promise((resolve) => setTimeout(resolve, 5));
 
 describe('a snapshot', () => {
-  it('counts down what is left and ends with the digest', async () => {
+  it('counts down the remaining bytes and ends with the SHA-256 digest', async () => {
     const call = new TestCall(CHUNKS);
     await call.run();
     expect(call.received.map(({ remainingBytes }) => remainingBytes)).toEqual([4196, 100, 0, 0]);
@@ -64,7 +64,7 @@ describe('a snapshot', () => {
     expect(call.backend.asked).toEqual([...OPENED, 'closeSnapshot']);
   });
 
-  it('reads no further while the client has no room', async () => {
+  it('reads no more chunks while the response stream is full', async () => {
     const call = new TestCall(CHUNKS);
     call.full = true;
     const done = call.run();
@@ -75,7 +75,7 @@ describe('a snapshot', () => {
     expect(call.received).toHaveLength(4);
   });
 
-  it('is given up and closed when the client goes away, waiting or not', async () => {
+  it('is aborted and closed when the client cancels, with or without backpressure', async () => {
     for (const full of [true, false]) {
       const call = new TestCall(CHUNKS);
       call.full = full;
@@ -88,14 +88,14 @@ describe('a snapshot', () => {
     }
   });
 
-  it('is closed after a failure, and has no digest then', async () => {
+  it('is closed without a digest after a read failure', async () => {
     const call = new TestCall(CHUNKS, new Error('the disk failed'));
     await expect(call.run()).rejects.toThrow('the disk failed');
     expect(call.received).toHaveLength(3);
     expect(call.backend.asked).toEqual([...OPENED, 'closeSnapshot']);
   });
 
-  it('is what this member has if there is no quorum', async () => {
+  it('is served from the local state without a quorum', async () => {
     const call = new TestCall(CHUNKS);
     call.backend.failures.linearizableRead = nodeError('Timeout');
     await call.run();
@@ -110,8 +110,8 @@ describe('a snapshot', () => {
   });
 });
 
-describe('hashes', () => {
-  it('are answered with the revision that they are of', async () => {
+describe('Hash and HashKV', () => {
+  it('return the hash and its revision after a read barrier', async () => {
     const backend = new TestBackend();
     const caller = new TestCaller(backend);
     expect(await caller.unary(MaintenanceService.hash, {})).toMatchObject({
@@ -133,7 +133,7 @@ describe('hashes', () => {
   it.each([
     ['Compacted', 'etcdserver: mvcc: required revision has been compacted'],
     ['FutureRev', 'etcdserver: mvcc: required revision is a future revision'],
-  ] as const)('answer %s as etcd does', async (code, message) => {
+  ] as const)('report %s with the message of etcd', async (code, message) => {
     const backend = new TestBackend();
     backend.failures['hashKv 3'] = nodeError(code);
     const request = HashKVRequest.fromPartial({ revision: 3 });

@@ -45,7 +45,7 @@ test.each<[string, Partial<SharedWatchResponse>]>([
   ['one event', { events: [event('v')] }],
   ['several events', { events: [event('v', pair('old')), deletion, event('w'.repeat(20_000))] }],
   ['the first watcher', { watchId: 0, events: [event('v')] }],
-  ['a watch id of the client', { watchId: 2 ** 40, events: [event('v')] }],
+  ['a client-chosen watch ID', { watchId: 2 ** 40, events: [event('v')] }],
   ['a negative watch id', { watchId: -1, events: [event('v')] }],
   ['a fragment', { fragment: true, events: [event('v')] }],
   ['progress', {}],
@@ -53,7 +53,7 @@ test.each<[string, Partial<SharedWatchResponse>]>([
   ['compacted', { canceled: true, compactRevision: 17 }],
   ['cancelled with a reason', { canceled: true, cancelReason: 'why' }],
   ['no header', { header: undefined, events: [event('v')] }],
-])('%s is written as the generated codec writes it', (_, part) => {
+])('encodes a watch response like the generated codec: %s', (_, part) => {
   const answer = { ...plain, ...part };
   const encoder = new WatchEncoder();
   expect(encoder.encode(answer)).toEqual(expectedOf(answer));
@@ -61,7 +61,7 @@ test.each<[string, Partial<SharedWatchResponse>]>([
   expect(encoder.encode(answer)).toEqual(expectedOf(answer));
 });
 
-test('answers of one change differ in what is not the same', () => {
+test('encodes the same events correctly as the watch ID, header and flags change', () => {
   const encoder = new WatchEncoder();
   const events = [event('v')];
   const other = { ...header, clusterId: 1n, memberId: 1n };
@@ -84,7 +84,7 @@ test('answers of one change differ in what is not the same', () => {
   }
 });
 
-test('an event is encoded once for all who watch its key', () => {
+test('encodes an event only once for all of its watchers', () => {
   const shared = event('v');
   const encoder = new WatchEncoder();
   encoder.encode({ ...plain, watchId: 1, events: [shared] });

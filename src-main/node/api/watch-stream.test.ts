@@ -38,8 +38,8 @@ function setUp(backend = new TestBackend()) {
   return { backend, caller, stream, watcher, received: stream.received };
 }
 
-describe('creating', () => {
-  it('hands the hub what the client wants', () => {
+describe('creating a watch', () => {
+  it('passes the range, start revision and filters to the hub', () => {
     const { stream, watcher } = setUp();
     stream.send(create({ rangeEnd: Buffer.from('b'), startRevision: 7, prevKv: true }));
     stream.send(create({ filters: [0] }));
@@ -58,7 +58,7 @@ describe('creating', () => {
     ]);
   });
 
-  it('answers before any event, with the revision of the moment', () => {
+  it('responds before any event, with the current revision', () => {
     const { backend, stream, received } = setUp();
     backend.hub.onWatch = (watcher) => watcher.deliver(4, 'a');
     stream.send(create({ startRevision: 4 }));
@@ -69,7 +69,7 @@ describe('creating', () => {
     expect(received[0]?.header).toMatchObject({ memberId: 22n, revision: 10 });
   });
 
-  it('gives ids that are free', () => {
+  it('assigns unused IDs, and rejects a duplicate ID', () => {
     const { stream, received } = setUp();
     for (const watchId of [0, 1, 0, 5, 1]) stream.send(create({ watchId }));
     expect(received.map(({ watchId }) => watchId)).toEqual([0, 1, 2, 5, -1]);
@@ -84,14 +84,14 @@ describe('creating', () => {
     [{ startRevision: -1 }, 'etcdserver: mvcc: required revision has been compacted'],
     [{ rangeEnd: Buffer.from('a') }, 'mvcc: watcher range is empty'],
     [{ rangeEnd: Buffer.from('A') }, 'mvcc: watcher range is empty'],
-  ])('refuses %o', (partial, cancelReason) => {
+  ])('rejects %o', (partial, cancelReason) => {
     const { backend, stream, received } = setUp();
     stream.send(create(partial));
     expect(received).toMatchObject([{ watchId: -1, created: true, canceled: true, cancelReason }]);
     expect(backend.hub.watchers).toHaveLength(0);
   });
 
-  it('ignores what it does not know', () => {
+  it('ignores an empty request and the cancellation of an unknown ID', () => {
     const { stream, received } = setUp();
     stream.send({ requestUnion: undefined });
     stream.send(cancel(3));
@@ -99,8 +99,8 @@ describe('creating', () => {
   });
 });
 
-describe('ending', () => {
-  it('cancels one watcher: nothing of it follows, and its id is free', () => {
+describe('cancelling a watch', () => {
+  it('stops its events and frees its ID', () => {
     const { stream, watcher, received } = setUp();
     stream.send(create({ watchId: 3 }));
     stream.send(cancel(3));
@@ -114,7 +114,7 @@ describe('ending', () => {
     ]);
   });
 
-  it('tells the compacted revision, also if the hub finds it at once', () => {
+  it('reports the compact revision, even if the hub detects it during creation', () => {
     const { backend, stream, received } = setUp();
     backend.hub.onWatch = (watcher) => watcher.sink.compacted(8);
     stream.send(create({ startRevision: 2 }));
@@ -126,7 +126,7 @@ describe('ending', () => {
     expect(received).toHaveLength(2);
   });
 
-  it('cancels all when the call ends, not when the client half-closes', async () => {
+  it('happens when the call closes, but not when the client half-closes', async () => {
     const { caller, stream, watcher } = setUp();
     stream.send(create({ progressNotify: true }));
     watcher(0).progressRevision = 0;
@@ -142,7 +142,7 @@ describe('ending', () => {
 });
 
 describe('a slow client', () => {
-  it('holds back watchers and requests until it has read', () => {
+  it('pauses its watchers and requests until the stream drains', () => {
     const { stream, watcher, received } = setUp();
     stream.send(create());
     stream.send(create());
@@ -158,7 +158,7 @@ describe('a slow client', () => {
     expect(watcher(0).deliver(12, 'a')).toBe(true);
   });
 
-  it('serves the held watchers in turn, as far as there is room', () => {
+  it('has its paused watchers resumed round-robin as the stream drains', () => {
     const { stream, watcher } = setUp();
     const order: number[] = [];
     for (let index = 0; index < 3; index++) {
@@ -176,7 +176,7 @@ describe('a slow client', () => {
     expect(order).toEqual([0, 1, 2, 0, 1, 2]);
   });
 
-  it('does not wake a watcher that was cancelled meanwhile', async () => {
+  it('does not have a watcher resumed that was cancelled while paused', async () => {
     const { stream, watcher } = setUp();
     stream.send(create());
     stream.full = true;
@@ -210,7 +210,7 @@ describe('fragments', () => {
     }
   });
 
-  it('are not made for a client that did not ask, nor of what fits', () => {
+  it('are not used unless the client requested them and the response is too large', () => {
     const { stream, watcher, received } = setUp();
     stream.send(create());
     stream.send(create({ fragment: true }));
@@ -224,14 +224,14 @@ describe('fragments', () => {
 });
 
 describe('progress', () => {
-  it('is announced for all when asked and all have caught up', () => {
+  it('is reported on request for the stream if all watchers have caught up', () => {
     const { stream, received } = setUp();
     stream.send(create());
     stream.send(progress);
     expect(received[1]).toMatchObject({ watchId: -1, events: [], header: { revision: 10 } });
   });
 
-  it('is not announced on a stream without watchers, nor later', () => {
+  it('is not reported for a request that arrived before any watcher', () => {
     const { caller, stream, received } = setUp();
     stream.send(progress);
     stream.send(create());
@@ -239,7 +239,7 @@ describe('progress', () => {
     expect(received).toMatchObject([{ created: true }]);
   });
 
-  it('waits for the watcher that is behind', () => {
+  it('is delayed until a lagging watcher catches up', () => {
     const { backend, caller, stream, watcher, received } = setUp();
     stream.send(create());
     stream.send(create());
@@ -257,7 +257,7 @@ describe('progress', () => {
     expect(received).toHaveLength(3);
   });
 
-  it('is not promised on behalf of a watcher of the future', () => {
+  it('is delayed until a watcher with a future start revision is reached', () => {
     const { backend, caller, stream, received } = setUp();
     stream.send(create({ startRevision: 15 }));
     stream.send(progress);
@@ -267,7 +267,7 @@ describe('progress', () => {
     expect(received[1]).toMatchObject({ watchId: -1, header: { revision: 14 } });
   });
 
-  it('is notified each interval to idle watchers that want it', () => {
+  it('is sent at each interval to idle watchers with progress_notify', () => {
     const { caller, stream, watcher, received } = setUp();
     stream.send(create({ progressNotify: true }));
     stream.send(create());
@@ -284,7 +284,7 @@ describe('progress', () => {
     expect(received).toHaveLength(5);
   });
 
-  it('costs no timer once the last watcher that wants it is gone', () => {
+  it('leaves no timer once the last watcher with progress_notify is cancelled', () => {
     const { caller, stream } = setUp();
     stream.send(create({ progressNotify: true }));
     stream.send(cancel(0));

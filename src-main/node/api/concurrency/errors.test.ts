@@ -9,14 +9,14 @@ const thrown = (error: unknown) =>
     throw error;
   });
 
-describe('errors of locks and elections', () => {
-  it('have a message of their own each', () => {
+describe('lock and election errors', () => {
+  it('each have a unique message', () => {
     const messages = CONCURRENCY_ERROR_CODES.map((code) => concurrencyError(code).message);
     expect(new Set(messages).size).toBe(CONCURRENCY_ERROR_CODES.length);
   });
 
   it.each([...CONCURRENCY_ERROR_CODES.map(concurrencyError), ...NODE_ERROR_CODES.map(apiError)])(
-    'lose their status: $code',
+    'are returned with status UNKNOWN: $code',
     async (error) => {
       const expected = { status: RpcStatus.UNKNOWN, message: error.message };
       await expect(thrown(error)).rejects.toBeInstanceOf(RpcError);
@@ -24,7 +24,7 @@ describe('errors of locks and elections', () => {
     },
   );
 
-  it('keep it where a handler chose it, and defects stay what they are', async () => {
+  it('pass through unchanged if they are an RpcError or an unexpected exception', async () => {
     const chosen = new RpcError(RpcStatus.CANCELLED, 'x');
     await expect(thrown(chosen)).rejects.toBe(chosen);
     const defect = new TypeError('x');

@@ -3,7 +3,7 @@ import { WaitingCalls } from './waiting-calls.ts';
 
 const open = () => new AbortController().signal;
 
-it('refuses what is beyond the limit, until another call has ended', async () => {
+it('rejects waiting calls above the limit until another call finishes', async () => {
   const calls = new WaitingCalls(2, undefined);
   const finish: (() => void)[] = [];
   const wait = () => new Promise<void>((resolve) => finish.push(resolve));
@@ -16,7 +16,7 @@ it('refuses what is beyond the limit, until another call has ended', async () =>
   expect(await calls.hold(open(), async () => 'room')).toBe('room');
 });
 
-it('tells a wait of the end of its call', async () => {
+it('aborts the signal of a wait when its call is cancelled', async () => {
   const calls = new WaitingCalls(2, undefined);
   const call = new AbortController();
   const ended = calls.hold(

@@ -57,7 +57,7 @@ function secure(): void {
   machine.do('authEnable', {});
 }
 
-it('is switched on only with a root user who has the root role', () => {
+it('requires a root user with the root role to enable auth, and protects that user afterwards', () => {
   expect(machine.refused('authEnable', {})).toBe('RootUserNotExist');
   addUser('root');
   expect(machine.refused('authEnable', {})).toBe('RootRoleNotExist');
@@ -67,7 +67,7 @@ it('is switched on only with a root user who has the root role', () => {
   expect(machine.refused('userRevokeRole', { name: 'root', role: 'root' })).toBe('InvalidAuthMgmt');
 });
 
-it('keeps users, roles and rights over a restart, and marks the state for older versions', () => {
+it('keeps users, roles and permissions across a restart, and raises the state format', () => {
   expect(machine.store.get('meta', META_APPLIED)?.[0]).toBeUndefined();
   machine.put('k');
   expect(machine.store.get('meta', META_APPLIED)?.[0]).toBe(2);
@@ -81,7 +81,7 @@ it('keeps users, roles and rights over a restart, and marks the state for older 
   expect(outcome(undefined, put({ key: 'a/1' }))).toBe('UserEmpty');
 });
 
-it('refuses what was asked under rights that have changed since', () => {
+it('rejects a request whose auth revision predates a permission change', () => {
   secure();
   const before = principal('ann');
   machine.do('roleRevokePermission', { role: 'editor', key: bytes('a/'), rangeEnd: bytes('a0') });
@@ -89,7 +89,7 @@ it('refuses what was asked under rights that have changed since', () => {
   expect(outcome(principal('ann'), put({ key: 'a/1' }))).toBe('PermissionDenied');
 });
 
-it('refuses a token without a revision, or of a user that is gone, and goes on', () => {
+it('rejects a token without a revision or of a deleted user, and applies later requests', () => {
   secure();
   expect(outcome(principal('ann', 0), put({ key: 'a/1' }))).toBe('UserEmpty');
   machine.do('userDelete', { name: 'ann' });
@@ -98,7 +98,7 @@ it('refuses a token without a revision, or of a user that is gone, and goes on',
   expect(outcome(principal('root'), put({ key: 'a/1' }))).toBe('ok');
 });
 
-describe('a right that is missing anywhere in a request refuses the whole', () => {
+describe('the permission check of a write', () => {
   beforeEach(() => {
     secure();
     machine.grant(5n);
@@ -112,38 +112,54 @@ describe('a right that is missing anywhere in a request refuses the whole', () =
   });
 
   it.each<[string, InternalRequestBody, string]>([
-    ['a put in a transaction', txn({ key: 'a/1' }), 'ok'],
-    ['a put behind an allowed one', txn({ key: 'a/1' }, { key: 'b' }), 'PermissionDenied'],
+    ['allows a permitted put in a transaction', txn({ key: 'a/1' }), 'ok'],
     [
-      'a put in a nested transaction',
+      'denies a forbidden put after a permitted one',
+      txn({ key: 'a/1' }, { key: 'b' }),
+      'PermissionDenied',
+    ],
+    [
+      'denies a forbidden put in a nested transaction',
       { $case: 'txn', value: txnRequest({ success: [txnOp({ failure: [putOp({ key: 'b' })] })] }) },
       'PermissionDenied',
     ],
-    ['a lease of keys that may be written', txn({ key: 'a/1', lease: 6n }), 'ok'],
-    ['a lease of other keys', txn({ key: 'a/1', lease: 5n }), 'PermissionDenied'],
-    ['a lease of other keys, in a put', put({ key: 'a/1', lease: 5n }), 'PermissionDenied'],
-    ['the end of a lease', { $case: 'leaseRevoke', value: { ID: 6n } }, 'ok'],
+    ['allows a lease whose keys are writable', txn({ key: 'a/1', lease: 6n }), 'ok'],
     [
-      'the end of a lease of others',
+      'denies a txn with a lease of forbidden keys',
+      txn({ key: 'a/1', lease: 5n }),
+      'PermissionDenied',
+    ],
+    [
+      'denies a put with a lease of forbidden keys',
+      put({ key: 'a/1', lease: 5n }),
+      'PermissionDenied',
+    ],
+    ['allows revoking a lease of writable keys', { $case: 'leaseRevoke', value: { ID: 6n } }, 'ok'],
+    [
+      'denies revoking a lease of forbidden keys',
       { $case: 'leaseRevoke', value: { ID: 5n } },
       'PermissionDenied',
     ],
     [
-      'a deletion',
+      'denies deleting a read-only key',
       { $case: 'deleteRange', value: deleteRequest({ key: 'b' }) },
       'PermissionDenied',
     ],
     [
-      'a compaction',
+      'denies a compaction without the root role',
       { $case: 'compaction', value: { revision: 2, physical: false } },
       'PermissionDenied',
     ],
-    ['a new user', { $case: 'userDelete', value: { name: 'root' } }, 'PermissionDenied'],
+    [
+      'denies deleting a user without the root role',
+      { $case: 'userDelete', value: { name: 'root' } },
+      'PermissionDenied',
+    ],
   ])('%s', (_, request, expected) => {
     expect(outcome(principal('ann'), request)).toBe(expected);
   });
 
-  it('the old value of a key that one may only write', () => {
+  it('denies prev_kv for a write-only key', () => {
     grant('writer', Permission_Type.WRITE, 'w');
     addUser('wil', 'writer');
     expect(outcome(principal('wil'), put({ key: 'w' }))).toBe('ok');
@@ -154,7 +170,7 @@ describe('a right that is missing anywhere in a request refuses the whole', () =
   });
 });
 
-it('refuses rights to ranges that are empty or reversed', () => {
+it('rejects a permission for an empty or reversed range', () => {
   machine.do('roleAdd', { name: 'r' });
   for (const [key, rangeEnd] of [
     ['', '\0'],
@@ -166,7 +182,7 @@ it('refuses rights to ranges that are empty or reversed', () => {
   }
 });
 
-it('gives a range one right: a new one takes the place of the old', () => {
+it('replaces the permission of a range when the same range is granted again', () => {
   grant('r', Permission_Type.READ, 'a');
   grant('r', Permission_Type.READWRITE, 'a', 'c');
   grant('r', Permission_Type.READ, 'a', 'c');
@@ -174,7 +190,7 @@ it('gives a range one right: a new one takes the place of the old', () => {
   expect(types).toEqual([Permission_Type.READ, Permission_Type.READ]);
 });
 
-it('tells listeners who logs in and who must do it again', () => {
+it('notifies listeners of logins and of invalidated tokens', () => {
   secure();
   const heard: string[] = [];
   machine.state.users.onLogins({

@@ -26,7 +26,7 @@ describe('put', () => {
     });
   });
 
-  it('answers the previous pair only when asked, and none for a new key', () => {
+  it('returns the previous pair only if requested, and none for a new key', () => {
     expect(machine.put('a', '1', { prevKv: true }).prevKv).toBeUndefined();
     expect(machine.put('a', '2').prevKv).toBeUndefined();
     expect(machine.put('a', '3', { prevKv: true }).prevKv).toMatchObject({
@@ -35,7 +35,7 @@ describe('put', () => {
     });
   });
 
-  it('ignore_value and ignore_lease keep what is there', () => {
+  it('keeps the current value with ignore_value, and the lease with ignore_lease', () => {
     machine.grant(5n);
     machine.put('a', 'kept', { lease: 5n });
     machine.put('a', '', { ignoreValue: true });
@@ -47,7 +47,7 @@ describe('put', () => {
     expect(machine.state.leaseKeys(5n).map(text)).toEqual(['a']);
   });
 
-  it('refuses in order: the lease first, then the missing key; a refusal takes no revision', () => {
+  it('reports an unknown lease before a missing key, and uses no revision when rejected', () => {
     const missing = putRequest({ key: 'no', ignoreValue: true, lease: 9n });
     expect(machine.refused('put', missing)).toBe('LeaseNotFound');
     expect(machine.refused('put', putRequest({ key: 'no', ignoreValue: true }))).toBe(
@@ -60,7 +60,7 @@ describe('put', () => {
     expect(machine.state.appliedIndex).toBe(3);
   });
 
-  it('a value may be empty, and a key of any length', () => {
+  it('accepts an empty value and a 100,000-byte key', () => {
     const long = 'k'.repeat(100_000);
     machine.put(long);
     expect(machine.read(long)).toEqual([`${long}=`]);
@@ -72,13 +72,13 @@ describe('delete range', () => {
     for (const key of ['a', 'b', 'c']) machine.put(key, key);
   });
 
-  it('one revision for all keys, none if there is nothing', () => {
+  it('uses one revision for all keys, and none if no key matches', () => {
     expect(machine.delete('a', 'c')).toMatchObject({ deleted: 2, revision: 5, prevKvs: [] });
     expect(machine.delete('a', 'c')).toMatchObject({ deleted: 0, revision: 5 });
     expect(machine.read('\0', '\0')).toEqual(['c=c']);
   });
 
-  it('single key, from key, whole space, empty range', () => {
+  it('handles a single key, a reversed range, an open-ended range and all keys', () => {
     expect(machine.delete('b').deleted).toBe(1);
     expect(machine.delete('c', 'a').deleted).toBe(0);
     expect(machine.delete('b', '\0', true).prevKvs.map((kv) => text(kv.key))).toEqual(['c']);
@@ -86,7 +86,7 @@ describe('delete range', () => {
     expect(machine.range('\0', '\0').count).toBe(0);
   });
 
-  it('more keys than one chunk are deleted in one revision', () => {
+  it('deletes more keys than one chunk holds in one revision', () => {
     for (let i = 0; i < 2_500; i++) machine.put(`x${i}`);
     const before = machine.state.revision;
     expect(machine.delete('x', 'y')).toMatchObject({ deleted: 2_500, revision: before + 1 });

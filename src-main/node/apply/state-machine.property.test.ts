@@ -276,9 +276,9 @@ afterEach(async () => {
 });
 
 for (const kind of STORE_KINDS) {
-  describe(`the state over ${kind.name}`, () => {
+  describe(`the state machine over ${kind.name}`, () => {
     for (let seed = 1; seed <= 4; seed++) {
-      it(`does what etcd does (seed ${seed})`, async () => {
+      it(`matches a model of etcd under random operations (seed ${seed})`, async () => {
         home = await kind.home();
         const run = new Run(seed, home);
         await run.go(1_200);

@@ -53,7 +53,7 @@ for (const kind of STORE_KINDS) {
     });
 
     describe('leases', () => {
-      it('are granted once, with a TTL that is not too long', () => {
+      it('are rejected with a duplicate ID, ID 0 or too large a TTL', () => {
         expect(machine.grant(5n, 30)).toMatchObject({ ID: 5n, TTL: 30, error: '' });
         expect(machine.refused('leaseGrant', { ID: 5n, TTL: 9 })).toBe('LeaseExist');
         expect(machine.refused('leaseGrant', { ID: 6n, TTL: 9_000_000_001 })).toBe(
@@ -65,7 +65,7 @@ for (const kind of STORE_KINDS) {
         expect(machine.state.revision).toBe(1);
       });
 
-      it('follow their keys', async () => {
+      it('track their attached keys through puts, deletes and a restart', async () => {
         machine.grant(5n);
         machine.grant(-6n);
         const keys = (id: bigint) => machine.state.leaseKeys(id).map(text);
@@ -82,7 +82,7 @@ for (const kind of STORE_KINDS) {
         expect(machine.range('a').kvs[0]?.lease).toBe(-6n);
       });
 
-      it('a revocation deletes the keys in order and in one revision', () => {
+      it('delete their keys in order and in one revision when revoked', () => {
         machine.grant(5n);
         for (const key of ['b', 'a', 'b\0']) machine.put(key, 'v', { lease: 5n });
         machine.put('c');
@@ -95,7 +95,7 @@ for (const kind of STORE_KINDS) {
         expect(machine.do('leaseRevoke', { ID: 5n }).revision).toBe(6);
       });
 
-      it('tell the expiry clock what happened, after it is committed', async () => {
+      it('notify the expiry clock of grants and checkpoints after the commit', async () => {
         const heard: unknown[] = [];
         machine.state.onLeaseEvents({
           granted: (lease) => heard.push(['granted', lease, machine.state.lease(lease.id)]),
@@ -119,7 +119,7 @@ for (const kind of STORE_KINDS) {
     });
 
     describe('alarms', () => {
-      it('are raised per member, and disarmed', async () => {
+      it('are activated and deactivated per member, and survive a restart', async () => {
         const nospace = { memberID: 7n, alarm: AlarmType.NOSPACE };
         expect(machine.alarm(Action.ACTIVATE, AlarmType.NOSPACE).alarms).toEqual([nospace]);
         expect(machine.alarm(Action.ACTIVATE, AlarmType.NOSPACE).alarms).toEqual([nospace]);
@@ -136,7 +136,7 @@ for (const kind of STORE_KINDS) {
         machine.put('a');
       });
 
-      it('without space what grows is refused, and what frees is not', () => {
+      it('of type NOSPACE reject puts and lease grants, but allow deletes and compaction', () => {
         machine.grant(5n);
         machine.put('a', '', { lease: 5n });
         machine.put('b');
@@ -157,7 +157,7 @@ for (const kind of STORE_KINDS) {
         expect(machine.range('\0', '\0').count).toBe(0);
       });
 
-      it('a corrupt member stops everything but the disarming', () => {
+      it('of type CORRUPT reject writes until they are deactivated', () => {
         machine.put('a');
         machine.alarm(Action.ACTIVATE, AlarmType.CORRUPT);
         expect(machine.refused('put', putRequest({ key: 'a' }))).toBe('Corrupt');
@@ -185,7 +185,7 @@ for (const kind of STORE_KINDS) {
         );
       });
 
-      it('follow the configuration', async () => {
+      it('are added, promoted, updated and removed by configuration changes', async () => {
         machine.state.bootstrap(confState([1n, 2n]), [member(1n), member(2n)], 0, 0);
         const change = (conf: ConfState, changed?: Member) => {
           const index = machine.state.appliedIndex + 1;
@@ -213,7 +213,7 @@ for (const kind of STORE_KINDS) {
     });
 
     describe('entries', () => {
-      it('are applied once, in order, and are remembered', async () => {
+      it('are rejected out of order, and the applied index survives a restart', async () => {
         machine.put('a');
         machine.refused('put', putRequest({ key: 'b', lease: 3n }));
         machine.state.applyEmpty(7, 4);
@@ -224,7 +224,7 @@ for (const kind of STORE_KINDS) {
         expect(machine.range('\0', '\0', { countOnly: true }).count).toBe(1);
       });
 
-      it('of a kind that only newer members know are refused', () => {
+      it('of an unknown kind fail with NotImplemented, but advance the applied index', () => {
         const result = machine.state.apply(1, 1, {
           id: 0n,
           request: undefined,
@@ -234,7 +234,7 @@ for (const kind of STORE_KINDS) {
         expect(machine.state.appliedIndex).toBe(1);
       });
 
-      it('keep the cluster version', async () => {
+      it('set a cluster version that survives a restart', async () => {
         expect(machine.state.clusterVersion()).toBeUndefined();
         machine.do('clusterVersion', { version: '3.5.0' });
         await reopen();
@@ -244,8 +244,8 @@ for (const kind of STORE_KINDS) {
   });
 }
 
-describe('a snapshot of another member', () => {
-  it('takes the place of what was known of the keys written last', async () => {
+describe('a snapshot from another member', () => {
+  it('replaces the cached versions of recently written keys', async () => {
     const lmdb = STORE_KINDS.find((kind) => kind.name === 'LMDB');
     const [own, other] = await Promise.all([lmdb?.home(), lmdb?.home()]);
     home = own;
@@ -270,7 +270,7 @@ describe('a snapshot of another member', () => {
 });
 
 describe('a batch', () => {
-  it('costs one row of meta, and readers see its entries at once', () => {
+  it('writes its metadata only at the end, but readers see its entries immediately', () => {
     const store = new MemoryStore();
     const machine = new Machine(store);
     machine.state.beginBatch();
@@ -286,7 +286,7 @@ describe('a batch', () => {
     expect(() => machine.state.endBatch()).toThrow(/no batch/);
   });
 
-  it('without one, each entry ends a batch of its own', () => {
+  it('is created for each entry that is applied outside of one', () => {
     const store = new MemoryStore();
     const machine = new Machine(store);
     machine.put('a');
@@ -295,7 +295,7 @@ describe('a batch', () => {
   });
 });
 
-it('a state of another format is refused', () => {
+it('rejects a state with an unknown format', () => {
   const store = new MemoryStore();
   new Machine(store).put('a');
   const row = Buffer.from(store.get('meta', Buffer.from('applied')) as Buffer);
@@ -312,7 +312,7 @@ describe('quota', () => {
     [0, 2 ** 31 - 1, 0, false],
     [0, 2 ** 31, 0, true],
     [-1, 2 ** 40, 100, false],
-  ])('of %d with %d in use and %d more: %s', (quotaBytes, inUse, extra, exceeded) => {
+  ])('of %d with %d in use and %d more is exceeded: %s', (quotaBytes, inUse, extra, exceeded) => {
     store.fileBytes = inUse;
     expect(quotaExceeded(store, effectiveQuotaBytes(quotaBytes), extra)).toBe(exceeded);
   });

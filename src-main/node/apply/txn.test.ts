@@ -58,14 +58,14 @@ describe('compares', () => {
     ['modRevision', { $case: 'modRevision', value: 3n }],
     ['lease', { $case: 'lease', value: 5n }],
     ['value', { $case: 'value', value: bytes('y') }],
-  ] satisfies [string, Union][])('%s', (_, union) => {
+  ] satisfies [string, Union][])('on %s hold only for = if the operand is equal', (_, union) => {
     expect(succeeds(compare('a', '=', union))).toBe(true);
     expect(succeeds(compare('a', '!=', union))).toBe(false);
     expect(succeeds(compare('a', '>', union))).toBe(false);
     expect(succeeds(compare('a', '<', union))).toBe(false);
   });
 
-  it('a missing key has zero numbers and no value', () => {
+  it('treat the numbers of a missing key as 0, and always fail on its value', () => {
     for (const $case of ['version', 'createRevision', 'modRevision', 'lease'] as const) {
       expect(succeeds(compare('no', '=', { $case, value: 0n }))).toBe(true);
       expect(succeeds(compare('no', '<', { $case, value: 1n }))).toBe(true);
@@ -77,7 +77,7 @@ describe('compares', () => {
     }
   });
 
-  it('a range holds if every key in it does; one without keys is a missing key', () => {
+  it('on a range must hold for every key, and treat an empty range as a missing key', () => {
     const y: Union = { $case: 'value', value: bytes('y') };
     expect(succeeds(compare('a', '=', y, 'c'))).toBe(true);
     expect(succeeds(compare('a', '=', { $case: 'version', value: 2n }, 'c'))).toBe(false);
@@ -87,7 +87,7 @@ describe('compares', () => {
     expect(succeeds(compare('c', '=', { $case: 'version', value: 0n }, 'a'))).toBe(true);
   });
 
-  it('all must hold; none at all succeeds', () => {
+  it('must all hold, and an empty list succeeds', () => {
     const yes = compare('a', '=', { $case: 'version', value: 2n });
     const no = compare('a', '=', { $case: 'version', value: 3n });
     expect(succeeds(yes, no)).toBe(false);
@@ -95,8 +95,8 @@ describe('compares', () => {
   });
 });
 
-describe('execution', () => {
-  it('one revision for all writes, and reads see the writes before them', () => {
+describe('a transaction', () => {
+  it('uses one revision for all writes, and its reads see its earlier writes', () => {
     const { responses, revision } = machine.txn({
       success: [
         rangeOp({ key: 'a' }),
@@ -116,14 +116,14 @@ describe('execution', () => {
     expect(machine.range('b').kvs[0]).toMatchObject({ createRevision: 2, modRevision: 2 });
   });
 
-  it('one that writes nothing takes no revision', () => {
+  it('uses no revision if it writes nothing', () => {
     machine.put('a');
     const nothing = { success: [rangeOp({ key: 'a' }), deleteOp({ key: 'no' })] };
     expect(machine.txn(nothing).revision).toBe(2);
     expect(machine.state.revision).toBe(2);
   });
 
-  it('a read at a given revision does not see the writes', () => {
+  it('does not show its writes to a read at an explicit revision', () => {
     machine.put('a', 'old');
     const { responses } = machine.txn({
       success: [putOp({ key: 'a', value: 'new' }), rangeOp({ key: 'a', revision: 2 })],
@@ -134,7 +134,7 @@ describe('execution', () => {
     );
   });
 
-  it('nested compares look at the state before the first write', () => {
+  it('evaluates nested compares against the state before its first write', () => {
     const unborn = compare('a', '=', { $case: 'version', value: 0n });
     const { responses } = machine.txn({
       success: [
@@ -150,7 +150,7 @@ describe('execution', () => {
     expect(machine.state.revision).toBe(2);
   });
 
-  it('takes the failure branch', () => {
+  it('runs the failure branch if a compare fails', () => {
     const { succeeded } = machine.txn({
       compare: [compare('a', '>', { $case: 'version', value: 0n })],
       success: [putOp({ key: 'then' })],
@@ -161,7 +161,7 @@ describe('execution', () => {
   });
 });
 
-describe('what fails, fails before anything is written', () => {
+describe('transaction validation', () => {
   const first = putOp({ key: 'first' });
   beforeEach(() => {
     for (let i = 0; i < 4; i++) machine.put('a', `${i}`);
@@ -176,32 +176,32 @@ describe('what fails, fails before anything is written', () => {
       'a nested read',
       { success: [first, txnOp({ success: [rangeOp({ key: 'a', revision: 9 })] })] },
     ],
-    ['LeaseNotFound', 'a lease', { success: [first, putOp({ key: 'b', lease: 3n })] }],
-    ['KeyNotFound', 'a key', { success: [first, putOp({ key: 'b', ignoreValue: true })] }],
+    ['LeaseNotFound', 'an unknown lease', { success: [first, putOp({ key: 'b', lease: 3n })] }],
+    ['KeyNotFound', 'a missing key', { success: [first, putOp({ key: 'b', ignoreValue: true })] }],
     [
       'LeaseNotFound',
-      'the lease before the key',
+      'an unknown lease and a missing key',
       { success: [putOp({ key: 'b', ignoreValue: true, lease: 3n })] },
     ],
     [
       'FutureRev',
-      'in the order of the operations',
+      'the first of two invalid operations',
       { success: [rangeOp({ key: 'a', revision: 99 }), putOp({ key: 'b', lease: 3n })] },
     ],
     ['DuplicateKey', 'a key put twice', { success: [first, putOp({ key: 'first' })] }],
   ];
-  it.each(cases)('%s: %s', (code, _, request) => {
+  it.each(cases)('fails with %s before any write: %s', (code, _, request) => {
     expect(machine.refused('txn', txnRequest(request))).toBe(code);
     expect(machine.state.revision).toBe(5);
     expect(machine.range('first').count).toBe(0);
   });
 
-  it('the branch that is not taken is not looked at', () => {
+  it('skips the branch that is not taken', () => {
     machine.txn({ success: [first], failure: [rangeOp({ key: 'a', revision: 99 })] });
     expect(machine.range('first').count).toBe(1);
   });
 
-  it('a read-only transaction throws alike, and serves the revision that was compacted to', () => {
+  it('applies to read-only transactions, which can read at the compact revision', () => {
     const at = (revision: number) =>
       machine.state.readOnlyTxn(txnRequest({ success: [rangeOp({ key: 'a', revision })] }));
     expect(() => at(3)).toThrow(expect.objectContaining({ code: 'Compacted' }));
@@ -224,7 +224,7 @@ describe('checkWrites', () => {
   };
   const a = putOp({ key: 'a' });
 
-  it('refuses a key that is written twice', () => {
+  it('rejects a key that is written twice', () => {
     expect(code({ success: [a, a] })).toBe('DuplicateKey');
     expect(code({ success: [a], failure: [a] })).toBeUndefined();
     expect(code({ success: [a, deleteOp({ key: 'a' })] })).toBe('DuplicateKey');
@@ -241,7 +241,7 @@ describe('checkWrites', () => {
   });
 });
 
-it('a put that keeps a value which its transaction deletes is refused before any write', () => {
+it('rejects ignore_value for a key that the same transaction deletes, before any write', () => {
   machine.put('a', 'old');
   const keep = putOp({ key: 'a', ignoreValue: true });
   const wipe = deleteOp({ key: '\0', rangeEnd: '\0' });
@@ -258,7 +258,7 @@ it('a put that keeps a value which its transaction deletes is refused before any
   expect(machine.range('a').count).toBe(0);
 });
 
-it('a put after a delete to the end creates its key anew within the revision', () => {
+it('a put after an open-ended delete recreates its key in the same revision', () => {
   machine.put('a', 'old');
   machine.put('a', 'older');
   const wipe = deleteOp({ key: '\0', rangeEnd: '\0' });

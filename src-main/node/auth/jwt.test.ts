@@ -37,7 +37,7 @@ describe.each([
   'jwt,sign-method=EdDSA,priv-key=ed',
   'jwt,sign-method=HS256,priv-key=secret',
 ])('%s', (flag) => {
-  it('signs what says whose it is', async () => {
+  it('verifies the tokens that it signed, and rejects forged or malformed ones', async () => {
     const own = await tokens(flag);
     const token = await own.sign('ann', 7);
     expect(await own.verify(token)).toMatchObject({ user: 'ann', authRevision: 7 });
@@ -49,13 +49,13 @@ describe.each([
     }
   });
 
-  it('takes no token that is over', async () => {
+  it('rejects an expired token', async () => {
     const own = await tokens(`${flag},ttl=0s`);
     expect(await own.verify(await own.sign('ann', 7))).toBeUndefined();
   });
 });
 
-it('takes no token without a user or a revision, and none that is not signed', async () => {
+it('rejects a token without a user, a revision or a signature', async () => {
   const { SignJWT } = await import('jose');
   const own = await tokens('jwt,sign-method=HS256,priv-key=secret');
   const sign = (claims: Record<string, unknown>) =>
@@ -70,7 +70,7 @@ it('takes no token without a user or a revision, and none that is not signed', a
   expect(await own.verify(`${none}.`)).toBeUndefined();
 });
 
-it('with the public key alone only checks', async () => {
+it('verifies tokens but cannot sign them with only a public key', async () => {
   const signer = await tokens('jwt,sign-method=ES256,priv-key=ec');
   const checker = await tokens('jwt,sign-method=ES256,pub-key=ec.pub');
   expect(await checker.verify(await signer.sign('ann', 7))).toMatchObject({ user: 'ann' });
@@ -90,7 +90,7 @@ it.each([
   ['jwt,sign-method', 'not of the form'],
   ['jwt,sign-method=ES256,ttl=long', 'duration'],
   ['oauth', 'simple or jwt'],
-])('%s is refused at the start', async (flag, message) => {
+])('rejects %s at startup', async (flag, message) => {
   await expect(tokens(flag)).rejects.toSatisfy(
     (error: ConfigError) => error.code === 'InvalidConfig' && error.message.includes(message),
   );

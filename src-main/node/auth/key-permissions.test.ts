@@ -18,7 +18,7 @@ function rights(...grants: Grant[]): KeyPermissions {
 const mayRead = (grants: Grant[], key: string, rangeEnd = '') =>
   rights(...grants).read.cover(bytes(key), bytes(rangeEnd));
 
-it('covers a key, and a range only as a whole', () => {
+it('covers a key in a granted range, and a range only if all of it is granted', () => {
   const range: Grant[] = [[READ, 'b', 'd']];
   const asked = ['a', 'b', 'c', 'c\xff', 'd'].map((key) => mayRead(range, key));
   expect(asked).toEqual([false, true, true, true, false]);
@@ -31,14 +31,14 @@ it('covers a key, and a range only as a whole', () => {
   expect(mayRead([[READ, 'k']], 'k', '\0')).toBe(false);
 });
 
-it('goes to the end of the key space only from a right that does', () => {
+it('covers an open-ended range only with an open-ended permission', () => {
   expect(mayRead([[READ, 'x', '\0']], 'y', '\0')).toBe(true);
   expect(mayRead([[READ, 'x', '\0']], 'w', '\0')).toBe(false);
   expect(mayRead([[READ, '\0', '\0']], '\0', '\0')).toBe(true);
   expect(mayRead([[READ, 'x', '\xff\xff']], 'x', '\0')).toBe(false);
 });
 
-it('joins rights that touch or overlap, in whatever order they came', () => {
+it('merges adjacent and overlapping permissions given in any order', () => {
   const grants: Grant[] = [
     [READ, 'f', 'h'],
     [READWRITE, 'a', 'c'],
@@ -53,7 +53,7 @@ it('joins rights that touch or overlap, in whatever order they came', () => {
   expect(rights(...grants).write.cover(bytes('c'), bytes(''))).toBe(false);
 });
 
-it('gives nothing for ranges that are empty or reversed, and for types that it does not know', () => {
+it('grants no read access for an empty or reversed range, or a type other than read', () => {
   expect(mayRead([[READ, 'c', 'a']], 'b')).toBe(false);
   expect(mayRead([[READ, 'c', 'c']], 'c')).toBe(false);
   expect(mayRead([[READ, '', '\0']], 'c')).toBe(false);

@@ -4,12 +4,12 @@ import { KeyValue } from '../../proto/etcd/kv.ts';
 import { encodeDelete, encodePut, revisionKey } from '../storage/schema/revisions.ts';
 import { etcdKeyRow, etcdRevision } from './etcd-rows.ts';
 
-it('encodes revisions so that their order is that of the bytes', () => {
+it('encodes revisions in big-endian order, with a suffix for tombstones', () => {
   expect(etcdRevision(0x0102, 3).toString('hex')).toBe('00000000000001025f0000000000000003');
   expect(etcdRevision(5, 0, true).toString('hex')).toBe('00000000000000055f000000000000000074');
 });
 
-it('encodes versions as the general encoder does, whatever is in them', () => {
+it('encodes random versions and tombstones like the generated codec', () => {
   const random = seededRandom(7);
   const lengths = [0, 1, 127, 128, 16_383, 16_384];
   const numbers = [1, 127, 128, 2 ** 31, 2 ** 32, 2 ** 35 - 1, 2 ** 35, Number.MAX_SAFE_INTEGER];

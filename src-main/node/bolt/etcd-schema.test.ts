@@ -43,8 +43,8 @@ async function revisions(): Promise<string[]> {
   });
 }
 
-describe('our state as etcd’s buckets', () => {
-  it('has every bucket of etcd, whatever is in it', async () => {
+describe('the state exported as etcd buckets', () => {
+  it('has every etcd bucket, even for an empty store', async () => {
     const view = await machine.store.openView();
     expect(etcdBuckets(view, setImmediate).map(({ name }) => name)).toEqual([
       ...['alarm', 'auth', 'authRoles', 'authUsers', 'cluster', 'key', 'lease', 'members'],
@@ -55,7 +55,7 @@ describe('our state as etcd’s buckets', () => {
     expect(await bucket('meta')).toEqual([]);
   });
 
-  it('has revisions as etcd encodes them', async () => {
+  it('encodes revisions as etcd does', async () => {
     machine.grant(7n);
     machine.put('k', 'v', { lease: 7n });
     machine.txn({ success: [putOp({ key: 'k', value: '' }), deleteOp({ key: 'none' })] });
@@ -67,7 +67,7 @@ describe('our state as etcd’s buckets', () => {
     ]);
   });
 
-  it('leaves out what is compacted, however far the removal has come', async () => {
+  it('omits compacted revisions at every stage of the physical compaction', async () => {
     machine.put('a', '1'); // 2, replaced
     machine.put('b', '1'); // 3, deleted
     machine.put('c', '1'); // 4, stays
@@ -92,7 +92,7 @@ describe('our state as etcd’s buckets', () => {
     expect(await revisions()).toEqual(['5.0', '8.1', '9.0']);
   });
 
-  it('has leases with what is left of them', async () => {
+  it('contains leases with their remaining TTL', async () => {
     machine.grant(0x0102n, 60);
     machine.do('leaseCheckpoint', { checkpoints: [{ ID: 0x0102n, remainingTTL: 30 }] });
     machine.grant(-1n, 5);
@@ -102,7 +102,7 @@ describe('our state as etcd’s buckets', () => {
     ]);
   });
 
-  it('has alarms, members, those that were removed, and the version', async () => {
+  it('contains alarms, members, removed members and the cluster version', async () => {
     const member = (ID: bigint, name: string, isLearner: boolean) => ({
       ...{ ID, name, isLearner, peerURLs: [`http://peer-${ID}`] },
       clientURLs: name === '' ? [] : ['http://client'],

@@ -56,8 +56,8 @@ function live(): void {
   machine.put('gone', 'again');
 }
 
-describe('restoring', () => {
-  it('takes the row of --bump-revision as a revision, not as a key', async () => {
+describe('restoring an etcd snapshot', () => {
+  it('treats the row of --bump-revision as a revision, not as a key', async () => {
     const bumped = etcdRevision(1_000, 0);
     await writeFileOf(path, [
       ...['auth', 'authRoles', 'authUsers'].map((name) => ({ name, rows: [] })),
@@ -69,7 +69,7 @@ describe('restoring', () => {
     expect(restored).toEqual({ revision: 1_000, keys: 0, leases: 0 });
   });
 
-  it('gives the very rows of the state that was saved', async () => {
+  it('reproduces the rows of the saved state', async () => {
     live();
     await save();
     const store = await target.open();
@@ -87,7 +87,7 @@ describe('restoring', () => {
     expect(rows(store, 'current')).toEqual(rows(machine.store, 'current'));
   });
 
-  it('goes on at the next revision, reads the past, and compacts', async () => {
+  it('gives a state that continues at the next revision, reads history and compacts', async () => {
     live();
     await save();
     const revision = 9;
@@ -117,7 +117,7 @@ describe('restoring', () => {
     expect(versions).toBe(5);
   });
 
-  it('refuses reads below what was compacted before', async () => {
+  it('keeps the compact revision, so that older reads fail', async () => {
     live();
     machine.compact(5);
     machine.compactAll();
@@ -129,13 +129,13 @@ describe('restoring', () => {
     expect(again.read('a', '', { revision: 5 })).toEqual(machine.read('a', '', { revision: 5 }));
   });
 
-  it('takes an empty store', async () => {
+  it('works for an empty store', async () => {
     await save();
     const store = await target.open();
     expect(await restoreState(store, path)).toEqual({ revision: 1, keys: 0, leases: 0 });
   });
 
-  it('refuses a wrong digest, a cut file, what is no database, and a half-filled state', async () => {
+  it('rejects a wrong digest, a truncated or non-bbolt file, and a non-empty target', async () => {
     live();
     await save();
     const whole = await readFile(path);

@@ -85,8 +85,8 @@ function expected(rows: Row[], compact: number, revision: number): number {
   return hash;
 }
 
-describe('the sum over the history', () => {
-  it.each(STORE_KINDS)('of a known history ($name)', async (kind) => {
+describe('hashKv', () => {
+  it.each(STORE_KINDS)('returns the expected CRC for a known history ($name)', async (kind) => {
     const one = await machine(kind);
     expect(await kvHash(one)).toEqual({
       ...{ hash: crc32c(Buffer.from('key')), hashRevision: 1 },
@@ -108,7 +108,7 @@ describe('the sum over the history', () => {
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-    'is the same however far the removal has come, seed %i',
+    'is the same at every stage of the physical compaction, seed %i',
     async (seed) => {
       const random = seededRandom(seed);
       const kind = seed <= 6 ? STORE_KINDS[0] : STORE_KINDS[1];
@@ -143,7 +143,7 @@ describe('the sum over the history', () => {
     },
   );
 
-  it('differs if one value, lease, revision or compaction does', async () => {
+  it('changes if a key, value, lease, revision or compaction differs', async () => {
     const sums = new Map<number, string>();
     const histories: Record<string, Step> = {
       plain: (one) => one.put('b', '1'),
@@ -174,7 +174,7 @@ describe('the sum over the history', () => {
     expect(states.size).toBe(sums.size);
   });
 
-  it('leaves later changes out, and is refused for what is compacted or not there yet', async () => {
+  it('ignores later changes, and rejects a compacted or future revision', async () => {
     const one = await machine();
     one.put('a', '1');
     one.put('a', '2');
@@ -194,7 +194,7 @@ describe('the sum over the history', () => {
     expect((await kvHash(one, -1)).hash).toBe(crc32c(Buffer.from('key')));
   });
 
-  it('ends when nobody waits for it any more', async () => {
+  it('stops when its signal is aborted', async () => {
     const one = await machine();
     for (let i = 0; i < 1200; i++) one.put(`k${i}`, 'v');
     const view = await one.store.openView();
@@ -204,7 +204,7 @@ describe('the sum over the history', () => {
     await expect(sum).rejects.toThrow('nobody waits');
   });
 
-  it('lets the event loop run', async () => {
+  it('yields to the event loop', async () => {
     const one = await machine();
     for (let i = 0; i < 2600; i++) one.put(`k${i}`, 'v');
     let turns = 0;
@@ -219,8 +219,8 @@ describe('the sum over the history', () => {
   });
 });
 
-describe('the sum over the whole state', () => {
-  it('covers leases, alarms and members, and not the position of the log', async () => {
+describe('hashState', () => {
+  it('covers leases, alarms and the cluster version, but not the applied index', async () => {
     const sums: number[] = [];
     const one = await machine();
     one.put('a', '1');

@@ -44,7 +44,7 @@ async function readAll(bytes: Buffer): Promise<[string, string[]][]> {
 }
 
 describe('reading a bbolt file', () => {
-  it('refuses one that is cut short, empty, or something else', async () => {
+  it('rejects a truncated, empty, missing or non-bbolt file', async () => {
     const bytes = await sample();
     for (const length of [0, 10, 79, PAGE_BYTES, bytes.length - 1]) {
       await expect(readAll(bytes.subarray(0, length))).rejects.toMatchObject(invalid);
@@ -54,7 +54,7 @@ describe('reading a bbolt file', () => {
     await expect(BoltFile.open(join(dir, 'missing'))).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
-  it('goes on with the other meta page if one is torn, and takes the newer one', async () => {
+  it('falls back to the other meta page if one is torn, and prefers the newer one', async () => {
     const bytes = await sample();
     const whole = await readAll(bytes);
     for (const page of [0, 1]) {
@@ -74,7 +74,7 @@ describe('reading a bbolt file', () => {
     await expect(readAll(newer)).rejects.toThrow('page 2 has an invalid header');
   });
 
-  it('finds damage to the head of any page, and never reads beyond one', async () => {
+  it('detects a corrupt page header or element offset', async () => {
     const bytes = await sample();
     const pages = bytes.length / PAGE_BYTES;
     // Selects some leaf pages, and the branch pages at the end of the file.
@@ -100,7 +100,7 @@ describe('reading a bbolt file', () => {
     }
   });
 
-  it('does not follow a tree in circles', async () => {
+  it('rejects a tree with a cycle', async () => {
     const bytes = await sample();
     const root = bytes.readBigUInt64LE(32);
     const value = Number(root) * PAGE_BYTES + 16 + 32 + 1;
@@ -110,7 +110,7 @@ describe('reading a bbolt file', () => {
     await expect(readAll(bytes)).rejects.toThrow('the tree is too deep');
   });
 
-  it('names a bucket that is missing', async () => {
+  it('fails with BoltNoBucket for a missing bucket', async () => {
     await sample();
     const file = await BoltFile.open(path);
     expect(await file.buckets()).toEqual(['a', 'b']);
@@ -118,7 +118,7 @@ describe('reading a bbolt file', () => {
     await file.close();
   });
 
-  it('reads small buckets that stand in their own value, and pages of another size', async () => {
+  it('supports inline buckets and a 16 KiB page size', async () => {
     const size = 16_384;
     const inner = Buffer.alloc(16 + 16 + 16 + 2);
     writePageHeader(inner.subarray(16), { id: 0, flags: LEAF_PAGE, count: 1, overflow: 0 });
@@ -144,14 +144,14 @@ describe('reading a bbolt file', () => {
   });
 });
 
-describe('the digest behind a snapshot', () => {
+describe('snapshot validation', () => {
   const check = async (bytes: Buffer): Promise<void> => {
     await writeFile(path, bytes);
     const file = await BoltFile.open(path);
     await file.checkDigest().finally(() => file.close());
   };
 
-  it('is found and checked', async () => {
+  it('accepts a correct digest, and rejects a missing or wrong one', async () => {
     const bytes = await sample();
     const digest = createHash('sha256').update(bytes).digest();
     await check(Buffer.concat([bytes, digest]));
@@ -161,7 +161,7 @@ describe('the digest behind a snapshot', () => {
     await expect(check(wrong)).rejects.toThrow('digest does not match');
   });
 
-  it('refuses a few pages that stand for more than anybody could walk', async () => {
+  it('rejects a page that is referenced twice, instead of walking 2^28 paths', async () => {
     // Both children of each page point to the next page, which gives 2^28 paths to the empty leaf.
     const levels = 28;
     const root = 2;

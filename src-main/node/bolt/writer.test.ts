@@ -65,7 +65,7 @@ describe('a bbolt file', () => {
     }
   });
 
-  it('may hold no bucket, and a bucket no row', async () => {
+  it('may have no buckets, or empty buckets', async () => {
     const path = join(dir, 'empty.db');
     await writeFileOf(path, []);
     expect(await contentsOf(path)).toEqual([]);
@@ -79,7 +79,7 @@ describe('a bbolt file', () => {
     ]);
   });
 
-  it('takes values and keys that are larger than a page', async () => {
+  it('stores keys and values that are larger than a page', async () => {
     const path = join(dir, 'large.db');
     const rows = [1, 4079, 4080, 4081, 9000, 3_000_000].map((bytes, i) => ({
       key: Buffer.from(`key ${i}`),
@@ -100,7 +100,7 @@ describe('a bbolt file', () => {
     expect(Math.min(...(await branchSizes(path)))).toBeGreaterThanOrEqual(2);
   });
 
-  it.each([1, 2, 3])('gives back what was written, seed %i', async (seed) => {
+  it.each([1, 2, 3])('round-trips random buckets, seed %i', async (seed) => {
     const random = seededRandom(seed);
     const path = join(dir, 'random.db');
     const buckets = Array.from({ length: 4 }, (_, bucket) => {
@@ -122,7 +122,7 @@ describe('a bbolt file', () => {
     for (const size of await branchSizes(path)) expect(size).toBeGreaterThanOrEqual(2);
   });
 
-  it('never has a branch of one child, whatever the number of leaves', async () => {
+  it('never has a branch page with one child, whatever the number of leaves', async () => {
     const path = join(dir, 'branches.db');
     // One row fills a leaf, and about 20 of these keys fill a branch.
     const rowsOf = (leaves: number) =>
@@ -138,7 +138,7 @@ describe('a bbolt file', () => {
     }
   });
 
-  it('refuses rows and buckets out of order, and keys that bbolt cannot hold', async () => {
+  it('cannot be written with unordered rows or buckets, or an empty or oversized key', async () => {
     const path = join(dir, 'refused.db');
     const write = (rows: BoltRow[]) => writeFileOf(path, [{ name: 'b', rows }]);
     await expect(write([row('b', ''), row('a', '')])).rejects.toThrow('out of order');
@@ -149,7 +149,7 @@ describe('a bbolt file', () => {
     await expect(writeFileOf(path, buckets)).rejects.toThrow('out of order');
   });
 
-  it('lets the failure of a source through', async () => {
+  it('fails to write with the error of its row source', async () => {
     async function* rows(): AsyncGenerator<BoltRow> {
       yield row('a', '');
       throw new Error('the source failed');

@@ -16,7 +16,7 @@ function file(text: string | Buffer): string {
   return path;
 }
 
-test("etcd's file of settings, with what it leaves open and in its groups", async () => {
+test('reads an etcd config file with empty settings and nested groups', async () => {
   const path = file(`
 # This is the configuration file for the etcd server.
 name: 'n1'
@@ -95,7 +95,7 @@ test.each([
     'peer-transport-security:\n  cert-file: a',
     'peer-transport-security.cert-file (FILE, line 2) and peer-transport-security.key-file must',
   ],
-])('rejects %j and names the place', async (text, message) => {
+])('rejects %j and reports the location', async (text, message) => {
   const path = file(text);
   await expect(load(path)).rejects.toThrow(message.replace('FILE', path));
 });
@@ -104,7 +104,7 @@ test('rejects a missing file', async () => {
   await expect(load('/nowhere')).rejects.toThrow('--config-file /nowhere: ENOENT');
 });
 
-test('the file comes from a flag or its variable', () => {
+test('takes the config file path from --config-file or ETCD_CONFIG_FILE', () => {
   const env = { ETCD_CONFIG_FILE: 'b' };
   expect(configFileOf(['--name', 'x', '--config-file', 'a'], env)).toBe('a');
   expect(configFileOf(['-config-file=a'], env)).toBe('a');

@@ -66,7 +66,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect(node.state.users.role('added')).toBeDefined();
     });
 
-    test('reaches only the request at fault if nothing was written', async ({ skip }) => {
+    test('fails only the request that caused it if nothing was written', async ({ skip }) => {
       const isCitus = database.sql("SELECT 1 FROM pg_extension WHERE extname = 'citus'").length > 0;
       skip(isCitus, 'Citus reports a rejected row as an internal error, which is retried');
       // PostgreSQL does not enforce a constraint of a foreign table, so the shards need their own.

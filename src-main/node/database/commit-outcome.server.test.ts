@@ -10,10 +10,14 @@ import { openNode } from './testing/nodes.ts';
 const put = (node: DatabaseNode, key: string) =>
   node.propose<'put'>({ $case: 'put', value: putRequest({ key, value: 'x' }) });
 
-describe.skipIf(!hasPostgres)('a write whose answer is lost is done once', inFull, () => {
+describe.skipIf(!hasPostgres)('a write whose response is lost', inFull, () => {
   test.each([
-    ['and answered, if the log still has it', 0, 'answered'],
-    ['and times out, if the log may have lost it', RETAINED_COMMITS, 'Timeout'],
+    ['is applied once and succeeds if the log still has its commit', 0, 'answered'],
+    [
+      'is applied once and times out if the log may have dropped its commit',
+      RETAINED_COMMITS,
+      'Timeout',
+    ],
   ])('%s', async (_, turns, told) => {
     const postgres = await sharedPostgres();
     const url = postgres.database();

@@ -36,10 +36,15 @@ test.each([
     'did not respond as PostgreSQL',
   ],
   ['a request for GSSAPI', 'R\0\0\0\x08\0\0\0\x07', 'disable', 'with a password or a certificate'],
-])('%s is reported', async (_, response, mode, message) => {
-  const connections = connect(`host=127.0.0.1 port=${await fakeServer(response)} sslmode=${mode}`);
-  expect(String(await connections.run({ text: 'SELECT 1' }).catch(unusable))).toContain(message);
-});
+])(
+  'a server that responds with %s causes a descriptive error',
+  async (_, response, mode, message) => {
+    const connections = connect(
+      `host=127.0.0.1 port=${await fakeServer(response)} sslmode=${mode}`,
+    );
+    expect(String(await connections.run({ text: 'SELECT 1' }).catch(unusable))).toContain(message);
+  },
+);
 
 test.skipIf(!hasPostgres)('a host that never responds is skipped', async () => {
   const { port } = await sharedPostgres();
@@ -74,7 +79,7 @@ describe.skipIf(!hasPostgres)('with a limit of three connections', () => {
       Array.from({ length: 8 }, () => connections.run({ text: 'SELECT pg_sleep(0.01)' })),
     );
 
-  test('reads share the connections that there are', async () => {
+  test('concurrent reads share the available connections', async () => {
     expect(await burst(connect(await limitedUrl(), 8))).toHaveLength(8);
   });
 

@@ -13,11 +13,11 @@ test.each([
   [withCode('ENOSPC', 'write'), false],
   [withCode('EACCES', 'open'), false],
   [new DOMException('This operation was aborted', 'AbortError'), false],
-])('%s is of the connection: %s', (error, expected) => {
+])('classifies %s as a lost connection: %s', (error, expected) => {
   expect(isLost(error)).toBe(expected);
 });
 
-test('a full disk is told at once, and nothing is tried again', async () => {
+test('reports a full disk immediately, without a retry', async () => {
   let tries = 0;
   const full = withCode('ENOSPC', 'write');
   const work = () => {

@@ -19,7 +19,7 @@ const COUNTS = 8;
 
 const nameOf = (i: number) => `key/${String(i).padStart(4, '0')}`;
 
-describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('counts of keys, on $name', (engine) => {
+describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('key counts, on $name', (engine) => {
   let database: TestDatabase;
   let nodes: DatabaseNode[];
   let url: string;
@@ -44,7 +44,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('counts of keys, on $name',
     database.drop();
   });
 
-  test('are right at every revision, whoever writes and however blocks are split', async () => {
+  test('are exact at random revisions, with several writers and split blocks', async () => {
     const random = seededRandom(3);
     const revisions: number[] = [node(0).state.revision];
     for (let round = 0; round < ROUNDS; round++) {
@@ -57,7 +57,9 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('counts of keys, on $name',
     await checkCount(random, node(0), [0], { key: '\0', rangeEnd: '\0' });
   });
 
-  test('are there after an earlier version, which can no longer write', async ({ skip }) => {
+  test('are built when upgrading from format 1, whose nodes can then no longer write', async ({
+    skip,
+  }) => {
     skip(database.isSharded, 'the earlier version had no shards');
     const before = nodes;
     await Promise.all(before.map((one) => one.stop()));

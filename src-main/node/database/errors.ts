@@ -18,7 +18,7 @@ export class RefusedConnection extends Error {
   }
 }
 
-/** The connection string and the server do not fit together. A running node retries, but a starting node exits for good. */
+/** The connection string does not match the server. A running node retries, but a starting node exits permanently. */
 export class Misconfigured extends RefusedConnection {}
 
 /** Returns the SQLSTATE, or an empty string for an error that did not come from the server. */

@@ -24,7 +24,7 @@ interface Seen extends Written {
   least: number;
 }
 
-describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('keys that are known, on $name', (engine) => {
+describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('the key cache, on $name', (engine) => {
   let database: TestDatabase;
   const nodes: DatabaseNode[] = [];
   beforeAll(async () => {
@@ -35,7 +35,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('keys that are known, on $n
     database.drop();
   });
 
-  test('many that are asked for at once each get their own answer, then and later', async () => {
+  test('returns the right value for each of many concurrent reads, on misses and on hits', async () => {
     const { url } = database;
     const [writer, reader] = [
       await openNode('w', url, () => {}),
@@ -66,7 +66,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('keys that are known, on $n
     }
   });
 
-  test('are never older than what was answered, whoever writes', async () => {
+  test('never serves a value older than an acknowledged write from any node', async () => {
     const { url } = database;
     nodes.push(...(await Promise.all(['a', 'b'].map((name) => openNode(name, url, () => {})))));
     const written = new Map<string, Written[]>();

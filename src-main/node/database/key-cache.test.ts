@@ -18,7 +18,7 @@ function endOf(known: KeysAt, key: string): string | null | undefined {
   return version === null ? null : version?.toString().slice(-2);
 }
 
-test('keys that a node has written are known, until others have written too much', () => {
+test('caches written keys and follows the log, until a log row omits its events', () => {
   const known = new KeyCache();
   known.wrote(2, 3, [put('a', 2, 'a2'), put('b', 3, 'b3')]);
   known.wrote(4, 5, [put('a', 4, 'a4'), deletion('b', 5)]);
@@ -32,14 +32,14 @@ test('keys that a node has written are known, until others have written too much
   expect([known.revision, endOf(known, 'a')]).toEqual([0, undefined]);
 });
 
-test('what was written behind something unknown is all that is known', () => {
+test('drops the cached keys if a write follows a gap in the revisions', () => {
   const known = new KeyCache();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
   known.wrote(4, 4, [put('b', 4, 'b4')]);
   expect([known.revision, endOf(known, 'a'), endOf(known, 'b')]).toEqual([4, undefined, 'b4']);
 });
 
-test('a small value keeps no memory but its place among the others', () => {
+test('packs small values next to each other in one buffer', () => {
   const known = new KeyCache();
   known.wrote(2, 3, [put('a', 2, 'a2'), put('b', 3, 'b3')]);
   const [a, b] = ['a', 'b'].map((key) => known.find(Buffer.from(key))) as [Buffer, Buffer];
@@ -47,7 +47,7 @@ test('a small value keeps no memory but its place among the others', () => {
   expect(b.byteOffset - a.byteOffset - a.length).toBeLessThan(16);
 });
 
-test('a huge key that was asked for is not kept, and pushes nothing out', () => {
+test('does not cache a huge key, and evicts nothing for it', () => {
   const known = new KeyCache();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
   const key = Buffer.alloc(33 * 1024 * 1024);
@@ -55,14 +55,14 @@ test('a huge key that was asked for is not kept, and pushes nothing out', () => 
   expect([known.has(key), endOf(known, 'a')]).toEqual([false, 'a2']);
 });
 
-test('a key whose value has grown too large is no longer known', () => {
+test('drops a key whose new value is too large', () => {
   const known = new KeyCache();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
   known.wrote(3, 3, [put('a', 3, 'x'.repeat(20_000))]);
   expect(endOf(known, 'a')).toBeUndefined();
 });
 
-test('once it is full it keeps few of the keys that pass, and one that comes again and again', () => {
+test('admits few one-off keys when it is full, but admits a frequently read key', () => {
   const known = new KeyCache();
   const learn = (name: string) =>
     known.learn([{ key: Buffer.from(name), version: Buffer.alloc(16_000) }], 2);
@@ -79,7 +79,7 @@ test('once it is full it keeps few of the keys that pass, and one that comes aga
   expect(endOf(known, 'early99')).toBe('e3');
 });
 
-test('keys are told as they will be after a batch, which changes nothing yet', () => {
+test('previews the keys after a batch without changing the cache', () => {
   const known = new KeyCache();
   known.wrote(2, 4, [put('a', 2, 'a2'), put('b', 3, 'b3'), put('c', 4, 'c4')]);
   const events = [put('a', 5, 'a5'), deletion('b', 6)];

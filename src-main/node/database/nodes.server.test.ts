@@ -51,7 +51,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       database.drop();
     });
 
-    test('do what one etcd would do, in one order that all watchers see', async () => {
+    test('match a model of etcd, in one order that all watchers see', async () => {
       const random = seededRandom(1);
       const sinks = nodes.map(({ state }) => {
         const sink = new RecordingSink(state);
@@ -169,7 +169,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect(database.sql('SELECT count(*) FROM live')).toEqual([String(model.current.size)]);
     }
 
-    test('tell with each page of a list how many keys are left', async () => {
+    test('report the number of remaining keys with each page of a list', async () => {
       const key = (i: number) => `page/${String(i).padStart(2, '0')}`;
       const put = (i: number) =>
         node(0).propose<'put'>({ $case: 'put', value: putRequest({ key: key(i) }) });
@@ -189,7 +189,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect((await page('page/', 0)).count).toBe(26);
     });
 
-    test('know who may see a change before watchers get it', async () => {
+    test('load a role change before delivering later events to watchers', async () => {
       const sink = new RecordingSink(node(1).state);
       const roles: boolean[] = [];
       sink.onDeliver = () => roles.push(node(1).state.users.role('late') !== undefined);
@@ -204,7 +204,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       watcher.cancel();
     });
 
-    test('name one leader, all of them', async () => {
+    test('all report the same leader', async () => {
       // Each node sees the others after its next heartbeat.
       await until('that each knows all', () => {
         return nodes.every((one) => one.members().length === NODES) || undefined;
@@ -213,7 +213,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect(nodes.map((one) => one.status().leader)).toEqual(Array(NODES).fill(first));
     });
 
-    test('tell how long a lease lives on after an outage', async () => {
+    test('report the extended TTL of a lease after a database outage', async () => {
       const lease = { TTL: 60, ID: 77n };
       await node(0).propose({ $case: 'leaseGrant', value: lease });
       // Simulates a database outage that lasted longer than the lease and has just ended.
@@ -232,7 +232,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect((await readRange(node(2), rangeRequest({ key: 'leased' }))).kvs).toEqual([]);
     });
 
-    test('leave the tables of another program alone', async () => {
+    test("refuse to start on a database with another application's tables", async () => {
       const postgres = await sharedPostgres();
       const theirs = postgres.database();
       postgres.sql('CREATE TABLE log (line text)');
@@ -241,7 +241,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect(postgres.sql(tables)).toEqual(['log']);
     });
 
-    test('sum up, compact and save on when the database ends their connections', async () => {
+    test('finish hashes, compaction waits and snapshots when the database closes connections', async () => {
       const asked: (() => Promise<unknown>)[] = [
         () => node(0).hashKv(0),
         () => node(0).reads.compacted(0),
@@ -258,29 +258,33 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       }
     });
 
-    test('lose nothing when the database ends their connections', inFull, async () => {
-      const keys = Array.from({ length: 600 }, (_, i) => `lost/${i}`);
-      const before = node(0).state.revision;
-      let answered = 0;
-      const puts = keys.map(async (key, i) => {
-        // Limits concurrency, so that many statements are in flight whenever the connections are closed.
-        await until('its turn', () => answered >= i - 60 || undefined);
-        const value = putRequest({ key, value: String(i) });
-        const { revision } = await node(i).propose<'put'>({ $case: 'put', value });
-        answered++;
-        if (answered % 50 === 0) endConnections();
-        return revision;
-      });
-      const revisions = await Promise.all(puts);
-      expect(new Set(revisions).size).toBe(keys.length);
-      const range = rangeRequest({ key: 'lost/', rangeEnd: 'lost0' });
-      const { kvs, revision } = await node(2).reads.keys(range, () => MEMBER);
-      expect(kvs.every(({ version }) => version === 1)).toBe(true);
-      expect(kvs.length).toBe(keys.length);
-      expect(revision - before).toBeLessThanOrEqual(keys.length + 1);
-    });
+    test(
+      'apply every put exactly once when the database closes their connections',
+      inFull,
+      async () => {
+        const keys = Array.from({ length: 600 }, (_, i) => `lost/${i}`);
+        const before = node(0).state.revision;
+        let answered = 0;
+        const puts = keys.map(async (key, i) => {
+          // Limits concurrency, so that many statements are in flight whenever the connections are closed.
+          await until('its turn', () => answered >= i - 60 || undefined);
+          const value = putRequest({ key, value: String(i) });
+          const { revision } = await node(i).propose<'put'>({ $case: 'put', value });
+          answered++;
+          if (answered % 50 === 0) endConnections();
+          return revision;
+        });
+        const revisions = await Promise.all(puts);
+        expect(new Set(revisions).size).toBe(keys.length);
+        const range = rangeRequest({ key: 'lost/', rangeEnd: 'lost0' });
+        const { kvs, revision } = await node(2).reads.keys(range, () => MEMBER);
+        expect(kvs.every(({ version }) => version === 1)).toBe(true);
+        expect(kvs.length).toBe(keys.length);
+        expect(revision - before).toBeLessThanOrEqual(keys.length + 1);
+      },
+    );
 
-    test('notice that a failover has lost what was committed', inFull, async () => {
+    test('detect that a failover has lost committed writes', inFull, async () => {
       const value = putRequest({ key: 'rolled back' });
       for (let i = 0; i < 3; i++) await node(0).propose({ $case: 'put', value });
       expect(losses).toEqual([]);

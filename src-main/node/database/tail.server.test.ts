@@ -32,7 +32,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       database.drop();
     });
 
-    test('have each revision once and in order, wherever they begin while others write', async () => {
+    test('receive each revision once and in order, from any start revision during writes', async () => {
       const [a, b] = nodes;
       let isOver = false;
       const write = async (key: string) => {

@@ -24,7 +24,7 @@ interface Put {
 }
 
 describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
-  'nodes that write alone for a while, on $name',
+  'nodes that alternate as the only writer, on $name',
   (engine) => {
     let database: TestDatabase;
     let nodes: [DatabaseNode, DatabaseNode];
@@ -48,7 +48,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       return { key, value, revision, replaced, version: (prevKv?.version ?? 0) + 1 };
     }
 
-    test('write nothing over what they have not seen', async () => {
+    test("never overwrite another node's write without reading it", async () => {
       const [a, b] = nodes;
       for (let i = 0; i < ALONE; i++) await put(a, 'k', `a${i}`);
       const { lostRaces } = a.database.stats;
@@ -58,7 +58,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       expect(a.database.stats.lostRaces).toBe(lostRaces + (database.isSharded ? 0 : 1));
     });
 
-    test('answer what a transaction has read from the database', async () => {
+    test("return another node's write from a read in a transaction", async () => {
       const [a, b] = nodes;
       for (let i = 0; i < ALONE; i++) await put(a, 'k', `a${i}`);
       await put(b, 'k', 'b');
@@ -73,7 +73,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
     });
 
     // With many clients, the next batch is prepared while the current one is being written.
-    test.each([3, 60])('make one history, with %i clients each', async (clients) => {
+    test.each([3, 60])('produce one consistent history, with %i clients each', async (clients) => {
       const random = seededRandom(1);
       const prefix = `${clients}/`;
       const puts: Put[] = [];

@@ -30,7 +30,7 @@ export class Hosts {
     const failures = new Map<Host, unknown>();
     const skip = (host: Host, error: unknown): [] => {
       if (!isUnreachable(error)) throw error;
-      // Of a host's addresses, one that responded says most.
+      // Prefers the error of an address that responded, because it is the most informative.
       if (!(failures.get(host) instanceof RefusedConnection)) failures.set(host, error);
       return [];
     };

@@ -306,7 +306,7 @@ describe.skipIf(!hasPostgres)('a connection string', () => {
 
   for (const one of CASES) {
     const [text, outcome, { since = 0 } = {}] = one;
-    test(`means what it means to psql: ${titleOf(one)}`, async ({ skip }) => {
+    test(`is interpreted as in psql: ${titleOf(one)}`, async ({ skip }) => {
       await expectOutcome(one);
       skip(version < since, `the comparison needs psql ${since}`);
       const psql = spawnSync(PSQL, ['-XAtw', '-d', fill(text), '-c', REPORT], { encoding: 'utf8' });

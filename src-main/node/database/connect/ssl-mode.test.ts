@@ -54,18 +54,24 @@ function optsOut(query: string): boolean {
   return /sslmode=(?:prefer|no-verify)/.test(query) && !query.includes(FILE);
 }
 
-test.each(['', ...MODES])('no URL is weaker than in a release, with PGSSLMODE=%s', (PGSSLMODE) => {
-  vi.stubEnv('PGSSLMODE', PGSSLMODE);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const weakened = [...queries()].filter((entries) => {
-    const query = entries.join('&');
-    const { sslmode, sslrootcert } = resolveSettings(BASE + query, '', { PGSSLMODE });
-    const now = sslmode === 'require' && sslrootcert ? 'verify-ca' : sslmode;
-    const released = [modeIn030(entries, PGSSLMODE), optsOut(query) ? 'disable' : modeIn020(query)];
-    return released.some((mode) => SSL_MODES.indexOf(now) < SSL_MODES.indexOf(mode));
-  });
-  expect(weakened).toEqual([]);
-});
+test.each(['', ...MODES])(
+  'no URL gets weaker TLS than in an earlier release, with PGSSLMODE=%s',
+  (PGSSLMODE) => {
+    vi.stubEnv('PGSSLMODE', PGSSLMODE);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const weakened = [...queries()].filter((entries) => {
+      const query = entries.join('&');
+      const { sslmode, sslrootcert } = resolveSettings(BASE + query, '', { PGSSLMODE });
+      const now = sslmode === 'require' && sslrootcert ? 'verify-ca' : sslmode;
+      const released = [
+        modeIn030(entries, PGSSLMODE),
+        optsOut(query) ? 'disable' : modeIn020(query),
+      ];
+      return released.some((mode) => SSL_MODES.indexOf(now) < SSL_MODES.indexOf(mode));
+    });
+    expect(weakened).toEqual([]);
+  },
+);
 
 test('a URL keeps its mode when the app stores its password separately', () => {
   const modeOf = (url: string) => resolveSettings(url, '', {}).sslmode;

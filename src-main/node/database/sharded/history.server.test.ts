@@ -21,7 +21,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES.slice(-1))('the history on $
     return database;
   }
 
-  test('is saved at one revision while writes and a compaction go on, and can be restored', async () => {
+  test('is saved at one revision during writes and a compaction, and can be restored', async () => {
     const { url, isSharded } = await databaseForTest();
     const node = await nodeForTest('a', url);
     for (let i = 0; i < 20; i++) await putKey(node, `k${i % 7}`, String(i));
@@ -61,7 +61,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES.slice(-1))('the history on $
     expect(await getValue(restored, 'k0')).toBe('restored');
   });
 
-  test('continues at a far revision after the coordinator has lost a commit', async () => {
+  test('continues at a much higher revision after the coordinator has lost a commit', async () => {
     const database = await databaseForTest();
     const before = await openNode('a', database.url);
     await putKey(before, 'kept');

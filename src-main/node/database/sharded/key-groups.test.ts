@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { keyGroups, postgresHash } from './key-groups.ts';
 
-test('the hash is what worker_hash returns in Citus 13.2', () => {
+test('the key hash equals worker_hash of Citus 13.2', () => {
   const key = Buffer.from('/registry/pods/default/web-0');
   const hashes = [1, 11, 12, 28].map((length) => postgresHash(key.subarray(0, length)));
   expect(hashes).toEqual([840570652, 702407342, 1943105572, -1967250846]);

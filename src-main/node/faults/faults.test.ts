@@ -73,15 +73,15 @@ const link = (fault: Partial<LinkFault>) => ({
 });
 const set = (partial: Parameters<typeof FaultSet.fromPartial>[0]) => FaultSet.fromPartial(partial);
 
-describe('links', () => {
-  test('without faults everything passes at once', () => {
+describe('a link', () => {
+  test('delivers messages immediately without faults', () => {
     const { sent, got, send, receive } = setup();
     send(1, 2);
     receive(3);
     expect([sent, got]).toEqual([[1, 2], [3]]);
   });
 
-  test('a link may be cut one way, and heals', () => {
+  test('can be cut in one direction, and healed', () => {
     const { faults, sent, got, asked, opened, inner, send, receive } = setup();
     faults.set(set(link({ cutOutgoing: true })));
     send(1);
@@ -106,7 +106,7 @@ describe('links', () => {
     ]);
   });
 
-  test('a snapshot does not get through a link that is cut, nor past the moment when it is', async () => {
+  test('fails a snapshot if it is cut before or during the transfer', async () => {
     const { faults, asked, opened, inner } = setup();
     async function* chunks() {
       yield Buffer.from('a');
@@ -123,7 +123,7 @@ describe('links', () => {
     );
   });
 
-  test('a delayed link keeps the order, also when the delay is taken away', () => {
+  test('keeps delayed messages in order, even when the delay is removed', () => {
     const { clock, faults, sent, send } = setup();
     faults.set(set(link({ delayMs: 100 })));
     send(1);
@@ -141,7 +141,7 @@ describe('links', () => {
     expect(sent).toEqual([1, 2, 3, 4]);
   });
 
-  test('what is on its way is lost when the link is cut, and what is held up is bounded', () => {
+  test('loses delayed messages when it is cut, and holds at most MAX_HELD', () => {
     const { clock, faults, got, receive } = setup();
     faults.set(set(link({ delayMs: 10 })));
     receive(1);
@@ -154,7 +154,7 @@ describe('links', () => {
     expect(got).toHaveLength(MAX_HELD);
   });
 
-  test('a lossy link loses about as many as it should', () => {
+  test('drops about the configured share of messages', () => {
     const { faults, sent, send } = setup();
     faults.set(set(link({ lossPerMille: 250 })));
     for (let i = 0; i < 4_000; i++) send(i);
@@ -179,7 +179,7 @@ describe('the disk', () => {
     return { clock, faults, faulty, opened: await faulty.open('x') };
   }
 
-  test('is slow to sync for as long as it is told', async () => {
+  test('delays a sync by the configured time', async () => {
     const { clock, faults, opened } = await open();
     await opened.datasync();
     faults.set(set({ disk: { syncDelayMs: 50 } }));
@@ -192,7 +192,7 @@ describe('the disk', () => {
     await expect.poll(() => done.mock.calls.length).toBe(1);
   });
 
-  test('is full, or broken, with the codes of the system', async () => {
+  test('fails with ENOSPC when full, and with EIO when broken', async () => {
     const { faults, faulty, opened } = await open();
     faults.set(set({ disk: { error: DiskError.FULL } }));
     await expect(opened.write(Buffer.from('x'), 0)).rejects.toMatchObject({ code: 'ENOSPC' });
@@ -205,7 +205,7 @@ describe('the disk', () => {
 });
 
 describe('a set of faults', () => {
-  test('ends by itself, says how long it still lasts, and tells whoever listens', () => {
+  test('reports its remaining duration, expires automatically, and notifies listeners', () => {
     const clock = new FakeClock();
     const faults = new Faults(clock);
     const changed = vi.fn();
@@ -218,7 +218,7 @@ describe('a set of faults', () => {
     expect(changed).toHaveBeenCalledTimes(2);
   });
 
-  test('that replaces another one is not ended with it', () => {
+  test('does not expire with the set that it replaced', () => {
     const clock = new FakeClock();
     const faults = new Faults(clock);
     faults.set(set({ ...link({ delayMs: 5 }), durationMs: 100 }));
@@ -227,7 +227,7 @@ describe('a set of faults', () => {
     expect(faults.link(PEER)?.cutIncoming).toBe(true);
   });
 
-  test('is refused in words', () => {
+  test('is rejected with a reason if it is invalid', () => {
     expect(refusalOfFaults(set({}))).toBeUndefined();
     expect(refusalOfFaults(set(link({ delayMs: MAX_DELAY_MS })))).toBeUndefined();
     expect(refusalOfFaults(set(link({ delayMs: MAX_DELAY_MS + 1 })))).toMatch(/at most 60000 ms/);

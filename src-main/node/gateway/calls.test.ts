@@ -84,7 +84,7 @@ const firstLine = (socket: Socket) =>
     socket.once('data', (data: Buffer) => resolve(data.toString().split('\r\n', 1)[0] as string));
   });
 
-test('a client that reads nothing is not written to without end, and ends its call by leaving', async () => {
+test('applies backpressure to a stream that is not read, and aborts it on disconnect', async () => {
   const socket = post('/v3/maintenance/snapshot', '{}');
   socket.pause();
   await expect.poll(() => written).toBeGreaterThan(0);
@@ -101,7 +101,7 @@ test('a client that reads nothing is not written to without end, and ends its ca
   await aborted;
 });
 
-test('a stream ends when the server stops', async () => {
+test('closes a stream with an error when the server stops', async () => {
   const socket = post('/v3/maintenance/snapshot', '{}');
   const end = new Promise<string>((resolve) => {
     let last = '';
@@ -115,7 +115,7 @@ test('a stream ends when the server stops', async () => {
   expect(await end).toContain('the server is shutting down');
 });
 
-test('a body that is too large is refused before it is here, and the connection goes on', async () => {
+test('rejects an oversized body before it has arrived, and keeps the connection usable', async () => {
   const socket = post('/v3/kv/put', '{', 20_000);
   expect(await firstLine(socket)).toBe('HTTP/1.1 429 Too Many Requests');
   const next = firstLine(socket);
@@ -124,14 +124,14 @@ test('a body that is too large is refused before it is here, and the connection 
   expect(await next).toBe('HTTP/1.1 200 OK');
 });
 
-test('a client that leaves amid its body harms nobody', async () => {
+test('keeps serving after a client disconnects in the middle of a body', async () => {
   const socket = post('/v3/kv/put', '{"key"', 100);
   socket.end();
   await new Promise((resolve) => socket.on('close', resolve).resume());
   expect(await firstLine(post('/v3/kv/put', '{}'))).toBe('HTTP/1.1 200 OK');
 });
 
-test('a handler that goes on after its deadline keeps its own headers', async () => {
+test('a handler that runs past its deadline still sees the headers of its own request', async () => {
   const late = (token: string) =>
     request('/v3/kv/range', '{}', 2, `grpc-timeout: 20m\r\nauthorization: ${token}\r\n`);
   const socket = post('/v3/kv/put', '{}');

@@ -3,7 +3,7 @@ import { CommitStats } from '../metrics/database-stats.ts';
 import { MetricsText } from '../metrics/text.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
 
-test('a node tells of its work with the database, and how large that is', () => {
+test('exports the commit, connection, table and worker metrics of the database', () => {
   const figures = new CommitStats();
   figures.commits.observe(3);
   figures.lockWaits.observe(1);

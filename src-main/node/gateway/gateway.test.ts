@@ -61,12 +61,12 @@ function ask(path: string, method = 'GET', headers = {}): Promise<Answer> {
   });
 }
 
-describe('a path', () => {
-  it('may have the name of the server before it', async () => {
+describe('a request path', () => {
+  it('may be an absolute URL', async () => {
     expect((await ask('http://etcd.example/version')).status).toBe(200);
   });
 
-  it('with a slash too many leads to the right one', async () => {
+  it('with duplicate slashes is redirected to the normalized path', async () => {
     const { port } = server.address() as AddressInfo;
     const response = await fetch(`http://127.0.0.1:${port}//version//?a=//`);
     expect(response.url).toBe(`http://127.0.0.1:${port}/version/?a=//`);
@@ -75,7 +75,7 @@ describe('a path', () => {
 });
 
 describe('/livez and /readyz', () => {
-  it('tell a process that is to be restarted from one that is to be left alone for a while', async () => {
+  it('report a member without a leader as live but not ready, and ignore NOSPACE', async () => {
     expect(await ask('/livez')).toMatchObject({ status: 200, body: 'ok\n' });
     expect(await ask('/readyz')).toMatchObject({ status: 200, body: 'ok\n' });
     backend.alarms.push({ memberID: 22n, alarm: 1 });
@@ -85,13 +85,13 @@ describe('/livez and /readyz', () => {
     expect((await ask('/livez')).status).toBe(200);
   });
 
-  it('call a member with a corrupt state alive, but not ready', async () => {
+  it('report a member with a CORRUPT alarm as live but not ready', async () => {
     backend.alarms.push({ memberID: 22n, alarm: 2 });
     expect((await ask('/livez')).status).toBe(200);
     expect((await ask('/readyz')).status).toBe(503);
   });
 
-  it('say on request what they looked at, and always what failed', async () => {
+  it('list their checks with ?verbose or on failure, and can select or exclude one', async () => {
     expect((await ask('/livez?verbose')).body).toBe('[+]serializable_read ok\nok\n');
     backend.currentStatus.isLearner = true;
     const failed = '[-]non_learner failed: not supported for learner\n';
@@ -104,12 +104,12 @@ describe('/livez and /readyz', () => {
   });
 });
 
-describe('pages in a browser', () => {
+describe('browser requests', () => {
   const own = () => `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const answerTo = async (headers: Record<string, string>) =>
     (await ask('/version', 'GET', headers)).status;
 
-  it('of other sites are refused, and so are those whose name was made to lead here', async () => {
+  it('from other origins are rejected, including through DNS rebinding', async () => {
     expect(await answerTo({ origin: 'http://evil.example' })).toBe(403);
     expect(await answerTo({ origin: 'null' })).toBe(403);
     expect(await answerTo({ host: 'evil.example', origin: 'http://evil.example' })).toBe(403);
@@ -118,7 +118,7 @@ describe('pages in a browser', () => {
     expect(await answerTo({ host: 'member.example' })).toBe(200);
   });
 
-  it('are let in by --cors and --host-whitelist', async () => {
+  it('are allowed by --cors and --host-whitelist', async () => {
     access.origins = new Set(['http://ui.example']);
     access.hosts = new Set(['member.example']);
     expect(await answerTo({ host: 'member.example', origin: 'http://ui.example' })).toBe(200);
@@ -147,14 +147,14 @@ describe('/health', () => {
       },
       'RANGE ERROR:Timeout',
     ],
-  ])('is false and says why: %s', async (_, given, reason) => {
+  ])('is false and reports the reason: %s', async (_, given, reason) => {
     given();
     const { status, body } = await ask('/health');
     expect(status).toBe(503);
     expect(JSON.parse(body)).toEqual({ health: 'false', reason });
   });
 
-  it('leaves out alarms and the cluster if asked to', async () => {
+  it('ignores excluded alarms, and the missing leader if serializable is set', async () => {
     backend.alarms = [{ memberID: 22n, alarm: 1 }];
     backend.currentStatus.leader = 0n;
     expect((await ask('/health?exclude=NOSPACE')).status).toBe(503);
@@ -164,7 +164,7 @@ describe('/health', () => {
 });
 
 describe('/version and /metrics', () => {
-  it('names the version that clients parse', async () => {
+  it('report the server, cluster and storage versions as JSON', async () => {
     const { type, body } = await ask('/version');
     expect(type).toBe('application/json');
     expect(JSON.parse(body)).toEqual({
@@ -174,7 +174,7 @@ describe('/version and /metrics', () => {
     });
   });
 
-  it('speaks Prometheus text under etcd’s names', async () => {
+  it("serve the Prometheus text format with etcd's metric names", async () => {
     await ask('/health');
     const { status, type, body } = await ask('/metrics');
     expect([status, type]).toEqual([200, 'text/plain; version=0.0.4; charset=utf-8']);
@@ -213,7 +213,7 @@ describe('/version and /metrics', () => {
   });
 });
 
-it('packs its metrics for whoever asks for that', async () => {
+it('compresses the metrics if the client accepts gzip', async () => {
   const plain = (await ask('/metrics')).body;
   // fetch decompresses the body automatically.
   const { port } = server.address() as AddressInfo;
@@ -225,14 +225,14 @@ it('packs its metrics for whoever asks for that', async () => {
   expect((await response.text()).split('\n')).toHaveLength(plain.split('\n').length);
 });
 
-describe('anything else', () => {
-  it('is 404, 405 or 400', async () => {
+describe('the gateway', () => {
+  it('returns 404 for an unknown path, 405 for a wrong method and 400 for a malformed URL', async () => {
     expect(await ask('/v2/keys')).toMatchObject({ status: 404 });
     expect(await ask('/health', 'POST')).toMatchObject({ status: 405, allow: 'GET' });
     expect(await ask('/\\')).toMatchObject({ status: 400 });
   });
 
-  it('answers 500 to a failure of ours, and lives on', async () => {
+  it('returns 500 for an internal error, and keeps serving', async () => {
     backend.size = () => {
       throw new Error('a defect');
     };

@@ -15,8 +15,8 @@ const encode = (name: string, text: string) =>
     jsonToProto(messageOf(`etcdserverpb.${name}`), value, text.length),
   );
 
-describe('a request', () => {
-  test('is what the generated codec reads, however long and deep it is', () => {
+describe('a JSON request', () => {
+  test('with long values and nested transactions is converted to the expected protobuf', () => {
     const value = Buffer.alloc(300, 'v');
     const put = { key: 'aw==', value: value.toString('base64'), lease: '-1', prevKv: true };
     const inner = { success: [{ request_put: put }], failure: [] };
@@ -47,7 +47,7 @@ describe('a request', () => {
     ['{"ID":-9223372036854775808}', -(2n ** 63n)],
     ['{"ID":"9223372036854775807"}', 2n ** 63n - 1n],
     ['{"ID":1e3,"x":"\\"7587862017439129348"}', 1000n],
-  ])('%s keeps all digits', (text, ID) => {
+  ])('%s keeps every digit of its 64-bit ID', (text, ID) => {
     const [bytes = Buffer.alloc(0)] = encode('LeaseGrantRequest', text);
     expect(LeaseGrantRequest.decode(bytes).ID).toBe(ID);
   });
@@ -60,11 +60,11 @@ describe('a request', () => {
     '[]',
     '{"ID":1',
     '{}}{',
-  ])('%s is refused', (text) => {
+  ])('%s is rejected', (text) => {
     expect(() => encode('LeaseGrantRequest', text)).toThrow(/ID|JSON/);
   });
 
-  test.each(['0x10', '0b1', '', ' 5', 'Infinity'])('that has %j for a number is refused', (TTL) => {
+  test.each(['0x10', '0b1', '', ' 5', 'Infinity'])('with %j as a number is rejected', (TTL) => {
     expect(() => encode('LeaseGrantRequest', JSON.stringify({ TTL }))).toThrow('TTL');
   });
 
@@ -74,33 +74,33 @@ describe('a request', () => {
     ['aGVs\r\nbG8=\n', 'hello'],
     ['__-_', Buffer.from('ff ff bf'.replaceAll(' ', ''), 'hex').toString('latin1')],
     ['', ''],
-  ])('has %j for bytes', (key, expected) => {
+  ])('with %j as bytes is decoded from base64', (key, expected) => {
     const [bytes = Buffer.alloc(0)] = encode('PutRequest', JSON.stringify({ key }));
     expect(PutRequest.decode(bytes).key.toString('latin1')).toBe(expected);
   });
 
   // Regression: these values were partly stored, and the rest was lost.
   test.each(['hello', 'a', '!!!!', 'YQ===', 'YQ=', 'YQ==YQ=='])(
-    'that has %j for bytes is refused',
+    'with %j as bytes is rejected',
     (key) => {
       expect(() => encode('PutRequest', JSON.stringify({ key }))).toThrow('key');
     },
   );
 
-  test('that wants two things at one place is refused', () => {
+  test('that sets two fields of a oneof is rejected', () => {
     const op = { request_put: { key: 'YQ==' }, requestRange: { key: 'YQ==' } };
     expect(() => encode('TxnRequest', JSON.stringify({ success: [op] }))).toThrow('already set');
     const compare = [{ key: 'YQ==', version: 1, value: 'YQ==' }];
     expect(() => encode('TxnRequest', JSON.stringify({ compare }))).toThrow('already set');
   });
 
-  test('that is nested without end is refused', () => {
+  test('that is nested too deeply is rejected', () => {
     const text = `${'{"success":[{"requestTxn":'.repeat(5_000)}{}${'}]}'.repeat(5_000)}`;
     expect(() => encode('TxnRequest', text)).toThrow('nested');
   });
 });
 
-test('an answer leaves out zeros, and has long numbers as text', () => {
+test('a JSON response omits zero values, and encodes 64-bit numbers as strings', () => {
   const header = { clusterId: 2n ** 64n - 1n, memberId: 1n, revision: 2 ** 50 };
   const kvs = [{ key: Buffer.from('a'), version: 1, lease: -5n }, { key: Buffer.from('b') }];
   const bytes = Buffer.from(

@@ -56,7 +56,7 @@ it('rejects a write to a path with more than 500 segments', async () => {
   expect((await ask(`keys${'/a'.repeat(50)}`, form('value=1'))).status).toBe(201);
 });
 
-describe('with access control', () => {
+describe('the v2 API with auth enabled', () => {
   const editor = { role: 'editor', key: bytes('/v2/'), rangeEnd: bytes('/v20') };
   const grant = (permType: Permission_Type) =>
     backend.machine.do('roleGrantPermission', { name: 'editor', perm: { ...editor, permType } });
@@ -74,7 +74,7 @@ describe('with access control', () => {
     machine.do('authEnable', {});
   });
 
-  it('a right to all v2 keys is needed, and a password', async () => {
+  it('requires a valid password and permission for all v2 keys', async () => {
     const put = async (user: string) => (await ask('keys/a', { ...form('value=1'), user })).status;
     const get = async (user: string) => (await ask('keys', { user })).status;
     expect([await put(''), await put('ann:wrong'), await put('nobody:pw')]).toEqual([
@@ -89,7 +89,7 @@ describe('with access control', () => {
     expect([await get('ann:pw'), await put('ann:pw')]).toEqual([401, 401]);
   });
 
-  it('whoever waits hears no more once the right is gone', async () => {
+  it('closes a streaming wait once its permission is revoked', async () => {
     const response = await ask('keys/?wait=true&recursive=true&stream=true', { user: 'ann:pw' });
     backend.machine.put('/v2/keys/a', '1');
     backend.machine.do('roleRevokePermission', editor);
@@ -98,14 +98,14 @@ describe('with access control', () => {
     expect(lines.map((line) => JSON.parse(line).node.key)).toEqual(['/a']);
   });
 
-  it('ends a wait when the password of its user changes', async () => {
+  it('closes a wait when the password of its user changes', async () => {
     const response = await ask('keys/?wait=true&recursive=true', { user: 'ann:pw' });
     backend.machine.do('userChangePassword', { name: 'ann', password: '', hashedPassword: '' });
     backend.machine.put('/v2/keys/a', '1');
     expect(await response.text()).toBe('');
   });
 
-  it('checks a change of members once its body has arrived', async () => {
+  it('authorizes a membership change after its body has arrived', async () => {
     backend.machine.do('authDisable', {});
     const { port } = server.address() as AddressInfo;
     const headers = { 'content-type': 'application/json' };
@@ -119,7 +119,7 @@ describe('with access control', () => {
     expect(response.statusCode).toBe(401);
   });
 
-  it('members are for root, and their addresses for users', async () => {
+  it('limits /members to root, and /machines to authenticated users', async () => {
     const statuses = async (path: string) =>
       Promise.all(
         ['', 'ann:pw', 'root:pw'].map(async (user) => (await ask(path, { user })).status),
@@ -128,7 +128,7 @@ describe('with access control', () => {
     expect(await statuses('machines')).toEqual([401, 200, 200]);
   });
 
-  it('users and roles are not shown or changed by v2, but that they count', async () => {
+  it('reports that auth is enabled, but forbids managing users and roles', async () => {
     expect(await (await ask('auth/enable')).json()).toEqual({ enabled: true });
     const requests = [
       ask('auth/users'),
@@ -144,7 +144,7 @@ describe('with access control', () => {
   }
 });
 
-it('a member is removed once', async () => {
+it('removing a member returns 404 if it is unknown, and 410 if it is already removed', async () => {
   const removed = new Set<bigint>();
   backend.memberRemove = async (id) => {
     if (removed.has(id) || id !== 0xabn) throw nodeError('MemberNotFound');
@@ -155,7 +155,7 @@ it('a member is removed once', async () => {
   expect([await remove('cd'), await remove('ab'), await remove('ab')]).toEqual([404, 204, 410]);
 });
 
-it('a leader tells how far its followers are, the others that they lead nobody', async () => {
+it('/stats/leader reports follower latencies on the leader, and 403 on other members', async () => {
   expect((await ask('stats/leader')).status).toBe(403);
   const peer: Peer = { id: 0xabn, connected: true, connectedForMs: 9, roundTripUs: 6000 };
   Object.assign(raft, { leader: backend.memberId, role: Role.LEADER, peers: [peer] });

@@ -34,7 +34,7 @@ function listen(history: V2History, waitIndex: number, path = '/'): string[] {
   return heard;
 }
 
-it('a member that has started again knows what was before', async () => {
+it('rebuilds the event history after a restart', async () => {
   const first = await put('/a', '1');
   await put('/b', '2');
   const history = new V2History(backend.state, silentLogger);
@@ -44,7 +44,7 @@ it('a member that has started again knows what was before', async () => {
   expect(heard).toEqual(['set /a=1', 'set /b=2', 'set /c=3']);
 });
 
-it('what v3 has compacted cannot be waited for, but silence since then can', async () => {
+it('rejects a wait at a compacted index, unless no v2 key has changed since then', async () => {
   const first = await put('/a', '1');
   const last = await put('/b', '2');
   for (let i = 0; i < 5; i++) backend.machine.put('other');
@@ -57,7 +57,7 @@ it('what v3 has compacted cannot be waited for, but silence since then can', asy
   expect(heard).toEqual(['set /c=3']);
 });
 
-it('changes by clients of v3 are told, too', () => {
+it('notifies waiters of changes made through the v3 API', () => {
   const heard = listen(new V2History(backend.state, silentLogger), 0, '/shop');
   backend.machine.put('/v2/keys/shop/a', '1');
   backend.machine.put('/v2/keys/other', '1');
@@ -66,7 +66,7 @@ it('changes by clients of v3 are told, too', () => {
   expect(heard).toEqual(['set /shop/a=1', 'delete /shop/a=undefined']);
 });
 
-it('large values are not remembered for as long', async () => {
+it('evicts old events sooner if values are large', async () => {
   const history = new V2History(backend.state, silentLogger);
   const value = 'x'.repeat(4 * 1024 * 1024);
   backend.machine.put('/v2/keys/first');
@@ -77,7 +77,7 @@ it('large values are not remembered for as long', async () => {
   expect(listen(history, backend.state.revision)).toHaveLength(1);
 });
 
-it('whatever others write in place of the last change, the member goes on', async () => {
+it('keeps delivering events after the last-change key is overwritten with invalid data', async () => {
   const heard = listen(new V2History(backend.state, silentLogger), 0);
   const event = { action: 'set', node: { key: '/a' } };
   for (const record of [null, [], 1, { ...event, node: 5 }, { ...event, prevNode: 'x' }]) {

@@ -32,8 +32,8 @@ function beforeNext(act: () => void): void {
   };
 }
 
-describe('v2 keys among those of v3', () => {
-  it('are ordinary keys with their own values', async () => {
+describe('v2 keys in the v3 key space', () => {
+  it('are stored as ordinary keys with their plain values', async () => {
     await change('PUT', '/shop/name', 'value=Ada');
     expect(backend.machine.read('/v2/keys/', '/v2/keys0')).toEqual([
       '/v2/keys/shop/=',
@@ -41,7 +41,7 @@ describe('v2 keys among those of v3', () => {
     ]);
   });
 
-  it('may be written by clients of v3, who need not make directories', async () => {
+  it('can be written by v3 clients without creating directories', async () => {
     backend.machine.put('/v2/keys/shop/a/b', '1');
     expect(await read('/shop')).toMatchObject({
       nodes: [{ key: '/shop/a', dir: true, nodes: [{ key: '/shop/a/b', value: '1' }] }],
@@ -51,7 +51,7 @@ describe('v2 keys among those of v3', () => {
     expect(backend.machine.read('/v2/keys/', '/v2/keys0')).toEqual([]);
   });
 
-  it('outlive what somebody else writes where they are described', async () => {
+  it('stay usable if their metadata is overwritten with invalid data', async () => {
     await change('PUT', '/a', 'value=1&ttl=500');
     for (const text of ['no JSON', 'null', '[]', '{"expiration":"soon","createdIndex":"x"}']) {
       backend.machine.put('/v2/about/a', text);
@@ -63,8 +63,8 @@ describe('v2 keys among those of v3', () => {
   });
 });
 
-describe('a change', () => {
-  it('begins again if somebody else was faster', async () => {
+describe('a v2 change', () => {
+  it('is retried if a concurrent write changes its key', async () => {
     await change('PUT', '/a', 'value=1');
     beforeNext(() => backend.machine.put('/v2/keys/a', 'theirs'));
     expect((await change('PUT', '/a', 'value=2')).event.prevNode?.value).toBe('theirs');
@@ -75,7 +75,7 @@ describe('a change', () => {
     });
   });
 
-  it('does not fill a directory that is being deleted, nor delete one that is being filled', async () => {
+  it('handles a directory that is concurrently deleted or filled', async () => {
     await change('PUT', '/dir', 'dir=true');
     beforeNext(() => backend.machine.delete('/v2/keys/dir/'));
     await change('PUT', '/dir/a', 'value=1');
@@ -85,7 +85,7 @@ describe('a change', () => {
     await expect(change('DELETE', '/dir', 'dir=true')).rejects.toMatchObject({ errorCode: 108 });
   });
 
-  it('is refused only by state that a quorum has confirmed', async () => {
+  it('is rejected only after a read barrier has confirmed the state', async () => {
     await change('PUT', '/a', 'value=1');
     expect(backend.quorumReads).toBe(0);
     await expect(change('DELETE', '/none')).rejects.toMatchObject({ errorCode: 100 });
@@ -99,25 +99,28 @@ describe('a change', () => {
     ['PUT', 'value=1'],
     ['PUT', 'value=1&prevExist=true'],
     ['POST', 'value=1'],
-  ])('is made once, whoever else changes the same path: %s %s', async (method, form) => {
-    await change(method, '/hot', form.slice(0, 7));
-    let entries = 0;
-    backend.beforeApply = () => {
-      entries++;
-    };
-    const all = Array.from({ length: 50 }, () => change(method, '/hot', form));
-    const olds = (await Promise.all(all)).map(({ event }) => event.prevNode?.modifiedIndex);
-    expect(entries).toBe(50);
-    expect(new Set(olds).size).toBe(method === 'PUT' ? 50 : 1);
-  });
+  ])(
+    'needs one log entry despite concurrent changes to the same path: %s %s',
+    async (method, form) => {
+      await change(method, '/hot', form.slice(0, 7));
+      let entries = 0;
+      backend.beforeApply = () => {
+        entries++;
+      };
+      const all = Array.from({ length: 50 }, () => change(method, '/hot', form));
+      const olds = (await Promise.all(all)).map(({ event }) => event.prevNode?.modifiedIndex);
+      expect(entries).toBe(50);
+      expect(new Set(olds).size).toBe(method === 'PUT' ? 50 : 1);
+    },
+  );
 
-  it('larger than a request may be is refused', async () => {
+  it('is rejected if it exceeds the request size limit', async () => {
     const value = 'x'.repeat(11 * 1024 * 1024);
     await expect(change('PUT', '/a', `value=${value}`)).rejects.toThrow('too large');
   });
 });
 
-it('names in order rise with time, whoever gives them', async () => {
+it('in-order keys are unique and ascending, even when created through two stores', async () => {
   const other = new V2Store(backend);
   const posts = Array.from({ length: 40 }, (_, i) =>
     (i % 2 === 0 ? store : other).change(changeOf('POST', '/queue', `value=${i}`)),
@@ -128,7 +131,7 @@ it('names in order rise with time, whoever gives them', async () => {
   expect(byTime).toEqual([...byTime].sort());
 });
 
-it('a long directory is listed without what is in those below', async () => {
+it('a non-recursive read of a large directory omits the contents of its subdirectories', async () => {
   for (let i = 0; i < 300; i++) backend.machine.put(`/v2/keys/d/${i % 3}/${i}`);
   for (let i = 0; i < 100; i++) backend.machine.put(`/v2/keys/d/f${i}`);
   const { nodes = [] } = await read('/d', 'sorted=true');

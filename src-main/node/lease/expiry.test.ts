@@ -23,21 +23,21 @@ beforeEach(() => {
   leases = new LeaseClock(clock, 2);
 });
 
-describe('minimum TTL', () => {
+describe('the minimum TTL', () => {
   it.each([
     [1_000, 2],
     [150, 1],
     [2_000, 3],
     [50_000, 75],
-  ])('an election timeout of %d ms: %d s', (electionTimeoutMs, ttl) => {
+  ])('for an election timeout of %d ms is %d s', (electionTimeoutMs, ttl) => {
     expect(minimumTtlSeconds(electionTimeoutMs)).toBe(ttl);
   });
 });
 
-describe('expiry', () => {
+describe('lease expiry', () => {
   beforeEach(() => leases.promote([lease(1n, 10), lease(2n, 20)], 0));
 
-  it('names what has expired, the longest expired first, up to the limit', () => {
+  it('reports leases once their TTL has passed, up to the limit per call', () => {
     leases.granted(lease(3n, 5));
     expect(leases.expired(10)).toEqual([]);
     seconds(9.999);
@@ -47,7 +47,7 @@ describe('expiry', () => {
     expect(leases.expired(10)).toHaveLength(1);
   });
 
-  it('names it again if it is not revoked, and not before some time has passed', () => {
+  it('reports a lease again after a delay until it is revoked', () => {
     seconds(10);
     expect(leases.expired(10)).toEqual([1n]);
     expect(leases.expired(10)).toEqual([]);
@@ -59,7 +59,7 @@ describe('expiry', () => {
     expect(leases.timeToLive(1n)).toBeUndefined();
   });
 
-  it('a renewal starts the time anew; an expired or unknown lease cannot be renewed', () => {
+  it('restarts the TTL on renewal, and does not renew an expired or unknown lease', () => {
     seconds(9);
     expect(leases.renew(1n)).toBe(10);
     seconds(9);
@@ -71,13 +71,13 @@ describe('expiry', () => {
     expect(leases.renew(9n)).toBeUndefined();
   });
 
-  it('a lease below the minimum lives as long as the minimum', () => {
+  it('raises a TTL below the minimum to the minimum', () => {
     leases.granted(lease(3n, 1));
     expect(leases.timeToLive(3n)).toEqual({ ttl: 2, grantedTtl: 2 });
   });
 });
 
-describe('the end of an expired lease', () => {
+describe('an expired lease', () => {
   beforeEach(() => leases.promote([lease(1n, 10)], 0));
   const ended = (id: bigint): (() => boolean) => {
     let done = false;
@@ -88,7 +88,7 @@ describe('the end of an expired lease', () => {
   };
   const settle = () => new Promise((resolve) => setImmediate(resolve));
 
-  it('comes with its revocation', async () => {
+  it('settles its waiters when it is revoked', async () => {
     expect(leases.isExpired(1n)).toBe(false);
     seconds(10);
     expect(leases.isExpired(1n)).toBe(true);
@@ -101,7 +101,7 @@ describe('the end of an expired lease', () => {
     await leases.whenSettled(1n);
   });
 
-  it('is not put off once it was named, whatever becomes of a renewal that is under way', () => {
+  it('stays expired once reported, even if a pending renewal is then applied', () => {
     leases.promote([lease(1n, 10, 4)], 0);
     seconds(4);
     expect(leases.expired(1)).toEqual([1n]);
@@ -113,7 +113,7 @@ describe('the end of an expired lease', () => {
     expect(leases.renew(1n)).toBe(10);
   });
 
-  it('does not come if it got its time back before it was named', async () => {
+  it('is revived by a renewal that is applied before the expiry is reported', async () => {
     leases.promote([lease(1n, 10, 4)], 0);
     seconds(4);
     const done = ended(1n);
@@ -122,7 +122,7 @@ describe('the end of an expired lease', () => {
     expect([done(), leases.isExpired(1n), leases.expired(1)]).toEqual([true, false, []]);
   });
 
-  it('is no longer known to one that leads no more', async () => {
+  it('settles its waiters when the member loses leadership', async () => {
     seconds(10);
     const done = ended(1n);
     leases.demote();
@@ -132,7 +132,7 @@ describe('the end of an expired lease', () => {
 });
 
 describe('leadership', () => {
-  it('a member that does not lead knows no time', () => {
+  it('a non-leader does not renew, expire or report the TTL of leases', () => {
     leases.granted(lease(1n, 10));
     expect(leases.renew(1n)).toBeUndefined();
     leases.promote([lease(1n, 10)], 0);
@@ -142,7 +142,7 @@ describe('leadership', () => {
     expect(leases.timeToLive(1n)).toBeUndefined();
   });
 
-  it('a new leader gives what is left, and time for the election on top', () => {
+  it('a new leader grants the remaining TTL plus the election time', () => {
     leases.promote([lease(1n, 100), lease(2n, 100, 30)], 1_500);
     expect(leases.timeToLive(1n)).toEqual({ ttl: 101, grantedTtl: 100 });
     expect(leases.timeToLive(2n)).toEqual({ ttl: 31, grantedTtl: 100 });
@@ -153,7 +153,7 @@ describe('leadership', () => {
 describe('checkpoints', () => {
   beforeEach(() => leases.promote([lease(1n, 300), lease(2n, 1_000), lease(3n, 2_000)], 0));
 
-  it('every five minutes for leases that outlive them', () => {
+  it('are due every five minutes for leases that last longer', () => {
     expect(leases.checkpointsDue(10)).toEqual([]);
     seconds(300);
     expect(leases.checkpointsDue(1)).toEqual([{ ID: 2n, remainingTTL: 700 }]);
@@ -164,7 +164,7 @@ describe('checkpoints', () => {
     expect(leases.checkpointsDue(10)).toContainEqual({ ID: 2n, remainingTTL: 400 });
   });
 
-  it('a renewal takes the checkpoint back at once', () => {
+  it('are reset immediately by a renewal', () => {
     seconds(300);
     leases.checkpointsDue(10);
     leases.checkpointed(lease(2n, 1_000, 700));
@@ -175,7 +175,7 @@ describe('checkpoints', () => {
     expect(leases.checkpointsDue(10)).toEqual([]);
   });
 
-  it('one that a renewal has overtaken is taken back', () => {
+  it('are reset if they are applied after a renewal', () => {
     seconds(300);
     expect(leases.checkpointsDue(1)).toEqual([{ ID: 2n, remainingTTL: 700 }]);
     leases.renew(2n);
@@ -184,7 +184,7 @@ describe('checkpoints', () => {
     expect(leases.checkpointsDue(10)).toContainEqual({ ID: 2n, remainingTTL: 0 });
   });
 
-  it('one counts from when it is named, since a renewal may overtake it', () => {
+  it('count from when they are proposed, because a renewal may overtake them', () => {
     seconds(300);
     expect(leases.isCheckpointed(2n)).toBe(false);
     expect(leases.checkpointsDue(1)).toEqual([{ ID: 2n, remainingTTL: 700 }]);
@@ -193,7 +193,7 @@ describe('checkpoints', () => {
     expect(leases.isCheckpointed(2n)).toBe(false);
   });
 
-  it('one that gives time back counts for a leader that had taken over before it', () => {
+  it('restore the full TTL on a new leader if they are a reset, but never shorten it', () => {
     leases.promote([lease(2n, 1_000, 400)], 0);
     seconds(10);
     leases.checkpointed(lease(2n, 1_000, 0));
@@ -203,14 +203,14 @@ describe('checkpoints', () => {
     leases.checkpointed(lease(9n, 1_000, 300));
   });
 
-  it('a revoked or expired lease needs none', () => {
+  it('are not due for a revoked or expired lease', () => {
     leases.revoked(2n);
     seconds(2_000);
     expect(leases.checkpointsDue(10)).toEqual([]);
   });
 });
 
-it('the heap gives what is due first, whatever was moved and removed', () => {
+it('the heap returns the earliest item after random reschedules and removals', () => {
   const random = seededRandom(11);
   const heap = new DueHeap<{ dueMs: number; heapIndex: number }>();
   const items = Array.from({ length: 200 }, () => ({ dueMs: 0, heapIndex: -1 }));
@@ -230,7 +230,7 @@ it('the heap gives what is due first, whatever was moved and removed', () => {
   }
 });
 
-describe('a pause', () => {
+describe('pausing lease expiry', () => {
   let resumedAtMs: number | undefined;
   beforeEach(() => {
     resumedAtMs = Number.NEGATIVE_INFINITY;

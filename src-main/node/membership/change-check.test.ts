@@ -21,20 +21,20 @@ function refusal(kind: Change, ID: bigint, change: Partial<MembershipChange> = {
   return changeRefusal(membership, full, kind);
 }
 
-describe('a committed change of the membership', () => {
-  it('adds only who is new, at URLs that nobody has', () => {
+describe('a committed membership change', () => {
+  it('cannot add an existing or removed member, or a peer URL that is in use', () => {
     expect(refusal(Change.ADD_VOTER, 3n, {}, 'http://c:1')).toBeUndefined();
     expect(refusal(Change.ADD_VOTER, 1n, {}, 'http://c:1')).toBe('MemberExist');
     expect(refusal(Change.ADD_VOTER, 3n, {}, 'http://b:1')).toBe('PeerUrlExist');
     expect(refusal(Change.ADD_VOTER, REMOVED, {}, 'http://c:1')).toBe('MemberNotFound');
   });
 
-  it('keeps to the proposer’s limit of learners', () => {
+  it("respects the proposer's learner limit", () => {
     expect(refusal(Change.ADD_LEARNER, 3n, {}, 'http://c:1')).toBe('TooManyLearners');
     expect(refusal(Change.ADD_LEARNER, 3n, { maxLearners: 2 }, 'http://c:1')).toBeUndefined();
   });
 
-  it('removes and promotes only who is there', () => {
+  it('removes only existing members, and promotes only learners', () => {
     expect(refusal(Change.REMOVE, 1n)).toBeUndefined();
     expect(refusal(Change.REMOVE, 3n)).toBe('MemberNotFound');
     expect(refusal(Change.REMOVE, REMOVED)).toBe('MemberNotFound');
@@ -43,14 +43,14 @@ describe('a committed change of the membership', () => {
     expect(refusal(Change.ADD_VOTER, 3n, { promote: true })).toBe('MemberNotFound');
   });
 
-  it('is refused if it names nobody', () => {
+  it('is rejected if it names no member', () => {
     const change = MembershipChange.fromPartial({ id: 1n });
     expect(changeRefusal(membership, change, Change.REMOVE)).toBe('MemberNotFound');
   });
 });
 
 describe('new peer URLs', () => {
-  it('may be the member’s own, but nobody else’s', () => {
+  it('are rejected if another member uses them or the member is unknown', () => {
     const update = (memberId: bigint, url: string) =>
       updateRefusal(membership, { memberId, peerUrls: [url] });
     expect(update(1n, 'http://a:1')).toBeUndefined();
@@ -73,7 +73,7 @@ describe('new peer URLs', () => {
     [['http://a:1/path'], undefined],
     [['http://a:1', 'nonsense'], undefined],
     [['ftp://a:1'], undefined],
-  ])('%j are checked', (urls, checked) => {
+  ])('%j are normalized or rejected', (urls, checked) => {
     expect(checkPeerUrls(urls)).toEqual(checked);
     // Every member parses these URLs when it applies the change, and a parse error would crash it.
     for (const url of checked ?? []) expect(parseUrl(url).port).toBeGreaterThan(0);

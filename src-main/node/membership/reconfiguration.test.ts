@@ -39,12 +39,12 @@ function view(...specs: Spec[]): ReconfigurationView {
   };
 }
 
-it('trusts a connection after five seconds, as etcd does, and sooner where elections are quick', () => {
+it('the health interval is five seconds as in etcd, or less with a short election timeout', () => {
   expect([10_000, 1_000, 300].map(healthIntervalMs)).toEqual([5_000, 5_000, 1_500]);
 });
 
 describe('adding a member', () => {
-  it('needs a quorum of the enlarged cluster, connected for a while', () => {
+  it('requires a quorum of the enlarged cluster to be connected for the health interval', () => {
     expect(mayAddVoter(view(UP, UP, UP), false)).toBeUndefined();
     expect(mayAddVoter(view(UP, UP, FRESH), false)).toBe('Unhealthy');
     expect(mayAddVoter(view(UP, UP, DOWN), true)).toBe('Unhealthy');
@@ -62,7 +62,7 @@ describe('adding a member', () => {
     expect(mayAddVoter(view(UP, { ...DOWN, learner: true }), false)).toBeUndefined();
   });
 
-  it('waits until those added before have started, but lets one grow to three', () => {
+  it('requires enough started members, except when adding a learner', () => {
     expect(mayAddVoter(view(UP, UNSTARTED), false)).toBe('MemberNotEnoughStarted');
     expect(mayAddVoter(view(UP, UP, UNSTARTED, UNSTARTED), false)).toBe('MemberNotEnoughStarted');
     expect(mayAddVoter(view(UP, { ...UNSTARTED, ...UP }), true)).toBeUndefined();
@@ -71,14 +71,14 @@ describe('adding a member', () => {
 });
 
 describe('removing a member', () => {
-  it('must leave a quorum of those that are up', () => {
+  it('must leave a quorum of connected members', () => {
     expect(mayRemove(view(UP, UP, UP), 2n)).toBeUndefined();
     expect(mayRemove(view(UP, UP, DOWN), 2n)).toBe('Unhealthy');
     expect(mayRemove(view(UP, UP, DOWN), 3n)).toBeUndefined();
     expect(mayRemove(view(UP, UP, DOWN), 1n)).toBe('Unhealthy');
   });
 
-  it('must leave a quorum of those that ever started', () => {
+  it('must leave a quorum of started members', () => {
     expect(mayRemove(view(UP), 1n)).toBe('MemberNotEnoughStarted');
     expect(mayRemove(view(UP, UNSTARTED), 1n)).toBe('MemberNotEnoughStarted');
     expect(mayRemove(view(UP, UNSTARTED), 2n)).toBeUndefined();
@@ -90,18 +90,18 @@ describe('removing a member', () => {
 });
 
 describe('promoting a learner', () => {
-  it('waits until it has nine tenths of the log', () => {
+  it("requires it to have 90% of the leader's log", () => {
     expect(mayPromote(view(UP, { ...LEARNER, match: 90 }), 2n, true)).toBeUndefined();
     expect(mayPromote(view(UP, { ...LEARNER, match: 89 }), 2n, true)).toBe('LearnerNotReady');
   });
 
-  it('is for the leader to decide, and for learners alone', () => {
+  it('is rejected on a non-leader, and for a voter or an unknown member', () => {
     expect(mayPromote({ ...view(UP, LEARNER), progress: undefined }, 2n, true)).toBe('NotLeader');
     expect(mayPromote(view(UP, UP), 2n, true)).toBe('MemberNotLearner');
     expect(mayPromote(view(UP), 7n, true)).toBe('MemberNotFound');
   });
 
-  it('must leave a quorum of started voters if it is strict', () => {
+  it('requires a quorum of started voters only with the strict check', () => {
     const few = view(UP, UNSTARTED, UNSTARTED, UNSTARTED, LEARNER);
     expect(mayPromote(few, 5n, true)).toBe('MemberNotEnoughStarted');
     expect(mayPromote(few, 5n, false)).toBeUndefined();

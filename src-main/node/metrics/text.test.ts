@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { doublingHistogram } from './latency-histogram.ts';
 import { MetricsText } from './text.ts';
 
-test('a histogram is written in seconds, each bucket with all that took less', () => {
+test('writes a histogram in seconds, with cumulative buckets', () => {
   const times = doublingHistogram(1, 3);
   for (const ms of [0.5, 1, 3, 500]) times.observe(ms);
   const text = new MetricsText();

@@ -6,7 +6,7 @@ import { systemFiles } from '../wal/files.ts';
 import { diskHistogram } from './latency-histogram.ts';
 import { timedFiles } from './timed-files.ts';
 
-test('syncs of the log are timed, and those of other files are not', async () => {
+test('times the syncs of WAL files only', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'timed-'));
   onTestFinished(() => rm(dir, { recursive: true }));
   const syncs = diskHistogram();

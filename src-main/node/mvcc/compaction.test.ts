@@ -21,7 +21,7 @@ for (const kind of STORE_KINDS) {
     const refused = (revision: number) =>
       machine.refused('compaction', { revision, physical: false });
 
-    it('validates against what was compacted before, then against head', () => {
+    it('rejects an already compacted or a future revision', () => {
       machine.put('a');
       machine.put('a');
       expect(refused(-1)).toBe('Compacted');
@@ -36,7 +36,7 @@ for (const kind of STORE_KINDS) {
       expect(machine.state.compactRevision).toBe(3);
     });
 
-    it('keeps the newest version, drops tombstones, but not one at the very revision', () => {
+    it('keeps the newest versions, and drops tombstones except at the compact revision', () => {
       machine.put('kept', '1');
       machine.put('kept', '2');
       machine.put('gone');
@@ -58,7 +58,7 @@ for (const kind of STORE_KINDS) {
       expect(machine.state.revision).toBe(8);
     });
 
-    it('a deleted and created key keeps only its new life', () => {
+    it('keeps only the new version of a deleted and recreated key', () => {
       machine.put('a', '1');
       machine.delete('a');
       machine.put('a', '2');
@@ -72,7 +72,7 @@ for (const kind of STORE_KINDS) {
       expect(rows('revisions')).toBe(2);
     });
 
-    it('never makes the revision go back', async () => {
+    it('keeps the current revision across a restart, even if every key is deleted', async () => {
       machine.put('a');
       machine.delete('a');
       machine.put('b');
@@ -85,7 +85,7 @@ for (const kind of STORE_KINDS) {
       expect(machine.put('c').revision).toBe(6);
     });
 
-    it('goes on after a restart where it stood, then takes what was asked for since', async () => {
+    it('resumes after a restart, and continues with a compaction requested later', async () => {
       for (let i = 0; i < 60; i++) machine.put(`k${i % 7}`, `${i}`);
       machine.delete('k3');
       machine.compact(40);
@@ -121,7 +121,7 @@ for (const kind of STORE_KINDS) {
       expect(machine.read('k0', 'k2')).toEqual(['k0=56', 'k1=57']);
     });
 
-    it('says when it is finished', async () => {
+    it('resolves compactionFinished only after the last slice', async () => {
       machine.put('a');
       machine.put('a');
       await machine.state.compactionFinished(0);
@@ -140,7 +140,7 @@ for (const kind of STORE_KINDS) {
       await finished;
     });
 
-    it('a slice reads no more rows than it may', () => {
+    it('reads no more rows per slice than its limit', () => {
       for (let i = 0; i < 20; i++) machine.put('a', `${i}`);
       machine.compact(21);
       let slices = 1;

@@ -7,7 +7,7 @@ import { WatcherIndex } from './watcher-index.ts';
 const bytes = (text: string) => Buffer.from(text, 'latin1');
 
 describe('interval tree', () => {
-  it('finds what a list finds, while ranges come and go', () => {
+  it('matches a linear search while random ranges are added and removed', () => {
     const random = seededRandom(3);
     const tree = new IntervalTree<number>();
     let list: { start: Buffer; end: Buffer | undefined; id: number }[] = [];
@@ -45,7 +45,7 @@ describe('interval tree', () => {
     tree.at(bytes('c'), () => expect.unreachable());
   });
 
-  it('equal ranges share a node', () => {
+  it('stores equal ranges in one node', () => {
     const tree = new IntervalTree<string>();
     for (const value of ['x', 'y']) tree.add(bytes('a'), bytes('b'), value);
     expect(tree.size).toBe(1);
@@ -57,7 +57,7 @@ describe('interval tree', () => {
     expect(tree.size).toBe(1);
   });
 
-  it('stays flat with many ranges in order', () => {
+  it('stays balanced when many ranges are added in order', () => {
     const tree = new IntervalTree<number>();
     for (let i = 0; i < 10_000; i++) {
       const prefix = `user/${`${i}`.padStart(5, '0')}/`;
@@ -71,7 +71,7 @@ describe('interval tree', () => {
 });
 
 describe('watcher index', () => {
-  it('knows single keys, ranges, open and empty ones', () => {
+  it('matches single keys, ranges and open-ended ranges, but not empty ranges', () => {
     const index = new WatcherIndex<{ range: { key: Buffer; end: Buffer | undefined } }>();
     const one = { range: { key: bytes('b'), end: undefined } };
     const some = { range: { key: bytes('a'), end: bytes('c') } };

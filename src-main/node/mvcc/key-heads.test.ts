@@ -7,7 +7,7 @@ const version = (modRevision: number): VersionNumbers => ({
 });
 
 describe('key heads', () => {
-  it('remember the newest numbers of a key until it is deleted', () => {
+  it('keep the latest version numbers of a key until it is deleted', () => {
     const heads = new KeyHeads();
     expect(heads.get('a')).toBeUndefined();
     heads.set('a', version(2));
@@ -17,7 +17,7 @@ describe('key heads', () => {
     expect(heads.get('a')).toBeUndefined();
   });
 
-  it('forget what was written longest ago, and never show older numbers', () => {
+  it('evict old keys above their capacity, and never return stale numbers', () => {
     const heads = new KeyHeads(4);
     for (const [i, name] of ['a', 'b', 'c', 'a', 'd', 'e', 'f'].entries()) {
       heads.set(name, version(i + 1));
@@ -31,7 +31,7 @@ describe('key heads', () => {
     expect(heads.size).toBe(0);
   });
 
-  it('have a name for each key of few bytes, whatever they are', () => {
+  it('give each short key a distinct name, and skip keys over 256 bytes', () => {
     const names = [[], [0], [255], [0, 255], [194, 128], [128]].map((bytes) =>
       headName(Buffer.from(bytes)),
     );

@@ -72,7 +72,7 @@ test('a list reads only the block that has changed', () => {
   expect(list('1', '2')).toBe(10);
 });
 
-test('a full cache eventually makes room for other keys', () => {
+test('a full cache eventually admits other keys', () => {
   const { set, list } = rig(new ListCache(60, 3_000));
   for (const key of ['a', 'b']) set(key, 'v');
   list('a', 'b');

@@ -28,7 +28,7 @@ for (const kind of STORE_KINDS) {
     const keys = (...args: Parameters<Machine['read']>) =>
       machine.range(...args).kvs.map((kv) => text(kv.key));
 
-    it('one key, a range, from a key, everything, nothing', () => {
+    it('reads a single key, a range, an open-ended range, all keys and an empty range', () => {
       expect(keys('a')).toEqual(['a']);
       expect(keys('a', 'c')).toEqual(['a', 'b']);
       expect(keys('b', '\0')).toEqual(['b', 'c', 'd']);
@@ -37,7 +37,7 @@ for (const kind of STORE_KINDS) {
       expect(machine.range('x')).toMatchObject({ kvs: [], count: 0, more: false });
     });
 
-    it('limit says whether there is more, and count is of all', () => {
+    it('sets more if the limit truncates the result, and counts all matching keys', () => {
       expect(machine.range('a', '\0', { limit: 3 })).toMatchObject({ more: true, count: 4 });
       expect(machine.range('a', '\0', { limit: 4 })).toMatchObject({ more: false, count: 4 });
       expect(machine.range('a', 'c', { limit: 1 })).toMatchObject({ more: true, count: 2 });
@@ -52,7 +52,7 @@ for (const kind of STORE_KINDS) {
       });
     });
 
-    it('sorts; by anything but the key in ascending order unless told otherwise', () => {
+    it('sorts by each target, in ascending order by default', () => {
       const sorted = (sortTarget: number, sortOrder: number, limit = 0) =>
         keys('a', '\0', { sortTarget: sortTarget as 0, sortOrder: sortOrder as 0, limit }).join('');
       expect(sorted(Target.KEY, Order.DESCEND)).toBe('dcba');
@@ -67,13 +67,13 @@ for (const kind of STORE_KINDS) {
       expect(sorted(Target.VALUE, Order.ASCEND, 2)).toBe('da');
     });
 
-    it('keys only, also when sorted by value', () => {
+    it('omits values with keys_only, even when sorting by value', () => {
       const { kvs } = machine.range('a', '\0', { keysOnly: true, sortTarget: Target.VALUE });
       expect(kvs.map((kv) => text(kv.key)).join('')).toBe('dabc');
       expect(kvs.every((kv) => kv.value.length === 0)).toBe(true);
     });
 
-    it('filters, and counts what they drop', () => {
+    it('applies revision filters, but still counts the filtered keys', () => {
       const filtered = (more: object) => machine.range('a', '\0', more);
       expect(filtered({ minModRevision: 5 })).toMatchObject({ count: 4 });
       expect(keys('a', '\0', { minModRevision: 5 })).toEqual(['a', 'd']);
@@ -83,7 +83,7 @@ for (const kind of STORE_KINDS) {
       expect(filtered({ minModRevision: 6, limit: 1 })).toMatchObject({ more: false });
     });
 
-    it('reads the past, head by name, and neither the future nor what is compacted', () => {
+    it('reads past and current revisions, and rejects future and compacted ones', () => {
       machine.delete('c');
       expect(machine.read('a', '\0', { revision: 4 })).toEqual(['a=9', 'b=7', 'c=8']);
       expect(machine.read('c', '', { revision: 6 })).toEqual(['c=8']);
@@ -100,7 +100,7 @@ for (const kind of STORE_KINDS) {
       );
     });
 
-    it('a key of very many versions costs the past no walk over them', () => {
+    it('reads a past revision of a key with many versions', () => {
       for (let i = 0; i < 200; i++) machine.put('b', `${i}`);
       expect(machine.read('a', 'd', { revision: 60 })).toEqual(['a=6', 'b=53', 'c=8']);
       expect(machine.range('a', '\0', { revision: 60, countOnly: true }).count).toBe(4);
@@ -109,7 +109,7 @@ for (const kind of STORE_KINDS) {
   });
 }
 
-describe('counts', () => {
+describe('key counts', () => {
   /** Counts the keys that the store yields, which measures the cost of a count. */
   class CountingStore extends MemoryStore {
     handedOut = 0;
@@ -124,7 +124,7 @@ describe('counts', () => {
 
   const name = (i: number) => `k${`${i}`.padStart(6, '0')}`;
 
-  it('are exact and cheap once the index is built, whatever changes meanwhile', () => {
+  it('stay exact during writes, and read few keys once the index is built', () => {
     const store = new CountingStore();
     const machine = new Machine(store);
     const present = new Set<number>();
@@ -181,7 +181,7 @@ describe('counts', () => {
     }
   });
 
-  it('start anew after a reload', () => {
+  it('stay exact if the state is reloaded during the index build', () => {
     const machine = new Machine(new MemoryStore());
     for (let i = 0; i < 10_001; i++) machine.put(name(i));
     machine.tasks.turn();
@@ -192,7 +192,7 @@ describe('counts', () => {
     expect(machine.range('\0', '\0', { countOnly: true }).count).toBe(10_000);
   });
 
-  it('of an old revision are read in slices, where much has changed since', async () => {
+  it('at an old revision are computed in slices if much has changed since', async () => {
     const machine = new Machine(new MemoryStore());
     const old: [number, number][] = [];
     for (let i = 0; i < 1_500; i++) {
@@ -226,7 +226,7 @@ describe('counts', () => {
     expect(() => asks(8)).toThrow(expect.objectContaining({ code: 'Compacted' }));
   });
 
-  it('of an old revision agree with those of then', () => {
+  it('at an old revision equal the counts taken at that revision', () => {
     const machine = new Machine(new MemoryStore());
     const counts: [number, number][] = [];
     for (let i = 0; i < 40; i++) {
@@ -241,7 +241,7 @@ describe('counts', () => {
   });
 });
 
-it('a reader may keep what it got while the state goes on', () => {
+it('a returned value is not changed by later writes', () => {
   const machine = new Machine(new MemoryStore());
   machine.put('a', 'old');
   const [kept] = machine.range('a').kvs;

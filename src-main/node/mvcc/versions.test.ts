@@ -74,7 +74,7 @@ async function checkPast(machine: Machine, past: Past, from: number, step = 7): 
   }
 }
 
-describe('versions of long ago', () => {
+describe('old versions of a key', () => {
   it.each([1, 2, 3])(
     'are found at every revision, before and after compactions (seed %d)',
     async (seed) => {
@@ -91,7 +91,7 @@ describe('versions of long ago', () => {
     },
   );
 
-  it('are found in a state of format 1, which goes on', async () => {
+  it('are found in a format 1 state, also after new writes and a compaction', async () => {
     const store = new MemoryStore();
     const past = live(new Machine(store), 4, 300);
     asFormat1(store);
@@ -108,7 +108,7 @@ describe('versions of long ago', () => {
     expect([...store.keys('history', {})].length).toBeLessThan(KEYS.length);
   });
 
-  it('cost no walk through large values, nor a long one', () => {
+  it('are found with few reads, skipping large values', () => {
     const store = new MemoryStore();
     const machine = new Machine(store);
     for (let i = 0; i < 1_000; i++) machine.put('a', i % 10 === 0 ? 'x'.repeat(5_000) : `${i}`);

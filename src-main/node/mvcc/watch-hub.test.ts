@@ -13,7 +13,7 @@ beforeEach(() => {
 const ALL = { key: '\0', end: '\0' };
 
 describe('a synced watcher', () => {
-  it('gets what is applied at once, a revision together', () => {
+  it('receives events synchronously, in one batch per revision', () => {
     const { sink, watcher } = watch(machine.state, ALL);
     machine.put('a', '1');
     machine.txn({ success: [putOp({ key: 'b', value: '2' }), deleteOp({ key: 'a' })] });
@@ -27,7 +27,7 @@ describe('a synced watcher', () => {
     expect(machine.tasks.idle).toBe(true);
   });
 
-  it('of one key, a range, a prefix; with filters', () => {
+  it('receives only the events that match its key, range and filters', () => {
     const one = watch(machine.state, { key: 'b' });
     const range = watch(machine.state, { key: 'a', end: 'b' });
     const noPut = watch(machine.state, { ...ALL, noPut: true });
@@ -44,7 +44,7 @@ describe('a synced watcher', () => {
     expect(neither.watcher.progressRevision).toBe(4);
   });
 
-  it('knows the previous value', () => {
+  it('receives the previous value with prev_kv', () => {
     const { sink } = watch(machine.state, { ...ALL, prevKv: true });
     machine.put('a', '1');
     machine.put('a', '2');
@@ -53,13 +53,13 @@ describe('a synced watcher', () => {
     expect(sink.shown).toEqual(['2 put a=1', '3 put a=2 <- 1', '4 del a <- 2', '5 put a=3']);
   });
 
-  it('in the future filters what comes before', () => {
+  it('with a future start revision skips earlier events', () => {
     const { sink } = watch(machine.state, { ...ALL, startRevision: 4 });
     for (const key of 'abcd') machine.put(key);
     expect(sink.shown).toEqual(['4 put c=', '5 put d=']);
   });
 
-  it('gets nothing after it was cancelled, not even by another sink of the same revision', () => {
+  it('receives nothing once cancelled, even by another sink during the same revision', () => {
     const first = watch(machine.state, ALL);
     const second = watch(machine.state, { key: 'a' });
     expect(machine.state.hub.watcherCount).toBe(2);
@@ -72,7 +72,7 @@ describe('a synced watcher', () => {
     expect([first.sink.events.length, second.sink.events.length].sort()).toEqual([0, 2]);
   });
 
-  it('made by a sink starts with the next revision', () => {
+  it('that is created during a delivery starts at the next revision', () => {
     const { sink } = watch(machine.state, ALL);
     let inner: RecordingSink | undefined;
     sink.onDeliver = () => {
@@ -83,7 +83,7 @@ describe('a synced watcher', () => {
     expect(inner?.shown).toEqual(['3 put b=']);
   });
 
-  it('has not made progress to a revision whose events are still going out', () => {
+  it('reports progress to a revision only after its events are delivered to all watchers', () => {
     const watchers: Watcher[] = [];
     const seen: number[] = [];
     for (let i = 0; i < 2; i++) {
@@ -97,7 +97,7 @@ describe('a synced watcher', () => {
   });
 });
 
-describe('a watcher of the past', () => {
+describe('a watcher with a past start revision', () => {
   it('is replayed in slices and then follows, without a gap or a duplicate', () => {
     for (let i = 0; i < 3_500; i++) machine.put('a', `${i}`);
     const { sink, watcher } = watch(machine.state, { key: 'a', startRevision: 2 });
@@ -114,7 +114,7 @@ describe('a watcher of the past', () => {
     expect(machine.tasks.idle).toBe(true);
   });
 
-  it('gets a revision of many events in one batch, even if it is more than a slice', () => {
+  it('receives a large revision in one batch, even if it exceeds a slice', () => {
     for (let i = 0; i < 1_500; i++) machine.put(`k${i}`);
     machine.delete('k', 'l');
     const { sink } = watch(machine.state, { key: 'k', end: 'l', startRevision: 1_500 });
@@ -122,7 +122,7 @@ describe('a watcher of the past', () => {
     expect(sink.batches.map(({ events }) => events.length)).toEqual([1_502]);
   });
 
-  it('bytes bound a slice, too', () => {
+  it('is replayed in slices that are also limited by bytes', () => {
     const big = 'x'.repeat(600_000);
     for (let i = 0; i < 6; i++) machine.put('a', big);
     const { sink } = watch(machine.state, { key: 'a', startRevision: 2 });
@@ -132,7 +132,7 @@ describe('a watcher of the past', () => {
     expect(sink.events.length).toBe(6);
   });
 
-  it('shares slices, and waits for its turn behind one that is far behind', () => {
+  it('shares replay slices, and is not starved by a watcher that is far behind', () => {
     for (let i = 0; i < 5_000; i++) machine.put('a', `${i}`);
     const far = watch(machine.state, { key: 'a', startRevision: 2 });
     const twin = watch(machine.state, { ...ALL, startRevision: 2 });
@@ -155,7 +155,7 @@ describe('a watcher of the past', () => {
     expect(sink.shown).toEqual(['4 put a=2', '5 put a=3 <- 2', '6 put a=4 <- 3', '7 del a <- 4']);
   });
 
-  it('is told when its start is compacted; at the very revision it is not', () => {
+  it('is notified if its start is below the compact revision, but not if it is equal', () => {
     for (let i = 0; i < 5; i++) machine.put('a', `${i}`);
     machine.compact(4);
     const gone = watch(machine.state, { key: 'a', startRevision: 3 });
@@ -166,7 +166,7 @@ describe('a watcher of the past', () => {
     expect(machine.state.hub.watcherCount).toBe(1);
   });
 
-  it('can be cancelled before its turn, and while others get theirs', () => {
+  it('can be cancelled before its replay, or during the delivery to other watchers', () => {
     machine.put('a');
     const first = watch(machine.state, { key: 'a', startRevision: 2 });
     const second = watch(machine.state, { key: 'a', startRevision: 2 });
@@ -179,7 +179,7 @@ describe('a watcher of the past', () => {
 });
 
 describe('a slow sink', () => {
-  it('is held back, slows nobody, and gets the rest in order once it has room', () => {
+  it('is paused without delaying others, and catches up in order when resumed', () => {
     const slow = watch(machine.state, ALL);
     const quick = watch(machine.state, ALL);
     slow.sink.room = 2;
@@ -203,7 +203,7 @@ describe('a slow sink', () => {
     expect(slow.sink.shown).toEqual(quick.sink.shown);
   });
 
-  it('may make room while it still takes the batch', () => {
+  it('can resume its watcher during a delivery', () => {
     const { sink, watcher } = watch(machine.state, ALL);
     sink.room = 1;
     sink.onDeliver = () => watcher.resume();
@@ -214,7 +214,7 @@ describe('a slow sink', () => {
     expect(sink.shown).toEqual(['2 put a=', '3 put b=']);
   });
 
-  it('is told when a compaction has overtaken it', () => {
+  it('is notified when its next revision has been compacted', () => {
     const { sink, watcher } = watch(machine.state, ALL);
     sink.room = 1;
     for (let i = 0; i < 5; i++) machine.put('a', `${i}`);
@@ -232,7 +232,7 @@ describe('a slow sink', () => {
     expect(machine.state.hub.watcherCount).toBe(0);
   });
 
-  it('is not compacted if only what it has had is compacted', () => {
+  it('is not cancelled if only delivered revisions are compacted', () => {
     const { sink, watcher } = watch(machine.state, ALL);
     sink.room = 1;
     for (let i = 0; i < 5; i++) machine.put('a', `${i}`);
@@ -246,7 +246,7 @@ describe('a slow sink', () => {
 });
 
 describe('many watchers', () => {
-  it('a put among 10,000 concerns only its own', () => {
+  it('receive only the puts that match their range, among 10,000 watchers', () => {
     const sinks: RecordingSink[] = [];
     for (let i = 0; i < 10_000; i++) {
       const key = `user/${`${i}`.padStart(5, '0')}/`;
@@ -265,7 +265,7 @@ describe('many watchers', () => {
     ]);
   });
 
-  it('that all start in the past share their slices', () => {
+  it('share replay slices and event objects if they start in the past', () => {
     for (let i = 0; i < 100; i++) machine.put('a', `${i}`);
     const all = Array.from({ length: 600 }, () =>
       watch(machine.state, { key: 'a', startRevision: 2 }),
@@ -292,7 +292,7 @@ describe('an imported snapshot', () => {
     return new Machine(await home.open());
   }
 
-  it('watchers go on: what they missed is replayed, or they are told', async () => {
+  it('replays missed events to watchers, or notifies them of the compaction', async () => {
     const [leader, follower] = [await lmdbMachine(), await lmdbMachine()];
     for (const one of [leader, follower]) for (let i = 0; i < 3; i++) one.put('a', `${i}`);
     const synced = watch(follower.state, { key: 'a' });
@@ -318,7 +318,7 @@ describe('an imported snapshot', () => {
   });
 });
 
-it('a turn that comes after the store was closed is harmless', async () => {
+it('a replay task that runs after the store is closed does not throw', async () => {
   const home = await (STORE_KINDS[1] as (typeof STORE_KINDS)[number]).home();
   const closed = new Machine(await home.open());
   closed.put('a');

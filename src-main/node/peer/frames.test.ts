@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FrameReader, frame } from './frames.ts';
 
-test('frames come out whole, however the bytes are cut', () => {
+test('decodes complete frames wherever the bytes are split', () => {
   const payloads = [
     Buffer.from('a'),
     Buffer.alloc(0),
@@ -19,12 +19,12 @@ test('frames come out whole, however the bytes are cut', () => {
   expect(single.map(String)).toEqual(payloads.map(String));
 });
 
-test('a frame over the limit is refused before its bytes are taken in', () => {
+test('rejects an oversized frame from its header alone', () => {
   const reader = new FrameReader(10);
   expect(() => reader.push(Buffer.from([0, 0, 0, 11]))).toThrow(/11 bytes is over the limit/);
 });
 
-test('the first frame alone is judged by its limit', () => {
+test('pushFirst applies the size limit only to the first frame', () => {
   const hello = frame(Buffer.from('hello'));
   const bytes = Buffer.concat([hello, frame(Buffer.alloc(100))]);
   expect(String(new FrameReader(10).pushFirst(bytes))).toBe('hello');

@@ -126,7 +126,7 @@ async function pair(overrides: Partial<PeerHandler> = {}) {
 const message = (from: bigint, to: bigint, term: number) => Message.fromPartial({ from, to, term });
 
 describe('messages', () => {
-  test('arrive in order; calls and replies too', async () => {
+  test('arrive in order, and calls and replies are delivered too', async () => {
     const { a, b } = await pair();
     for (let term = 0; term < 100; term++) a.transport.send(0, [message(1n, 2n, term)]);
     b.transport.call(
@@ -143,7 +143,7 @@ describe('messages', () => {
     expect(b.traffic.of(1n)).toMatchObject({ receivedBytes: sentBytes, lostFrames: 0 });
   });
 
-  test('of one turn arrive however much they are, as when a member has much to catch up on', async () => {
+  test('arrive completely when 12 MiB are sent in one tick', async () => {
     const { a, b } = await pair();
     const entries = [Entry.fromPartial({ data: Buffer.alloc(1024 * 1024) })];
     const append = { ...message(1n, 2n, 1), entries };
@@ -159,7 +159,7 @@ describe('messages', () => {
     expect(b.seen.messages[0]?.term).toBe(2);
   });
 
-  test('to a member that is gone are dropped and reported; it is found again when it is back', async () => {
+  test('to a stopped member are dropped and reported, and resume after it restarts', async () => {
     const { a, b } = await pair();
     await b.transport.stop();
     await expect.poll(() => a.seen.unreachable).toContain(2n);
@@ -182,14 +182,14 @@ describe('snapshots', () => {
     for (const part of parts) yield Buffer.from(part);
   }
 
-  test('stream through and are acknowledged', async () => {
+  test('are streamed completely and acknowledged', async () => {
     const { a, b } = await pair();
     await a.transport.sendSnapshot(2n, header, chunks('one', 'two', 'x'.repeat(300_000)));
     expect(b.seen.snapshots[0]?.index).toBe(42);
     expect(b.seen.snapshots[0]?.bytes).toBe(`onetwo${'x'.repeat(300_000)}`);
   });
 
-  test("a receiver's refusal and a source that breaks reject at the sender", async () => {
+  test('fail at the sender if the receiver rejects them or the source fails', async () => {
     const { a } = await pair({ snapshot: () => Promise.reject(new Error('disk full')) });
     await expect(a.transport.sendSnapshot(2n, header, chunks('one'))).rejects.toThrow(
       /disk full|went away|receipt/,
@@ -201,7 +201,7 @@ describe('snapshots', () => {
     await expect(a.transport.sendSnapshot(2n, header, broken())).rejects.toThrow(/read failed/);
   });
 
-  test('to a member that lost its power end when it is back, and so do all connections', async () => {
+  test('to a member that lost power fail when it restarts, and messages reach it again', async () => {
     const a = await member(1n, await port());
     const { address, server, sockets } = await dying(2n);
     a.transport.setPeers([address]);
@@ -221,7 +221,7 @@ describe('snapshots', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  test('a stream that is cut off is no snapshot', async () => {
+  test('fail at the receiver if the stream is cut off', async () => {
     let failure: unknown;
     const { a, b } = await pair({
       async snapshot(_from, _header, parts) {
@@ -243,12 +243,12 @@ describe('snapshots', () => {
   });
 });
 
-describe('strangers', () => {
+describe('the peer listener', () => {
   test.each([
-    ['another cluster', 78n, 1n, 2n],
-    ['one that was removed', CLUSTER, REMOVED, 2n],
-    ['for someone else', CLUSTER, 1n, 3n],
-  ])('%s is refused', async (_what, clusterId, from, to) => {
+    ['from another cluster', 78n, 1n, 2n],
+    ['from a removed member', CLUSTER, REMOVED, 2n],
+    ['addressed to another member', CLUSTER, 1n, 3n],
+  ])('rejects a hello %s', async (_what, clusterId, from, to) => {
     const b = await member(2n, await port());
     const socket = connect({ host: '127.0.0.1', port: b.address.port });
     socket.write(hello({ ...STRANGER, clusterId, memberId: from }, to, 'raft'));
@@ -257,7 +257,7 @@ describe('strangers', () => {
     socket.destroy();
   });
 
-  test('of this cluster are heard and answered, until they go or are known', async () => {
+  test('exchanges messages with an unknown member of this cluster until it disconnects', async () => {
     const b = await member(2n, await port());
     b.transport.setPeers([]);
     const joined = await member(9n, await port());
@@ -278,7 +278,7 @@ describe('strangers', () => {
     expect(b.seen.unreachable).toHaveLength(answers);
   });
 
-  test('are answered up to a limit', async () => {
+  test('tracks at most MAX_UNKNOWN_PEERS unknown members', async () => {
     const b = await member(2n, await port());
     const dialled = Array.from({ length: MAX_UNKNOWN_PEERS + 1 }, (_, i) =>
       new PeerDialer({ ...STRANGER, memberId: 100n + BigInt(i) }).dial(b.address, 'raft'),
@@ -291,7 +291,7 @@ describe('strangers', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  test('bytes that are no hello end the connection', async () => {
+  test('closes a connection that does not start with a hello', async () => {
     const b = await member(2n, await port());
     const socket = connect({ host: '127.0.0.1', port: b.address.port });
     socket.on('error', () => {});
@@ -299,7 +299,7 @@ describe('strangers', () => {
     await new Promise((resolve) => socket.once('close', resolve));
   });
 
-  test('a port in use is named', async () => {
+  test('names the port if it is in use', async () => {
     const b = await member(2n, await port());
     await expect(member(3n, b.address.port)).rejects.toThrow(
       `peer port ${b.address.port} on 127.0.0.1 is in use`,
@@ -308,7 +308,7 @@ describe('strangers', () => {
 });
 
 describe('membership', () => {
-  test('both sides of a connection know the other’s API version and tell that it stands', async () => {
+  test('both sides learn the API version of the other, and the connection is reported', async () => {
     const { a, b } = await pair();
     expect(a.transport.apiVersion(2n)).toBe('3.5.2');
     expect(b.transport.apiVersion(1n)).toBe('3.5.1');
@@ -318,14 +318,14 @@ describe('membership', () => {
     expect([2n, 3n].map((id) => a.transport.isReachable(id))).toEqual([true, false]);
   });
 
-  test('a version outlives the connection, its duration does not', async () => {
+  test('a disconnect clears the connection time of a peer, but keeps its API version', async () => {
     const { a, b } = await pair();
     await b.transport.stop();
     await expect.poll(() => a.transport.connectedForMs(2n)).toBeUndefined();
     expect(a.transport.apiVersion(2n)).toBe('3.5.2');
   });
 
-  test('one that comes back is reached at once, not at the next try', async () => {
+  test('a returning member is dialled immediately, without waiting for the retry timer', async () => {
     const a = await member(1n, await port());
     const address = { id: 2n, host: '127.0.0.1', port: await port() };
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
@@ -341,7 +341,7 @@ describe('membership', () => {
     }
   });
 
-  test('one that was removed is told so', async () => {
+  test('a removed member is notified of its removal when it connects', async () => {
     const removed = await member(REMOVED, await port());
     const b = await member(2n, await port());
     removed.transport.setPeers([b.address]);
@@ -349,7 +349,7 @@ describe('membership', () => {
     expect(b.seen.connected).toEqual([]);
   });
 
-  test('the word of another cluster that one was removed counts for nothing', async () => {
+  test('a removed ID from another cluster gets a plain refusal, not a removal notice', async () => {
     const b = await member(2n, await port());
     const dialled = new PeerDialer({ ...STRANGER, clusterId: 5n, memberId: REMOVED }).dial(
       b.address,
@@ -358,19 +358,19 @@ describe('membership', () => {
     await expect(dialled).rejects.toMatchObject({ code: 'PeerRefused' });
   });
 
-  test('connections of a member that is gone from the list are closed', async () => {
+  test('removing a member from the peer list closes its connections', async () => {
     const { a, b } = await pair();
     b.transport.setPeers([]);
     await expect.poll(() => a.seen.unreachable).toContain(2n);
   });
 
-  test('a stranger may ask who is in the cluster', async () => {
+  test('a non-member can request the member list', async () => {
     const b = await member(2n, await port());
     const answer = await askMembers(b.address, { version: 'x', apiVersion: '3.5.0' });
     expect(answer).toMatchObject({ clusterId: CLUSTER, members: [{ ID: 2n, name: 'it' }] });
   });
 
-  test('asking where nobody listens fails', async () => {
+  test('requesting the member list from a closed port fails', async () => {
     const versions = { version: 'x', apiVersion: '3.5.0' };
     await expect(askMembers({ host: '127.0.0.1', port: await port() }, versions)).rejects.toThrow();
   });

@@ -39,9 +39,9 @@ function expectBusy(tally: Tally): void {
   if (SEEDS >= 20) expect(tally.installs).toBeGreaterThan(SEEDS / 20);
 }
 
-describe('random clusters keep every promise and converge once faults end', () => {
+describe('random clusters keep every invariant and converge once faults end', () => {
   it(
-    'three members',
+    'with three members',
     () => {
       expectBusy(runSeeds({ voters: 3 }));
     },
@@ -49,7 +49,7 @@ describe('random clusters keep every promise and converge once faults end', () =
   );
 
   it(
-    'five members',
+    'with five members',
     () => {
       expectBusy(runSeeds({ voters: 5 }));
     },
@@ -57,7 +57,7 @@ describe('random clusters keep every promise and converge once faults end', () =
   );
 
   it(
-    'members that come and go',
+    'with membership changes',
     () => {
       expectBusy(runSeeds({ voters: 3, spares: 2, conf: true }));
     },
@@ -65,7 +65,7 @@ describe('random clusters keep every promise and converge once faults end', () =
   );
 
   it(
-    'a single member that grows',
+    'with a single member that grows',
     () => {
       expectBusy(runSeeds({ voters: 1, spares: 3, conf: true }));
     },

@@ -27,21 +27,21 @@ const remove = (nodeId: bigint): Single => ({ type: Type.REMOVE, nodeId });
 const learn = (nodeId: bigint): Single => ({ type: Type.ADD_LEARNER, nodeId });
 
 describe('configuration changes', () => {
-  it('change one voter at once', () => {
+  it('add or remove one voter without a joint configuration', () => {
     const next = confStateOf(applyChange(config([1n, 2n]), change([add(3n)])));
     expect(next).toMatchObject({ voters: [1n, 2n, 3n], votersOutgoing: [], autoLeave: false });
     const less = confStateOf(applyChange(config([1n, 2n]), change([remove(1n)])));
     expect(less.voters).toEqual([2n]);
   });
 
-  it('change any number of learners at once', () => {
+  it('add several learners in one step, and promote one', () => {
     const next = applyChange(config([1n]), change([learn(2n), learn(3n)]));
     expect(confStateOf(next)).toMatchObject({ voters: [1n], learners: [2n, 3n] });
     const promoted = applyChange(next, change([add(2n)]));
     expect(confStateOf(promoted)).toMatchObject({ voters: [1n, 2n], learners: [3n] });
   });
 
-  it('go through a joint configuration for more voters, and leave it', () => {
+  it('enter and leave a joint configuration to change several voters', () => {
     const joint = applyChange(config([1n, 2n, 3n]), change([add(4n), remove(1n), learn(2n)]));
     expect(confStateOf(joint)).toEqual({
       voters: [3n, 4n],
@@ -59,13 +59,13 @@ describe('configuration changes', () => {
     });
   });
 
-  it('stay joint until told when asked explicitly', () => {
+  it('stay joint until an empty change if explicitJoint is set', () => {
     const joint = applyChange(config([1n]), change([add(2n)], true));
     expect(confStateOf(joint)).toMatchObject({ votersOutgoing: [1n], autoLeave: false });
     expect(isJoint(applyChange(joint, change([])))).toBe(false);
   });
 
-  it('refuse what cannot be', () => {
+  it('are rejected if invalid, such as removing the last voter', () => {
     const joint = applyChange(config([1n]), change([add(2n)], true));
     const refused: [Configuration, ConfChange, string][] = [
       [config([1n]), change([remove(1n)]), 'last voter'],
@@ -86,13 +86,13 @@ describe('configuration changes', () => {
     expect(() => configurationOf({ voters: [1n], learners: [1n], ...both })).toThrow('both');
   });
 
-  it('change nothing in the configuration they start from', () => {
+  it('do not mutate the original configuration', () => {
     const before = config([1n, 2n, 3n], [4n]);
     applyChange(before, change([add(4n), remove(1n), remove(2n)]));
     expect(confStateOf(before)).toMatchObject({ voters: [1n, 2n, 3n], learners: [4n] });
   });
 
-  it('come to the same by the simple way and by the joint one', () => {
+  it('give the same result with and without a joint configuration', () => {
     const random = seededRandom(11);
     let compared = 0;
     for (let run = 0; run < 3000; run++) {
@@ -111,7 +111,7 @@ describe('configuration changes', () => {
     expect(compared).toBeGreaterThan(500);
   });
 
-  it('keep the quorums of neighbouring configurations overlapping', () => {
+  it('keep the quorums of consecutive configurations overlapping', () => {
     const random = seededRandom(12);
     for (let run = 0; run < 500; run++) {
       const before = randomConfiguration(random);

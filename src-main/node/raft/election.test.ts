@@ -46,7 +46,7 @@ describe('elections', () => {
     expect(rounds.size).toBeGreaterThan(4);
   });
 
-  it('give one vote in a term, also across a restart', () => {
+  it('grant one vote per term, even across a restart', () => {
     const cluster = new Cluster();
     const node = cluster.node(1);
     const answers: Message[] = [];
@@ -75,7 +75,7 @@ describe('elections', () => {
     ]);
   });
 
-  it('ask for votes only after the own vote is durable', () => {
+  it("request votes only after the candidate's own vote is durable", () => {
     const cluster = new Cluster({ config: { preVote: false } });
     const node = cluster.node(1);
     node.act((raft) => raft.campaign());
@@ -88,7 +88,7 @@ describe('elections', () => {
     ]);
   });
 
-  it('a sole voter leads on its first tick and commits once that is durable', () => {
+  it('make a sole voter leader on its first tick, and commit once that is durable', () => {
     const cluster = new Cluster({ voters: 1 });
     const node = cluster.node(1);
     node.act((raft) => raft.tick());
@@ -100,7 +100,7 @@ describe('elections', () => {
     expect(node.app.applied).toBe(1);
   });
 
-  it('a sole voter tells its learners nothing before its vote is durable', () => {
+  it('make a sole voter send nothing to learners before its vote is durable', () => {
     const cluster = new Cluster({ voters: 1, learners: 1 });
     const node = cluster.node(1);
     node.act((raft) => raft.campaign());
@@ -113,7 +113,7 @@ describe('elections', () => {
     expect(cluster.node(2).app.applied).toBe(1);
   });
 
-  it('learners follow and never campaign', () => {
+  it('are never started by a learner', () => {
     const cluster = new Cluster({ voters: 1, learners: 1 });
     cluster.elect(1);
     cluster.isolate(1);
@@ -124,7 +124,7 @@ describe('elections', () => {
     expect(cluster.raft(2).role).toBe('follower');
   });
 
-  it('nodes without a configuration wait', () => {
+  it('are never started by a node without a configuration', () => {
     const cluster = new Cluster({ voters: 1, spares: 1 });
     tick(cluster, 2, 50);
     expect(cluster.raft(2).status()).toMatchObject({ role: 'follower', term: 0, leader: 0n });
@@ -132,7 +132,7 @@ describe('elections', () => {
 });
 
 describe('PreVote', () => {
-  it('keeps the term of a member that is cut off, which then cannot disturb the leader', () => {
+  it('keeps the term of an isolated member, so that it cannot disrupt the leader', () => {
     const cluster = new Cluster({ config: { checkQuorum: false } });
     cluster.elect(1);
     cluster.isolate(3);
@@ -147,7 +147,7 @@ describe('PreVote', () => {
     expect(cluster.raft(1)).toMatchObject({ isLeader: true, term: 1 });
   });
 
-  it('without it the term runs away', () => {
+  it('disabled lets the term of an isolated member grow', () => {
     const cluster = new Cluster({ config: { preVote: false } });
     cluster.elect(1);
     cluster.isolate(3);
@@ -159,7 +159,7 @@ describe('PreVote', () => {
     cluster.run(() => cluster.nodes.every((node) => node.up.leader === cluster.leader?.id));
   });
 
-  it('changes nothing at those who are asked', () => {
+  it('does not change the state of the receiver', () => {
     const cluster = new Cluster();
     const before = cluster.raft(1).status();
     const ask = request(MessageType.PRE_VOTE, { term: 1 });
@@ -218,7 +218,7 @@ describe('CheckQuorum', () => {
     expect(cluster.raft(1).isLeader).toBe(true);
   });
 
-  it('ignores votes while a leader is heard, unless the leader itself asked for them', () => {
+  it('ignores vote requests while the leader is active, unless they are forced', () => {
     const cluster = new Cluster({ config: { preVote: false } });
     cluster.elect(1);
     const vote = {
@@ -249,8 +249,8 @@ describe('CheckQuorum', () => {
   });
 });
 
-describe('a leader whose process ended', () => {
-  it('is replaced at once, by one voter after the other', () => {
+describe('a leader whose process is reported as exited', () => {
+  it('is replaced before the election timeout, with voters campaigning in order', () => {
     const cluster = new Cluster({ voters: 5 });
     cluster.elect(2);
     cluster.crash(2);
@@ -265,7 +265,7 @@ describe('a leader whose process ended', () => {
     expect([cluster.leader.id, ticks]).toEqual([3n, 7]);
   });
 
-  it('stays the leader if that was an error of one member', () => {
+  it('stays leader if only one member reported it, by mistake', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.raft(2).processEnded(1n);
@@ -279,8 +279,8 @@ describe('a leader whose process ended', () => {
   });
 });
 
-describe('terms', () => {
-  it('a leader of an old term learns the new one from whoever it writes to', () => {
+describe('message handling', () => {
+  it('makes a stale leader step down and adopt the new term and log when it reconnects', () => {
     const cluster = new Cluster({ config: { checkQuorum: false } });
     cluster.elect(1);
     cluster.isolate(1);
@@ -294,7 +294,7 @@ describe('terms', () => {
     cluster.run(() => cluster.node(1).terms.join() === cluster.leader?.terms.join());
   });
 
-  it('answers of a member that is none of ours do not depose the leader', () => {
+  it('does not let a response from a non-member depose the leader', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     const answer = request(MessageType.APPEND_RESPONSE, { from: 77n, term: 50, reject: true });
@@ -304,7 +304,7 @@ describe('terms', () => {
     expect(cluster.raft(1)).toMatchObject({ isLeader: false, term: 50 });
   });
 
-  it('drops what is malformed or for somebody else', () => {
+  it('drops malformed and misaddressed messages', () => {
     const cluster = new Cluster();
     const before = cluster.raft(1).status();
     const entry = { term: 1, index: 5, type: 0, data: Buffer.alloc(0) } as const;
@@ -322,7 +322,7 @@ describe('terms', () => {
     expect(cluster.raft(1).status()).toEqual(before);
   });
 
-  it('stops on two leaders of one term instead of following both', () => {
+  it('throws if there are two leaders in one term', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     const append = { ...request(MessageType.APPEND, { from: 3n, term: 1 }), to: 2n };
@@ -332,7 +332,7 @@ describe('terms', () => {
 });
 
 describe('a restored node', () => {
-  it('does not campaign before it has applied a committed change of members', () => {
+  it('does not campaign before it has applied a committed membership change', () => {
     const cluster = new Cluster({ voters: 1, spares: 1 });
     cluster.elect(1);
     const change = { changes: [{ type: 0, nodeId: 2n }] } as const;

@@ -38,7 +38,7 @@ test('an idle leader sends few heartbeats, and checks its quorum with one of the
   expect(answers).toBe(4);
 });
 
-test('its followers extend their timeouts and campaign in order', () => {
+test('followers of an idle leader extend their timeouts by different amounts', () => {
   const { cluster, beats, calmDown } = setup();
   calmDown();
   beats(17);

@@ -38,7 +38,7 @@ describe('RaftLog', () => {
     expect(() => new RaftLog({ index: 3, term: 1 }, [], 3, 2)).toThrow('before the start');
   });
 
-  it('knows terms from its base to its end and nothing else', () => {
+  it('returns terms only from its base to its last index', () => {
     const log = new RaftLog({ index: 5, term: 2 }, entries(6, 2, 3), 5, 5);
     expect([4, 5, 6, 7, 8].map((i) => log.term(i))).toEqual([undefined, 2, 2, 3, undefined]);
     expect([log.firstIndex, log.lastIndex, log.lastTerm]).toEqual([6, 7, 3]);
@@ -72,7 +72,7 @@ describe('RaftLog', () => {
     expect(() => log.commitTo(4)).toThrow('ends at 3');
   });
 
-  it('skips whole terms when it looks for the conflict', () => {
+  it('skips entire terms when searching for a conflict', () => {
     const log = logOf([1, 1, 1, 4, 4, 5, 5, 6, 6, 6]);
     expect(log.findConflictByTerm(10, 6)).toEqual({ index: 10, term: 6 });
     expect(log.findConflictByTerm(10, 5)).toEqual({ index: 7, term: 5 });
@@ -80,7 +80,7 @@ describe('RaftLog', () => {
     expect(log.findConflictByTerm(10, 0)).toEqual({ index: 0, term: 0 });
   });
 
-  it('slices by bytes, but never to nothing, and by reference', () => {
+  it('limits a slice by bytes, returns at least one entry, and does not copy data', () => {
     const log = logOf([1, 1, 1]);
     const each = ENTRY_OVERHEAD_BYTES + 1;
     expect(log.slice(1, 2 * each)).toHaveLength(2);
@@ -93,7 +93,7 @@ describe('RaftLog', () => {
     expect(log.takeUnwritten()[0]?.data).toBe(big.data);
   });
 
-  it('gives out committed entries once, in order, and only what is durable', () => {
+  it('returns committed entries once, in order, and only when they are durable', () => {
     const log = logOf([]);
     for (const e of entries(1, 1, 1, 1)) log.append(e);
     log.commitTo(3);
@@ -109,7 +109,7 @@ describe('RaftLog', () => {
     expect(() => log.appliedTo(4)).toThrow('not given out');
   });
 
-  it('ignores a report of durability for what was replaced meanwhile', () => {
+  it('ignores a durability report for entries that have been replaced', () => {
     const log = logOf([1]);
     log.tryAppend(1, 1, entries(2, 2, 2));
     log.takeUnwritten();
@@ -121,7 +121,7 @@ describe('RaftLog', () => {
     expect(log.stable).toBe(3);
   });
 
-  it('is not fooled when replaced entries come back (ABA)', () => {
+  it('waits for the last write when replaced entries are written again (ABA)', () => {
     const log = logOf([1]);
     log.tryAppend(1, 1, entries(2, 2));
     log.takeUnwritten();
@@ -137,7 +137,7 @@ describe('RaftLog', () => {
     expect(log.stable).toBe(2);
   });
 
-  it('keeps the durable part of a write that a truncation cut', () => {
+  it('keeps the durable prefix of a write that was truncated', () => {
     const log = logOf([1]);
     log.tryAppend(1, 1, entries(2, 2, 2, 2));
     log.takeUnwritten();
@@ -147,7 +147,7 @@ describe('RaftLog', () => {
     expect(log.stable).toBe(2);
   });
 
-  it('ignores reports that name no write', () => {
+  it('ignores a durability report that matches no write', () => {
     const log = logOf([1]);
     log.append(entry(2, 1));
     log.takeUnwritten();
@@ -156,7 +156,7 @@ describe('RaftLog', () => {
     expect(log.stable).toBe(1);
   });
 
-  it('compacts what is applied and keeps the term at its base', () => {
+  it('compacts only applied entries, and keeps the term at its base', () => {
     const log = logOf([1, 1, 2, 3], 3, 3);
     expect(() => log.compact(4)).toThrow('not applied');
     log.compact(3);
@@ -167,7 +167,7 @@ describe('RaftLog', () => {
     expect(termsOf(log)).toEqual([4]);
   });
 
-  it('restores a snapshot over a log that it does not continue', () => {
+  it('discards its entries when it restores a snapshot that conflicts with them', () => {
     const log = logOf([1, 1, 2, 2, 2], 2, 2);
     log.restore(4, 3);
     expect([log.firstIndex, log.lastIndex, log.lastTerm]).toEqual([5, 4, 3]);
@@ -176,7 +176,7 @@ describe('RaftLog', () => {
     expect(() => log.restore(4, 3)).toThrow('newer state');
   });
 
-  it('keeps what follows a snapshot that it does continue', () => {
+  it('keeps later entries when it restores a snapshot that matches them', () => {
     const log = logOf([1, 1, 2], 1, 1);
     log.append(entry(4, 2));
     log.restore(3, 2);
@@ -197,7 +197,7 @@ describe('RaftLog', () => {
     expect(log.hasUnappliedConfChange()).toBe(false);
   });
 
-  it('knows what its entries weigh, whatever comes and goes', () => {
+  it('tracks its size in bytes through appends, truncation, compaction and restore', () => {
     const weigh = (log: RaftLog) => log.bytesBetween(log.baseIndex, log.lastIndex);
     const log = new RaftLog({ index: 5, term: 1 }, [entry(6, 1, 10), entry(7, 1, 20)], 5, 5);
     expect(log.bytes).toBe(30 + 2 * ENTRY_OVERHEAD_BYTES);
@@ -217,7 +217,7 @@ describe('RaftLog', () => {
     expect([log.bytes, weigh(log)]).toEqual([0, 0]);
   });
 
-  it('knows how far to compact so that little stays', () => {
+  it('finds the compaction index that keeps at most a given number of bytes', () => {
     const light = ENTRY_OVERHEAD_BYTES + 1;
     const log = new RaftLog({ index: 5, term: 1 }, entries(6, 1, 1, 1), 8, 8);
     expect([9, 3, 2, 1, 0].map((fit) => log.indexBefore(fit * light))).toEqual([5, 5, 6, 7, 8]);

@@ -6,7 +6,7 @@ const add = (id: number) => ({ type: Type.ADD_VOTER, nodeId: BigInt(id) });
 const learn = (id: number) => ({ type: Type.ADD_LEARNER, nodeId: BigInt(id) });
 const remove = (id: number) => ({ type: Type.REMOVE, nodeId: BigInt(id) });
 
-describe('changes of members', () => {
+describe('membership changes', () => {
   it('grow one member to three through a learner, each joining by a snapshot', () => {
     const cluster = new Cluster({ voters: 1, spares: 2 });
     cluster.elect(1);
@@ -28,7 +28,7 @@ describe('changes of members', () => {
     expect(cluster.raft(1).commit).toBeLessThan(cluster.raft(1).status().lastIndex);
   });
 
-  it('replace all voters at once, jointly, and leave the joint configuration by themselves', () => {
+  it('replace all voters through a joint configuration, which is left automatically', () => {
     const cluster = new Cluster({ voters: 3, spares: 3 });
     cluster.elect(1);
     const changes = [add(4), add(5), add(6), remove(1), remove(2), remove(3)];
@@ -68,7 +68,7 @@ describe('changes of members', () => {
     expect(cluster.raft(5).confState).toMatchObject({ votersOutgoing: [], autoLeave: false });
   });
 
-  it('come one at a time', () => {
+  it('are rejected while another change is pending', () => {
     const cluster = new Cluster({ voters: 3, spares: 2 });
     cluster.elect(1);
     expect(cluster.changeMembers(1, { changes: [learn(4)] })).toBe('ok');
@@ -77,7 +77,7 @@ describe('changes of members', () => {
     expect(cluster.changeMembers(1, { changes: [learn(5)] })).toBe('ok');
   });
 
-  it('wait until a new leader has applied what it found in its log', () => {
+  it('are rejected by a restarted former leader that is isolated and campaigning', () => {
     const cluster = new Cluster();
     const node = cluster.node(1);
     node.act((raft) => raft.campaign());
@@ -95,7 +95,7 @@ describe('changes of members', () => {
     expect(cluster.changeMembers(leader.id, { changes: [learn(3)] })).not.toBe('ok');
   });
 
-  it('are refused if they cannot be, by the leader and by a follower', () => {
+  it('are rejected by leader and follower if invalid, and forwarded by a follower if valid', () => {
     const cluster = new Cluster({ voters: 1, learners: 1 });
     cluster.elect(1);
     expect(cluster.changeMembers(1, { changes: [remove(1)] })).toBe('invalidConfChange');
@@ -123,7 +123,7 @@ describe('changes of members', () => {
     expect(cluster.raft(1)).toMatchObject({ role: 'follower', term });
   });
 
-  it('let fewer voters commit what was stuck', () => {
+  it('let the remaining voter commit alone after the other is removed', () => {
     const cluster = new Cluster({ voters: 2 });
     cluster.elect(1);
     cluster.changeMembers(1, { changes: [remove(2)] });
@@ -133,7 +133,7 @@ describe('changes of members', () => {
     expect(cluster.node(1).app.applied).toBe(3);
   });
 
-  it('reach members that do not know the configuration is committed through votes', () => {
+  it('complete even if only the removed leader knows that they are committed', () => {
     // Found by seed 14 with three members and two spares: node 1 knows that it was removed, while node 2 has the
     // longest log and does not know.
     const cluster = new Cluster();

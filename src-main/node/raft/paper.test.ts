@@ -14,7 +14,7 @@ const FIGURE_7 = [
 ];
 
 describe('figure 7: a leader brings any log in line with its own', () => {
-  it('wins with the votes of those that are not ahead, then cuts and fills their logs', () => {
+  it('wins without the votes of more up-to-date logs, then truncates and fills every log', () => {
     const config = { preVote: false };
     const cluster = new Cluster({ voters: 7, logs: FIGURE_7, term: 7, config });
     const refused: bigint[] = [];
@@ -49,7 +49,7 @@ describe('figure 7: a leader brings any log in line with its own', () => {
     cluster.run(() => cluster.nodes.every((node) => node.app.applied === 14));
   });
 
-  it('with pre-votes as well', () => {
+  it('repairs every log with PreVote enabled', () => {
     const cluster = new Cluster({ voters: 7, logs: FIGURE_7, term: 7 });
     cluster.elect(1);
     for (const node of cluster.nodes) expect(node.terms).toEqual([...(FIGURE_7[0] ?? []), 8]);

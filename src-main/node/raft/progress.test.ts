@@ -31,7 +31,7 @@ describe('Progress', () => {
     return progress;
   };
 
-  it('was heard lately, also right after a quorum check', () => {
+  it('stays recently active through one quorum check after a response', () => {
     const progress = probing();
     const seen = [progress.view().recentActive];
     progress.heartbeatAcknowledged();
@@ -63,7 +63,7 @@ describe('Progress', () => {
     expect([progress.inflights.count, progress.sentCommit]).toEqual([1, 12]);
   });
 
-  it('goes back to the hint, and not below what is known to match', () => {
+  it('moves next back to the rejection hint, but not below match', () => {
     const progress = probing();
     expect(progress.refuse(9, 4)).toBe(true);
     expect(progress.next).toBe(5);
@@ -75,7 +75,7 @@ describe('Progress', () => {
     expect(progress.next).toBe(4);
   });
 
-  it('makes some headway even if the hint does not help', () => {
+  it('decrements next even if the rejection hint is too high', () => {
     const progress = probing();
     expect(progress.refuse(9, 50)).toBe(true);
     expect(progress.next).toBe(9);
@@ -89,7 +89,7 @@ describe('Progress', () => {
     expect([progress.state, progress.next, progress.inflights.count]).toEqual(['probe', 10, 0]);
   });
 
-  it('continues after a snapshot that arrived, and before one that failed', () => {
+  it('probes after the snapshot if it arrived, and after match if it failed', () => {
     const progress = probing();
     progress.acknowledge(3);
     progress.becomeSnapshot(40);
@@ -104,7 +104,7 @@ describe('Progress', () => {
     expect(() => progress.becomeSnapshot(3)).toThrow('already has');
   });
 
-  it('never takes an acknowledgement back', () => {
+  it('never decreases match on a stale acknowledgement', () => {
     const progress = replicating();
     expect(progress.acknowledge(9)).toBe(false);
     expect(progress.acknowledge(5)).toBe(false);

@@ -20,7 +20,7 @@ function bruteForce(voters: ReadonlySet<bigint>, acked: Map<bigint, number>): nu
 }
 
 describe('quorum', () => {
-  it('commits what a majority has', () => {
+  it('commits the highest index that a majority has acknowledged', () => {
     const acked = (values: number[]) => (id: bigint) => values[Number(id) - 1] ?? 0;
     expect(majorityCommitted(new Set([1n]), acked([7]))).toBe(7);
     expect(majorityCommitted(new Set([1n, 2n]), acked([7, 3]))).toBe(3);
@@ -40,7 +40,7 @@ describe('quorum', () => {
     }
   });
 
-  it('decides votes as soon as they are decided, and not before', () => {
+  it('reports a vote as pending until its outcome is certain', () => {
     const voters = new Set([1n, 2n, 3n, 4n]);
     const votes = (given: Record<string, boolean>) => (id: bigint) => given[String(id)];
     expect(majorityVote(voters, votes({ 1: true, 2: true }))).toBe('pending');

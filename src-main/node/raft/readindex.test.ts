@@ -11,7 +11,7 @@ import {
 import { Cluster } from './testing/cluster.ts';
 
 describe('ReadIndex', () => {
-  it('answers with the commit index after one round of heartbeats, without a log entry', () => {
+  it('returns the commit index after one round of heartbeats, without a log entry', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.proposeAndSettle(1, 3);
@@ -55,7 +55,7 @@ describe('ReadIndex', () => {
     expect(leader.confirmedReads[0]?.index).toBe(leader.up.status().lastIndex);
   });
 
-  it('gets no answer from a leader that was replaced without knowing', () => {
+  it('is never confirmed by a leader that does not know it was deposed', () => {
     const cluster = new Cluster({ config: { checkQuorum: false } });
     cluster.elect(1);
     cluster.isolate(1);
@@ -86,7 +86,7 @@ describe('ReadIndex', () => {
     cluster.run(() => leader.confirmedReads.length === 3, 5);
   });
 
-  it('is answered for a follower and a learner through the leader', () => {
+  it('is served to a follower and a learner through the leader', () => {
     const cluster = new Cluster({ learners: 1 });
     cluster.elect(1);
     cluster.proposeAndSettle(1, 2);
@@ -107,7 +107,7 @@ describe('ReadIndex', () => {
     expect(cluster.node(1).confirmedReads).toEqual([]);
   });
 
-  it('is refused without a leader, and by a node that leads no more', () => {
+  it('is rejected without a leader, and settled once during a leadership transfer', () => {
     const cluster = new Cluster();
     expect(cluster.node(1).read()).toBe(false);
     cluster.elect(1);
@@ -117,7 +117,7 @@ describe('ReadIndex', () => {
     expect(cluster.node(2).refusedReads + cluster.node(2).confirmedReads.length).toBe(1);
   });
 
-  it('is refused to a follower whose question got lost, after an election timeout', () => {
+  it('is rejected on a follower after an election timeout if its request is lost', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.filter = (message) => message.type === MessageType.READ_INDEX;
@@ -125,7 +125,7 @@ describe('ReadIndex', () => {
     cluster.run(() => cluster.node(2).refusedReads === 1, 10);
   });
 
-  it('is answered at once by a sole voter, once it has committed in its term', () => {
+  it('is confirmed immediately by a sole voter that has committed in its term', () => {
     const cluster = new Cluster({ voters: 1 });
     const node = cluster.node(1);
     node.act((raft) => raft.campaign());
@@ -137,7 +137,7 @@ describe('ReadIndex', () => {
     expect(node.confirmedReads).toHaveLength(2);
   });
 
-  it('does not take an answer from an earlier life for one to a new question', () => {
+  it('ignores a response to a request from before a restart', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.node(2).read();
@@ -165,8 +165,8 @@ describe('ReadIndex', () => {
   });
 });
 
-describe('limits of reads', () => {
-  it('hold at the leader', () => {
+describe('pending reads', () => {
+  it('are limited in number on the leader', () => {
     const reads = new ReadRounds();
     for (let i = 0; i < MAX_PENDING_READS; i++) expect(reads.add(localRead(i))).toBe(true);
     expect(reads.add(localRead(0))).toBe(false);
@@ -177,7 +177,7 @@ describe('limits of reads', () => {
     expect(reads.reset()).toEqual([localRead(0)]);
   });
 
-  it('hold at a follower, in number and in time', () => {
+  it('are limited in number and time out on a follower', () => {
     const reads = new ForwardedReads(seededRandom(3));
     const wires = Array.from({ length: MAX_FORWARDED_READS }, (_, i) => reads.add(i, 5) ?? 0);
     expect(reads.add(0, 5)).toBeUndefined();

@@ -22,7 +22,7 @@ function appends(cluster: Cluster, to: number): Message[] {
 }
 
 describe('proposals', () => {
-  it('are sent before they are durable here, and count only once they are', () => {
+  it("are sent before the leader's write is durable, which counts only afterwards", () => {
     const cluster = new Cluster();
     const leader = cluster.elect(1);
     cluster.propose(1);
@@ -42,7 +42,7 @@ describe('proposals', () => {
     expect(leader.up.commit).toBe(2);
   });
 
-  it('may commit by the followers alone, but are applied here only once durable here', () => {
+  it('can be committed by followers alone, but the leader applies them only once durable', () => {
     const cluster = new Cluster();
     const leader = cluster.elect(1);
     cluster.propose(1);
@@ -56,7 +56,7 @@ describe('proposals', () => {
     expect(leader.toApply.map((entry) => entry.index)).toEqual([2]);
   });
 
-  it('of one turn travel in one append', () => {
+  it('of one tick are sent in one append, without copying', () => {
     const cluster = new Cluster({ config: { maxBytesPerAppend: 10_000 } });
     const { up } = cluster.elect(1);
     const data = Array.from({ length: 5 }, (_, i) => Buffer.from([i]));
@@ -75,7 +75,7 @@ describe('proposals', () => {
     }
   });
 
-  it('go to the leader from a follower, and nowhere without one', () => {
+  it('are forwarded by a follower, and rejected without a leader', () => {
     const cluster = new Cluster();
     expect(cluster.propose(2)).toBe('noLeader');
     cluster.elect(1);
@@ -84,7 +84,7 @@ describe('proposals', () => {
     expect(cluster.nodes.map((node) => node.app.applied)).toEqual([2, 2, 2]);
   });
 
-  it('are refused while too many bytes are uncommitted', () => {
+  it('are rejected while too many bytes are uncommitted', () => {
     const cluster = new Cluster({ config: { maxUncommittedBytes: 1000 } });
     const leader = cluster.elect(1);
     cluster.isolate(1);
@@ -101,7 +101,7 @@ describe('proposals', () => {
     expect(cluster.propose(1, 100)).toBe('ok');
   });
 
-  it('that are forwarded are bounded, too', () => {
+  it('are also limited in bytes when forwarded', () => {
     const cluster = new Cluster({ config: { maxUncommittedBytes: 1000 } });
     cluster.elect(1);
     const follower = cluster.raft(2);
@@ -113,7 +113,7 @@ describe('proposals', () => {
 });
 
 describe('flow control', () => {
-  it('keeps a bounded number of bounded appends under way', () => {
+  it('limits the number and size of in-flight appends', () => {
     const config = { maxInflightAppends: 3, maxBytesPerAppend: 100 };
     const cluster = new Cluster({ config });
     const leader = cluster.elect(1);
@@ -127,7 +127,7 @@ describe('flow control', () => {
     expect(cluster.nodes.map((node) => node.app.applied)).toEqual([41, 41, 41]);
   });
 
-  it('recovers when a whole window is lost', () => {
+  it('recovers when every in-flight append is lost', () => {
     const cluster = new Cluster({ config: { maxInflightAppends: 2, maxBytesPerAppend: 1 } });
     cluster.elect(1);
     for (let i = 0; i < 10; i++) cluster.propose(1);
@@ -160,14 +160,14 @@ describe('flow control', () => {
     expect(cluster.node(2).app.applied).toBe(6);
   });
 
-  it('tells idle followers of the last commit without waiting for a heartbeat', () => {
+  it('sends the commit index to idle followers without waiting for a heartbeat', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.proposeAndSettle(1);
     expect(cluster.nodes.map((node) => node.app.applied)).toEqual([2, 2, 2]);
   });
 
-  it('never tells a follower of a commit beyond what it is known to have', () => {
+  it('never sends a follower a commit index beyond its match index', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.isolate(3);
@@ -184,7 +184,7 @@ describe('flow control', () => {
 });
 
 describe('a follower', () => {
-  it('commits no further than the entries that an append vouches for', () => {
+  it('commits no further than the last entry that an append has verified', () => {
     // The entries after index 3 come from another leader and exist only on this node.
     const cluster = new Cluster({ logs: [[1, 1, 1, 2, 2, 2]], term: 3 });
     const raft = cluster.raft(1);
@@ -197,7 +197,7 @@ describe('a follower', () => {
     expect(raft.status().lastIndex).toBe(6);
   });
 
-  it('that has lost what it acknowledged stops instead of committing something else', () => {
+  it('throws if a heartbeat commits entries that it has lost', () => {
     const cluster = new Cluster({ logs: [[1, 1]], term: 3 });
     const heartbeat = { ...localMessage(MessageType.HEARTBEAT, 2n), to: 1n, term: 3, commit: 5 };
     expect(() => cluster.raft(1).step(heartbeat)).toThrow('the log ends at 2');
@@ -218,7 +218,7 @@ describe('snapshots', () => {
     return cluster;
   }
 
-  it('bring a follower back whose entries are compacted', () => {
+  it('catch up a follower whose entries have been compacted', () => {
     const cluster = behind();
     cluster.node(3).start();
     cluster.run(() => cluster.node(3).app.applied === 21);
@@ -230,7 +230,7 @@ describe('snapshots', () => {
     expect(progress(cluster, 1, 3).state).toBe('replicate');
   });
 
-  it('are tried again after a failure, and not repeated meanwhile', () => {
+  it('are retried after a failure, and sent only once per attempt', () => {
     const cluster = behind();
     let tries = 0;
     cluster.filter = (message) => message.type === MessageType.SNAPSHOT && ++tries <= 2;
@@ -239,7 +239,7 @@ describe('snapshots', () => {
     expect(tries).toBe(3);
   });
 
-  it('hold appends back while they are under way', () => {
+  it('pause replication while in flight, until a failure is reported', () => {
     const cluster = behind();
     cluster.node(3).start();
     const snapshots: Message[] = [];
@@ -255,7 +255,7 @@ describe('snapshots', () => {
     cluster.run(() => cluster.node(3).app.applied === 21);
   });
 
-  it('neither entries nor commits are given out between a snapshot and its installation', () => {
+  it('block appends, commits and campaigns on the follower until they are installed', () => {
     const cluster = behind();
     const node = cluster.node(3);
     node.start();
@@ -279,7 +279,7 @@ describe('snapshots', () => {
     cluster.run(() => node.app.applied === cluster.node(1).app.applied && node.app.applied > 21);
   });
 
-  it('older than what is committed are answered with the commit index and not installed', () => {
+  it('older than the commit index are acknowledged with that index and not installed', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.proposeAndSettle(1, 5);
@@ -295,7 +295,7 @@ describe('snapshots', () => {
     expect(() => raft.snapshotInstalled(snapshot)).toThrow('no snapshot');
   });
 
-  it('of entries that the log holds only move the commit index', () => {
+  it('of entries that the log already has only advance the commit index', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.filter = (message) => message.commit > 1;
@@ -311,7 +311,7 @@ describe('snapshots', () => {
 });
 
 describe('leader transfer', () => {
-  it('hands over at once to a member that is up to date, against leases and pre-votes', () => {
+  it('completes immediately for an up-to-date member, despite CheckQuorum and PreVote', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     expect(cluster.node(1).act((raft) => raft.transferLeader(3n))).toBe(true);
@@ -321,7 +321,7 @@ describe('leader transfer', () => {
     expect(cluster.raft(3).term).toBe(2);
   });
 
-  it('waits until the successor has caught up, and takes no proposals meanwhile', () => {
+  it('waits until the successor has caught up, and rejects proposals meanwhile', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.isolate(3);
@@ -333,7 +333,7 @@ describe('leader transfer', () => {
     expect(cluster.node(3).terms).toHaveLength(7);
   });
 
-  it('is given up after an election timeout', () => {
+  it('is aborted after an election timeout', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.isolate(3);
@@ -348,7 +348,7 @@ describe('leader transfer', () => {
     expect(cluster.propose(1)).toBe('ok');
   });
 
-  it('keeps what other members forward meanwhile, and passes it on to the successor once', () => {
+  it('holds forwarded proposals, and passes them to the successor once', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.isolate(3);
@@ -366,7 +366,7 @@ describe('leader transfer', () => {
     expect(cluster.leader?.id).toBe(3n);
   });
 
-  it('takes what another member forwards, however large it is', () => {
+  it('does not apply its size limit to forwarded proposals while none is in progress', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.propose(2, MAX_HELD_BYTES);
@@ -374,7 +374,7 @@ describe('leader transfer', () => {
     expect(cluster.raft(1).commit).toBe(2);
   });
 
-  it('proposes what it kept itself if it is given up', () => {
+  it('appends the held proposals on the old leader if it is aborted', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.isolate(3);
@@ -388,7 +388,7 @@ describe('leader transfer', () => {
     expect(cluster.raft(1).isLeader).toBe(true);
   });
 
-  it('forgets what it kept when no leader shows up in time', () => {
+  it('drops held proposals if no leader appears within an election timeout', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     const forwarded: Message[] = [];
@@ -404,7 +404,7 @@ describe('leader transfer', () => {
     expect(alone.raft(1).commit).toBe(1);
   });
 
-  it('can be aimed anew, and also be asked for by the local message', () => {
+  it('can be redirected to another member by a local TRANSFER_LEADER message', () => {
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.isolate(3);
@@ -414,7 +414,7 @@ describe('leader transfer', () => {
     expect(cluster.leader?.id).toBe(2n);
   });
 
-  it('is refused for learners, strangers, oneself, and by those who do not lead', () => {
+  it('is rejected for a learner, a non-member or the leader itself, and on a follower', () => {
     const cluster = new Cluster({ learners: 1 });
     cluster.elect(1);
     for (const id of [1n, 4n, 9n]) expect(cluster.raft(1).transferLeader(id)).toBe(false);

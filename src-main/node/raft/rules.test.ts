@@ -37,14 +37,14 @@ const vote = { type: MessageType.VOTE };
 const append = { type: MessageType.APPEND };
 
 describe('AppendEntries, as the receiver', () => {
-  it('1. refuses a leader of an older term, and names the newer one (5.1)', () => {
+  it('1. rejects a leader of an older term, and returns the newer term (5.1)', () => {
     const { raft, tell } = member([1, 1], 3);
     const stale = { ...append, term: 2, index: 2, logTerm: 1, entries: [entry(3, 2)] };
     expect(tell(stale)).toEqual(['1>2 APPEND_RESPONSE term 3 at 0, hint 0/0, refused']);
     expect(raft.status()).toMatchObject({ leader: 0n, lastIndex: 2 });
   });
 
-  it('2. refuses entries after one that it does not have (5.3)', () => {
+  it('2. rejects entries whose previous entry is not in its log (5.3)', () => {
     const { raft, tell } = member([1, 1], 1);
     const beyond = { ...append, term: 2, index: 3, logTerm: 2, entries: [entry(4, 2)] };
     expect(tell(beyond)).toEqual(['1>2 APPEND_RESPONSE term 2 at 3, hint 2/1, refused']);
@@ -60,7 +60,7 @@ describe('AppendEntries, as the receiver', () => {
     expect(node.terms).toEqual([1, 3]);
   });
 
-  it('4. appends what is new and leaves alone what is there already', () => {
+  it('4. appends new entries and keeps existing ones', () => {
     const { node, tell } = member([1, 2, 2], 2);
     const entries = [entry(2, 2), entry(3, 2), entry(4, 2)];
     tell({ ...append, term: 2, index: 1, logTerm: 1, entries });
@@ -70,7 +70,7 @@ describe('AppendEntries, as the receiver', () => {
     expect(node.terms).toEqual([1, 2, 2, 2]);
   });
 
-  it('5. commits what the leader has committed, as far as the message vouches for the entries', () => {
+  it("5. commits up to the leader's commit index, but not past the last new entry", () => {
     const { raft, tell } = member([1, 1, 1], 1);
     tell({ ...append, term: 2, index: 1, logTerm: 1, entries: [entry(2, 1)], commit: 9 });
     expect(raft.commit).toBe(2);
@@ -88,13 +88,13 @@ describe('AppendEntries, as the receiver', () => {
 });
 
 describe('RequestVote, as the receiver', () => {
-  it('1. refuses a candidate of an older term (5.1)', () => {
+  it('1. rejects a candidate of an older term (5.1)', () => {
     const { raft, tell } = member([], 5);
     tell({ ...vote, term: 4, index: 9, logTerm: 4 });
     expect(raft.status()).toMatchObject({ term: 5, vote: 0n });
   });
 
-  it('2. votes for one candidate in a term, and for that one again if asked again (5.2)', () => {
+  it('2. votes for one candidate per term, and repeats that vote on request (5.2)', () => {
     const { tell } = member([], 1);
     expect(tell({ ...vote, term: 2 })).toEqual(['1>2 VOTE_RESPONSE term 2']);
     const other = { ...vote, from: 3n, term: 2 };
@@ -102,7 +102,7 @@ describe('RequestVote, as the receiver', () => {
     expect(tell({ ...vote, term: 2 })).toEqual(['1>2 VOTE_RESPONSE term 2']);
   });
 
-  it('remembers its vote over a crash (figure 2, persistent state)', () => {
+  it('keeps its vote across a crash (figure 2, persistent state)', () => {
     const { node, tell, sent } = member([], 1);
     tell({ ...vote, term: 2 });
     node.raft = undefined;
@@ -136,7 +136,7 @@ describe('all servers', () => {
   });
 
   it.each(['leader', 'candidate'] as const)(
-    'follow as %s once they hear of a newer term (5.1)',
+    'step down from %s on a message with a newer term (5.1)',
     (role) => {
       const cluster = new Cluster(options);
       if (role === 'leader') cluster.elect(1);
@@ -151,13 +151,13 @@ describe('all servers', () => {
 });
 
 describe('followers and candidates', () => {
-  it('a follower that hears nothing for an election timeout becomes a candidate (5.2)', () => {
+  it('a follower becomes a candidate after an election timeout without messages (5.2)', () => {
     const { node, raft } = member([], 1);
     for (let tick = 0; tick < 20; tick++) node.act(() => raft.tick());
     expect(raft.status()).toMatchObject({ role: 'candidate', term: 2, vote: 1n });
   });
 
-  it('one that hears its leader does not (5.2)', () => {
+  it('a follower that receives heartbeats stays a follower (5.2)', () => {
     const { node, raft, tell } = member([], 1);
     for (let tick = 0; tick < 100; tick++) {
       if (tick % 5 === 0) tell({ type: MessageType.HEARTBEAT, term: 1 });
@@ -166,7 +166,7 @@ describe('followers and candidates', () => {
     expect(raft.status()).toMatchObject({ role: 'follower', term: 1, leader: 2n });
   });
 
-  it('a candidate votes for itself, asks all others, and leads with a majority (5.2)', () => {
+  it('a candidate votes for itself, requests the other votes, and wins with a majority (5.2)', () => {
     const { node, raft, tell, sent } = member([], 1);
     node.act(() => raft.campaign());
     expect(raft.status()).toMatchObject({ role: 'candidate', term: 2, vote: 1n });
@@ -183,7 +183,7 @@ describe('followers and candidates', () => {
     expect(raft.status()).toMatchObject({ role: 'follower', term: 2, leader: 2n });
   });
 
-  it('a candidate that does not win begins anew after an election timeout (5.2)', () => {
+  it('a candidate that does not win starts a new term after an election timeout (5.2)', () => {
     const { node, raft } = member([], 1);
     node.act(() => raft.campaign());
     for (let tick = 0; tick < 20; tick++) node.act(() => raft.tick());
@@ -219,7 +219,7 @@ describe('leaders', () => {
     return { node, raft: node.up, sent, pass };
   }
 
-  it('tell everybody at once that they lead, with an entry of their own term (5.2; 8)', () => {
+  it('send an entry of their own term to every member when elected (5.2; 8)', () => {
     const { raft, sent } = leader([[1], [1]], 1);
     expect(raft.role).toBe('leader');
     expect(sent(1)).toEqual([
@@ -228,14 +228,14 @@ describe('leaders', () => {
     ]);
   });
 
-  it('send heartbeats while nothing else happens (5.2)', () => {
+  it('send heartbeats while idle (5.2)', () => {
     const { node, sent } = leader([], 1);
     for (let tick = 0; tick < 2; tick++) node.act((raft) => raft.tick());
     expect(sent(1)).toContain('1>2 HEARTBEAT term 2 commit 0');
     expect(sent(1)).toContain('1>3 HEARTBEAT term 2 commit 0');
   });
 
-  it('append what clients ask for and send it on (5.3)', () => {
+  it('append proposals and replicate them (5.3)', () => {
     const { node, sent, pass } = leader([], 1);
     pass();
     pass();
@@ -243,7 +243,7 @@ describe('leaders', () => {
     expect(sent(1)).toContain('1>2 APPEND term 2 after 1/2: 2/2 "x"; commit 1');
   });
 
-  it('go back where a follower refuses, and on from where it agrees (5.3)', () => {
+  it('retry from an earlier index after a rejection, and continue from the match (5.3)', () => {
     const { raft, sent, pass } = leader([[1, 1, 1], [1]], 1);
     pass();
     expect(sent(2)).toEqual(['2>1 APPEND_RESPONSE term 2 at 3, hint 1/1, refused']);
@@ -255,7 +255,7 @@ describe('leaders', () => {
     expect(raft.status().progress.find(({ id }) => id === 2n)).toMatchObject({ match: 4, next: 5 });
   });
 
-  it('commit what a majority has, themselves included (5.3)', () => {
+  it('commit an entry once a majority has it, counting themselves (5.3)', () => {
     const { raft, pass } = leader([], 1);
     pass();
     expect(raft.commit).toBe(0);
@@ -263,7 +263,7 @@ describe('leaders', () => {
     expect(raft.commit).toBe(1);
   });
 
-  it('commit no entry of an earlier term by counting (5.4.2)', () => {
+  it('do not commit an entry of an earlier term by counting replicas (5.4.2)', () => {
     const config = { ...options.config, maxBytesPerAppend: 1, maxInflightAppends: 1 };
     const logs = [[1, 1], [1], [1]];
     const cluster = new Cluster({ config, logs, term: 1 });

@@ -22,7 +22,7 @@ describe('scenarios of the Raft core', () => {
     });
   }
 
-  it('say where they go wrong', () => {
+  it('report the line and command of an error', () => {
     const run = (text: string) => () => runScript(parseScript(text));
     expect(run('cluster\n\nfly 1\n')).toThrow('line 3, fly 1: there is no such command');
     expect(run('cluster\n\ndeliver 1>2\n')).toThrow(
@@ -31,7 +31,7 @@ describe('scenarios of the Raft core', () => {
     expect(run('campaign 9\n')).toThrow('line 1, campaign 9: no node 9');
   });
 
-  it('show what a command printed, and notice a difference', () => {
+  it('round-trip their text, and differ from it if the expected output is wrong', () => {
     const text = '# a comment\ncluster voters=1\n----\nwrong\n\n';
     const script = parseScript(text);
     expect(script.steps[0]?.expected).toEqual(['wrong']);

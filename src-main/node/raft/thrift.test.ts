@@ -47,7 +47,7 @@ describe('reads', () => {
     ]);
   });
 
-  it('move to another follower with the next heartbeat if that one hangs', () => {
+  it('move to another follower at the next heartbeat if the preferred one hangs', () => {
     const { cluster, read } = setUp();
     read(1);
     cluster.isolate(2);
@@ -57,20 +57,23 @@ describe('reads', () => {
     expect(read(1)).toContainEqual([HEARTBEAT, 3]);
   });
 
-  it.each([3, 5])('of %i voters need no periodic heartbeat if that one hangs', (voters) => {
-    const { cluster, leader, read } = setUp({ voters });
-    read(1);
-    read(1);
-    expect(leader.heldRound).toBeUndefined();
-    cluster.isolate(2);
-    read(1);
-    expect(leader.heldRound).toBeDefined();
-    cluster.node(1).act((raft) => raft.sendHeldRound());
-    cluster.settle();
-    // This round is confirmed too, so it went to a quorum without member 2.
-    expect(read(1)).toHaveLength(voters - 1);
-    expect(leader.heldRound).toBeUndefined();
-  });
+  it.each([3, 5])(
+    'with %i voters need no periodic heartbeat if the preferred follower hangs',
+    (voters) => {
+      const { cluster, leader, read } = setUp({ voters });
+      read(1);
+      read(1);
+      expect(leader.heldRound).toBeUndefined();
+      cluster.isolate(2);
+      read(1);
+      expect(leader.heldRound).toBeDefined();
+      cluster.node(1).act((raft) => raft.sendHeldRound());
+      cluster.settle();
+      // This round is confirmed too, so it went to a quorum without member 2.
+      expect(read(1)).toHaveLength(voters - 1);
+      expect(leader.heldRound).toBeUndefined();
+    },
+  );
 
   it('on one of two followers need no heartbeats', () => {
     expect(setUp().read(3)).toEqual([

@@ -10,7 +10,7 @@ afterEach(stopAll);
 const ended = ({ ended: by }: MethodCount) =>
   Object.fromEntries([...by.entries()].filter(([, count]) => count > 0));
 
-test('calls are counted by how they ended, with their messages and bytes', async () => {
+test('counts calls by status, with their messages and bytes', async () => {
   const counts = new CallCounts();
   const { client } = await serve(
     [
@@ -31,7 +31,7 @@ test('calls are counted by how they ended, with their messages and bytes', async
   expect(ended(count)).toEqual({ [RpcStatus.OK]: 2, [RpcStatus.OUT_OF_RANGE]: 1 });
 });
 
-test('of a stream every message counts, and a client that leaves has cancelled it', async () => {
+test('counts every message of a stream, and a client cancellation as CANCELLED', async () => {
   const counts = new CallCounts();
   const { client } = await serve(
     [

@@ -11,8 +11,8 @@ import { Chat, chat, get, Say, say, serve, signalled, stopAll, track } from './t
 
 afterEach(stopAll);
 
-describe('ports', () => {
-  it('answers HTTP/1.1 and gRPC on one port', async () => {
+describe('the listener', () => {
+  it('serves HTTP/1.1 and gRPC on one port', async () => {
     const { client, port } = await serve([unary(Say, async (text) => text)], {
       http1: (incoming, response) => response.end(`you asked for ${incoming.url}`),
     });
@@ -24,7 +24,7 @@ describe('ports', () => {
     expect(await say(client, 'and again')).toBe('and again');
   });
 
-  it('tells HTTP/2 from HTTP/1.1 when the bytes come one by one', async () => {
+  it('distinguishes HTTP/2 from HTTP/1.1 when the bytes arrive one by one', async () => {
     const { port } = await serve([], { http1: (_, response) => response.end('http1') });
     const talk = async (text: string): Promise<Buffer> => {
       const socket = connect(port, '127.0.0.1').setNoDelay(true);
@@ -42,7 +42,7 @@ describe('ports', () => {
     expect(frame[3]).toBe(4);
   });
 
-  it('lets clients go that leave before they have said what they speak', async () => {
+  it('closes connections that end before their protocol is detected', async () => {
     const { client, port } = await serve([unary(Say, async (text) => text)]);
     for (const start of ['', 'P', 'PR', 'PRI']) {
       const socket = connect(port, '127.0.0.1');
@@ -53,7 +53,7 @@ describe('ports', () => {
     expect(await say(client, 'fine')).toBe('fine');
   });
 
-  it('survives clients that talk nonsense or reset', async () => {
+  it('survives clients that send garbage or reset the connection', async () => {
     const { client, port } = await serve([unary(Say, async (text) => text)]);
     for (const nonsense of ['\x16\x03\x01 a TLS hello', 'PRI * HTTP/2.0\r\n\r\nXX garbage']) {
       const socket = connect(port, '127.0.0.1');
@@ -86,7 +86,7 @@ describe('ports', () => {
     for (const { port } of bound) expect((await get(port, '/')).body).toBe('ok');
   });
 
-  it('names a port in use, and binds all or nothing', async () => {
+  it('names a port that is in use, and releases the ports that it had bound', async () => {
     const { port } = await serve([]);
     const probe = await serve([]);
     await probe.server.stop(0);
@@ -110,7 +110,7 @@ describe('ports', () => {
     await second.stop(0);
   });
 
-  it('reports an address that is not ours', async () => {
+  it('fails with ListenFailed for a non-local address', async () => {
     const server = createH2Server({
       services: [],
       listen: [{ host: '192.0.2.1', port: 0 }],
@@ -122,7 +122,7 @@ describe('ports', () => {
 });
 
 describe('stop', () => {
-  it('lets unary calls finish, ends streams, refuses newcomers', async () => {
+  it('lets unary calls finish, closes streams, and refuses new connections', async () => {
     const release = signalled<void>();
     const started = signalled<void>();
     const opened = signalled<void>();
@@ -152,7 +152,7 @@ describe('stop', () => {
     await stopped;
   });
 
-  it('cuts what does not end within the grace period', async () => {
+  it('aborts calls that do not finish within the grace period', async () => {
     const started = signalled<CallContext>();
     const { client, server } = await serve([
       unary(Say, (_text, context) => {
@@ -168,7 +168,7 @@ describe('stop', () => {
     expect(signal.aborted).toBe(true);
   });
 
-  it('waits for answers over HTTP/1.1, and for no connection that is kept', async () => {
+  it('waits for pending HTTP/1.1 responses, but not for idle keep-alive connections', async () => {
     const asked = signalled<ServerResponse>();
     const { server, port } = await serve([], {
       http1: ({ url }, response) => (url === '/slow' ? asked.resolve(response) : response.end()),
@@ -189,7 +189,7 @@ describe('stop', () => {
     agent.destroy();
   });
 
-  it('cuts connections that never said what they are', async () => {
+  it('closes connections that have sent nothing', async () => {
     const { server, port } = await serve([]);
     const silent = connect(port, '127.0.0.1');
     await once(silent, 'connect');

@@ -7,8 +7,8 @@ import { Chat, Count, chat, decode, encode, serve, signalled, stopAll } from './
 
 afterEach(stopAll);
 
-describe('streams', () => {
-  it('streams to the client and ends with the handler', async () => {
+describe('a streaming call', () => {
+  it('sends its messages to the client, and ends when the handler returns', async () => {
     const { client } = await serve([
       serverStream(Count, async (text, responses) => {
         for (let i = 0; i < Number(text); i++) responses.write(String(i));
@@ -20,7 +20,7 @@ describe('streams', () => {
     expect(received).toEqual(['0', '1', '2']);
   });
 
-  it('sends what was written before the error of a stream', async () => {
+  it('delivers the messages that were written before an error', async () => {
     const { client } = await serve([
       serverStream(Count, async (_text, responses) => {
         responses.write('one');
@@ -35,7 +35,7 @@ describe('streams', () => {
     expect(error).toMatchObject({ code: status.DATA_LOSS, details: 'lost' });
   });
 
-  it('talks both ways by iteration, and ends when the client half-closes', async () => {
+  it('supports async iteration of requests, which ends when the client half-closes', async () => {
     const { client } = await serve([
       bidi(Chat, async (requests, responses) => {
         for await (const batch of requests) for (const text of batch) responses.write(`<${text}>`);
@@ -50,7 +50,7 @@ describe('streams', () => {
     expect(received).toEqual(['<a>', '<b>', '<c>', 'bye']);
   });
 
-  it('talks both ways by listeners, past the half-close', async () => {
+  it('supports request listeners, and can respond after the half-close', async () => {
     const { client } = await serve([
       bidi(
         Chat,
@@ -72,7 +72,7 @@ describe('streams', () => {
     expect(received).toEqual(['A', 'after the end']);
   });
 
-  it('takes nothing off the wire while paused', async () => {
+  it('delivers no requests while it is paused', async () => {
     const opened = signalled<{ resume(): void; seen: string[] }>();
     const { client } = await serve([
       bidi(Chat, (requests, responses) => {
@@ -106,7 +106,7 @@ describe('streams', () => {
     call.end();
   });
 
-  it('ends the call when a message listener throws', async () => {
+  it('fails when a message listener throws', async () => {
     const { client } = await serve([
       bidi(Chat, (requests) => {
         requests.onMessage(() => {
@@ -121,7 +121,7 @@ describe('streams', () => {
     expect(await failure).toMatchObject({ code: status.INVALID_ARGUMENT, details: 'no' });
   });
 
-  it('reports back-pressure by bytes and drains', async () => {
+  it('reports backpressure by queued bytes, and signals the drain', async () => {
     const opened = signalled<ResponseSink<string>>();
     const finish = signalled<void>();
     const limit = 256 * 1024;
@@ -159,7 +159,7 @@ describe('streams', () => {
     expect(bytes).toBe(queued + 'more is taken all the same'.length + 'room again'.length);
   });
 
-  it('keeps nothing of bytes that the serializer writes over', async () => {
+  it('copies messages from a serializer that reuses its buffer', async () => {
     const shared = Buffer.alloc(8);
     const { client } = await serve([
       serverStream(
@@ -179,7 +179,7 @@ describe('streams', () => {
     expect(received).toEqual(Array.from({ length: 2000 }, (_, i) => String(i)));
   });
 
-  it('tells the handler when the client goes away', async () => {
+  it('aborts the signal when the client disconnects', async () => {
     const opened = signalled<CallContext>();
     const { client } = await serve([
       bidi(Chat, (requests, _responses, context) => {

@@ -8,8 +8,8 @@ import { decode, encode, Say, say, serve, signalled, stopAll } from './testing/h
 
 afterEach(stopAll);
 
-describe('unary calls', () => {
-  it('answers, hands over metadata, deadline and peer', async () => {
+describe('a unary call', () => {
+  it('passes metadata, deadline and peer to the handler, and returns its response', async () => {
     let seen: CallContext | undefined;
     const { client } = await serve([
       unary(Say, async (text, context) => {
@@ -26,12 +26,12 @@ describe('unary calls', () => {
     expect(seen?.metadata.get('absent')).toBeUndefined();
   });
 
-  it('takes and answers empty messages', async () => {
+  it('supports empty requests and responses', async () => {
     const { client } = await serve([unary(Say, async (text) => text)]);
     expect(await say(client, '')).toBe('');
   });
 
-  it('answers an RpcError with its status and message', async () => {
+  it('returns the status and message of an RpcError', async () => {
     const { client } = await serve([
       unary(Say, async () => {
         throw new RpcError(RpcStatus.OUT_OF_RANGE, 'too far: 100%');
@@ -43,7 +43,7 @@ describe('unary calls', () => {
     });
   });
 
-  it('answers INTERNAL to any other exception, logs it, and lives on', async () => {
+  it('returns INTERNAL for any other exception and logs it, and later calls succeed', async () => {
     const logged: string[] = [];
     const logger: Logger = { ...silentLogger, error: (message) => logged.push(message) };
     const { client } = await serve(
@@ -60,7 +60,7 @@ describe('unary calls', () => {
     expect(await say(client, 'good')).toBe('good');
   });
 
-  it('answers INTERNAL to bytes that are no such message', async () => {
+  it('returns INTERNAL for a request that cannot be decoded', async () => {
     const { client } = await serve([unary(Say, async (text) => text)]);
     await expect(say(client, '\0')).rejects.toMatchObject({
       code: status.INTERNAL,
@@ -68,7 +68,7 @@ describe('unary calls', () => {
     });
   });
 
-  it('answers UNIMPLEMENTED to unknown methods and services', async () => {
+  it('returns UNIMPLEMENTED for an unknown method or service', async () => {
     const { client } = await serve([unary(Say, async (text) => text)]);
     for (const [path, details] of Object.entries({
       '/test.Echo/Shout': 'unknown method Shout for service test.Echo',
@@ -80,7 +80,7 @@ describe('unary calls', () => {
     }
   });
 
-  it('limits what it receives and not what it sends', async () => {
+  it('limits the size of the request, but not of the response', async () => {
     const { client } = await serve([unary(Say, async (text) => text.repeat(100))], {
       maxReceiveBytes: 100_000,
     });
@@ -107,7 +107,7 @@ describe('unary calls', () => {
     await once(signal, 'abort');
   });
 
-  it('ends the call and aborts the signal when the deadline passes', async () => {
+  it('fails and aborts the signal when the deadline passes', async () => {
     const started = signalled<CallContext>();
     const { client } = await serve([
       unary(Say, (_text, context) => {

@@ -8,7 +8,7 @@ import { grpcMessage, RawClient } from './testing/raw-client.ts';
 
 afterEach(() => stopAll());
 
-test('new connections wait while others are thrown out again and again, and no longer', () => {
+test('the accept delay grows with repeated offences up to a limit, and decays over time', () => {
   let nowMs = 0;
   const throttle = new AcceptThrottle(() => nowMs);
   expect(throttle.waitMs).toBe(0);
@@ -39,7 +39,7 @@ async function restless() {
   return { port, server, early };
 }
 
-test('a client that comes after many were thrown out waits a moment, and is answered', async () => {
+test('a client that connects after many offenders is delayed and then served', async () => {
   const { port, early } = await restless();
   const startedMs = performance.now();
   const client = await RawClient.connect(port);
@@ -50,7 +50,7 @@ test('a client that comes after many were thrown out waits a moment, and is answ
   for (const { socket } of [client, early]) socket.destroy();
 });
 
-test('a server that stops does not keep a client that still waits', async () => {
+test('stopping the server closes a connection that is still delayed', async () => {
   const { port, server, early } = await restless();
   const client = await RawClient.connect(port);
   early.request(1, 'the newcomer was seen by now');

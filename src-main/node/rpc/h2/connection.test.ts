@@ -41,8 +41,8 @@ async function resetCode(client: RawClient, id: number): Promise<number> {
   return frame.payload.readUInt32BE(0);
 }
 
-describe('requests', () => {
-  it('takes an :authority that is a URL, as etcdctl sends it', async () => {
+describe('an HTTP/2 connection', () => {
+  it('accepts an :authority that is a URL, as etcdctl sends it', async () => {
     const client = await echo();
     client.request(1, 'hello', { ':authority': 'http://127.0.0.1:2379' });
     const { body, trailers } = await client.response(1);
@@ -50,7 +50,7 @@ describe('requests', () => {
     expect(trailers).toEqual({ 'grpc-status': '0' });
   });
 
-  it('takes padding, priorities, CONTINUATION, trailers and unknown frames', async () => {
+  it('accepts padding, priorities, CONTINUATION, trailers and unknown frames', async () => {
     const client = await echo();
     const block = client.block(GRPC_REQUEST);
     const head = Buffer.concat([Buffer.of(3), uint32(0), Buffer.of(16), block.subarray(0, 10)]);
@@ -68,14 +68,14 @@ describe('requests', () => {
     expect((await client.response(1)).body).toEqual(message);
   });
 
-  it('answers PING', async () => {
+  it('acknowledges a PING', async () => {
     const client = await echo();
     client.send(FrameType.PING, 0, 0, Buffer.from('12345678'));
     const pong = await client.ofType(FrameType.PING);
     expect(pong).toMatchObject({ flags: Flag.ACK, payload: Buffer.from('12345678') });
   });
 
-  it('closes the connection at the fourth idle PING if a minimum interval is set', async () => {
+  it('closes at the fourth idle PING if a minimum interval is set', async () => {
     const client = await echo({ minPingIntervalMs: 5_000 });
     for (let i = 0; i < 4; i++) client.send(FrameType.PING, 0, 0, Buffer.alloc(8));
     const { payload } = await client.ofType(FrameType.GOAWAY);
@@ -83,7 +83,7 @@ describe('requests', () => {
     expect(payload.subarray(8).toString()).toBe('too_many_pings');
   });
 
-  it('otherwise warns once about frequent PINGs, and keeps serving', async () => {
+  it('warns once about frequent PINGs and keeps serving if no minimum interval is set', async () => {
     const warn = vi.fn();
     const client = await echo({ logger: { ...silentLogger, warn } });
     for (let i = 0; i < 10; i++) client.send(FrameType.PING, 0, 0, Buffer.alloc(8));
@@ -102,20 +102,20 @@ describe('requests', () => {
   it.each([
     ['GET', { ':method': 'GET' }, '405'],
     ['another content type', { 'content-type': 'text/plain' }, '415'],
-    ['a content type that only begins so', { 'content-type': 'application/grpcx' }, '415'],
-  ])('answers %s over HTTP', async (_what, headers, status) => {
+    ['a content type with a gRPC prefix only', { 'content-type': 'application/grpcx' }, '415'],
+  ])('responds to %s with an HTTP error status', async (_what, headers, status) => {
     const client = await echo();
     client.headers(1, { ...GRPC_REQUEST, ...headers }, Flag.END_HEADERS | Flag.END_STREAM);
     expect((await client.response(1)).trailers).toMatchObject({ ':status': status });
   });
 
   it.each([
-    ['a capital in a name', { 'X-Capital': '1' }],
+    ['an uppercase header name', { 'X-Capital': '1' }],
     ['a connection header', { connection: 'close' }],
-    ['another te', { te: 'gzip' }],
+    ['a te header other than trailers', { te: 'gzip' }],
     ['an unknown pseudo-header', { ':what': '1' }],
     ['no path', { ':path': '' }],
-  ])('resets a request with %s, and goes on', async (_what, headers) => {
+  ])('resets a request with %s, and serves the next one', async (_what, headers) => {
     const client = await echo();
     const { te, 'content-type': type, ...pseudo } = GRPC_REQUEST;
     client.headers(1, { ...pseudo, ...headers, 'content-type': type ?? '' });
@@ -125,7 +125,7 @@ describe('requests', () => {
     expect((await client.response(3)).body).toEqual(grpcMessage('next'));
   });
 
-  it('unpacks gzip, within the limit', async () => {
+  it('decompresses gzip within the size limit, and rejects invalid compression', async () => {
     const client = await echo({ maxReceiveBytes: 10_000 });
     const send = (id: number, payload: Buffer, encoding: string | undefined): void => {
       client.headers(id, { ...GRPC_REQUEST, ...(encoding && { 'grpc-encoding': encoding }) });
@@ -143,7 +143,7 @@ describe('requests', () => {
     expect((await client.response(9)).trailers).toMatchObject({ 'grpc-status': '12' });
   });
 
-  it('answers broken gRPC with a status', async () => {
+  it('responds to a malformed gRPC request with an error status', async () => {
     const client = await echo();
     const send = (id: number, payload: Buffer): void => {
       client.headers(id, GRPC_REQUEST);
@@ -164,7 +164,7 @@ describe('requests', () => {
     await failed(9, '12');
   });
 
-  it('holds only so much of requests that are not whole, and takes it of whoever has most', async () => {
+  it('limits buffered partial requests, and fails those of the connection with the most', async () => {
     const { port } = await serve([unary(Say, async (text) => String(text.length))], {
       maxHalfRequestBytes: 50_000,
     });
@@ -191,7 +191,7 @@ describe('requests', () => {
     }
   });
 
-  it('refuses a message that is too large by its prefix, and asks to stop', async () => {
+  it('rejects an oversized message from its length prefix, and resets the stream', async () => {
     const client = await echo({ maxReceiveBytes: 1000 });
     client.headers(1, GRPC_REQUEST);
     client.send(FrameType.DATA, 0, 1, Buffer.concat([Buffer.of(0), uint32(1001)]));
@@ -209,7 +209,7 @@ describe('requests', () => {
 });
 
 describe('flow control', () => {
-  it('answers 1 MB through a tiny window', async () => {
+  it('sends a 1 MB response through a 1,000-byte window', async () => {
     const text = 'x'.repeat(1_000_000);
     const { port } = await serve([unary(Say, async () => text)]);
     const client = await open(port, [[Setting.INITIAL_WINDOW_SIZE, 1000]]);
@@ -232,7 +232,7 @@ describe('flow control', () => {
     expect((await client.next(({ id }) => id === 1)).fields).toEqual({ 'grpc-status': '0' });
   });
 
-  it('follows a change of the initial window, below zero too', async () => {
+  it('applies a change of the initial window size, even if a window becomes negative', async () => {
     const text = 'x'.repeat(3000);
     const { port } = await serve([unary(Say, async () => text)]);
     const client = await open(port, [[Setting.INITIAL_WINDOW_SIZE, 1000]]);
@@ -252,7 +252,7 @@ describe('flow control', () => {
     expect((await client.next(isData)).payload).toHaveLength(1505);
   });
 
-  it('takes an upload of 5 MB', async () => {
+  it('accepts a 5 MB request', async () => {
     const { client } = await serve([unary(Say, async (text) => String(text.length))], {
       maxReceiveBytes: 6_000_000,
     });
@@ -268,7 +268,7 @@ describe('flow control', () => {
     expect(answer).toBe('5000000');
   });
 
-  it('closes on a client that exceeds the window of a stream that is not read', async () => {
+  it('closes the connection if a client exceeds the window of an unread stream', async () => {
     const { port } = await serve([bidi(Chat, () => new Promise(() => {}))]);
     const client = await open(port);
     client.headers(1, { ...GRPC_REQUEST, ':path': Chat.path });
@@ -284,16 +284,16 @@ describe('flow control', () => {
   });
 });
 
-describe('errors of the connection', () => {
+describe('connection protection', () => {
   const ping = Buffer.alloc(8);
   const cases: [string, number, (client: RawClient) => void][] = [
     ['DATA on stream 0', ErrorCode.PROTOCOL_ERROR, (c) => c.send(FrameType.DATA, 0, 0, ping)],
     ['DATA on an idle stream', ErrorCode.PROTOCOL_ERROR, (c) => c.send(FrameType.DATA, 0, 5, ping)],
-    ['an even stream', ErrorCode.PROTOCOL_ERROR, (c) => c.headers(2, GRPC_REQUEST)],
-    ['a push', ErrorCode.PROTOCOL_ERROR, (c) => c.send(FrameType.PUSH_PROMISE, 4, 1, ping)],
+    ['an even stream ID', ErrorCode.PROTOCOL_ERROR, (c) => c.headers(2, GRPC_REQUEST)],
+    ['a PUSH_PROMISE', ErrorCode.PROTOCOL_ERROR, (c) => c.send(FrameType.PUSH_PROMISE, 4, 1, ping)],
     ['a lone CONTINUATION', ErrorCode.PROTOCOL_ERROR, (c) => c.send(FrameType.CONTINUATION, 4, 1)],
     [
-      'a frame amid headers',
+      'a frame inside a header block',
       ErrorCode.PROTOCOL_ERROR,
       (c) => {
         c.headers(1, GRPC_REQUEST, 0);
@@ -301,14 +301,18 @@ describe('errors of the connection', () => {
       },
     ],
     ['a short PING', ErrorCode.FRAME_SIZE_ERROR, (c) => c.send(FrameType.PING, 0, 0, uint32(1))],
-    ['odd SETTINGS', ErrorCode.FRAME_SIZE_ERROR, (c) => c.send(FrameType.SETTINGS, 0, 0, ping)],
     [
-      'a frame too large',
+      'SETTINGS of invalid length',
+      ErrorCode.FRAME_SIZE_ERROR,
+      (c) => c.send(FrameType.SETTINGS, 0, 0, ping),
+    ],
+    [
+      'an oversized frame',
       ErrorCode.FRAME_SIZE_ERROR,
       (c) => c.send(FrameType.DATA, 0, 1, Buffer.alloc(16_385)),
     ],
     [
-      'a window too large',
+      'a window overflow',
       ErrorCode.FLOW_CONTROL_ERROR,
       (c) => c.send(FrameType.WINDOW_UPDATE, 0, 0, uint32(2 ** 31 - 1)),
     ],
@@ -328,7 +332,7 @@ describe('errors of the connection', () => {
       },
     ],
   ];
-  it.each(cases)('%s', async (_what, code, provoke) => {
+  it.each(cases)('sends GOAWAY after %s', async (_what, code, provoke) => {
     const client = await echo();
     provoke(client);
     expect(await goAway(client)).toBe(code);
@@ -358,7 +362,7 @@ describe('errors of the connection', () => {
       },
     ],
     [
-      'requests that are larger than they may be',
+      'oversized requests',
       (c, i) => {
         c.headers(2 * i + 1, GRPC_REQUEST);
         const prefix = Buffer.concat([Buffer.of(0), uint32(2 ** 31)]);
@@ -366,18 +370,18 @@ describe('errors of the connection', () => {
       },
     ],
     [
-      'requests for what there is not',
+      'requests for an unknown path',
       (c, i) => c.headers(2 * i + 1, { ...GRPC_REQUEST, ':path': '/none' }),
     ],
     [
-      'streams that make us reset',
+      'streams that provoke a reset',
       (c, i) => {
         c.headers(2 * i + 1, GRPC_REQUEST);
         c.send(FrameType.WINDOW_UPDATE, 0, 2 * i + 1, uint32(0));
       },
     ],
   ];
-  it.each(floods)('a flood of %s', async (_what, send) => {
+  it.each(floods)('sends GOAWAY after a flood of %s', async (_what, send) => {
     const client = await echo();
     client.socket.cork();
     for (let i = 0; i < limits.MAX_CONTROL_FRAMES_PER_WINDOW + 10; i++) send(client, i);
@@ -385,7 +389,7 @@ describe('errors of the connection', () => {
     expect(await goAway(client)).toBe(ErrorCode.ENHANCE_YOUR_CALM);
   });
 
-  it.each(floods)('another client is answered beside a flood of %s', async (_what, send) => {
+  it.each(floods)('keeps serving another client during a flood of %s', async (_what, send) => {
     const { port } = await serve([unary(Say, (text) => Promise.resolve(text))]);
     const [hostile, innocent] = [await open(port), await open(port)];
     hostile.socket.cork();
@@ -398,7 +402,7 @@ describe('errors of the connection', () => {
     await hostile.closed;
   });
 
-  it('resets a request whose headers are too many', async () => {
+  it('resets a request whose headers are too large', async () => {
     const client = await echo();
     const large: Record<string, string> = { ...GRPC_REQUEST };
     for (let i = 0; i < 7; i++) large[`x-${i}`] = 'v'.repeat(10_000);
@@ -457,13 +461,13 @@ describe('errors of the connection', () => {
     return typeof address === 'object' ? (address?.port ?? 0) : 0;
   }
 
-  it('does not wait for ever for a preface', async () => {
+  it('closes a connection that sends no preface in time', async () => {
     const silent = connect(await bare({ prefaceTimeoutMs: 20 }), '127.0.0.1');
     silent.resume();
     await once(silent, 'close');
   });
 
-  it('reads no more of a client that has sent much before the others had their turn', async () => {
+  it('pauses the socket after each full chunk, so that other clients are served', async () => {
     const pausedAfter: boolean[] = [];
     const port = await bare({}, (socket) => {
       socket.on('data', (chunk) => {
@@ -487,35 +491,38 @@ describe('errors of the connection', () => {
       onRequest: (stream) => stream.end([{ name: ':status', value: '404' }]),
     },
   ];
-  it.each(idle)('takes few calls in a turn that are $what', async ({ most, onRequest }) => {
-    const perTurn: number[] = [];
-    let calls = 0;
-    const port = await bare({
-      onRequest: (stream, fields) => {
-        calls += 1;
-        onRequest(stream, fields);
-      },
-      schedule: (dirty) =>
-        setImmediate(() => {
-          perTurn.push(calls);
-          calls = 0;
-          dirty.flush();
-        }),
-    });
-    const client = await open(port);
-    client.socket.cork();
-    for (let id = 1; id < 200; id += 2) {
-      client.headers(id, GRPC_REQUEST);
-      client.send(FrameType.RST_STREAM, 0, id, uint32(ErrorCode.CANCEL));
-    }
-    client.send(FrameType.PING, 0, 0, ping);
-    client.socket.uncork();
-    await client.ofType(FrameType.PING);
-    expect(perTurn.reduce((sum, count) => sum + count)).toBe(100);
-    expect(Math.max(...perTurn)).toBeLessThanOrEqual(most);
-  });
+  it.each(idle)(
+    'limits the calls per event-loop tick that are $what',
+    async ({ most, onRequest }) => {
+      const perTurn: number[] = [];
+      let calls = 0;
+      const port = await bare({
+        onRequest: (stream, fields) => {
+          calls += 1;
+          onRequest(stream, fields);
+        },
+        schedule: (dirty) =>
+          setImmediate(() => {
+            perTurn.push(calls);
+            calls = 0;
+            dirty.flush();
+          }),
+      });
+      const client = await open(port);
+      client.socket.cork();
+      for (let id = 1; id < 200; id += 2) {
+        client.headers(id, GRPC_REQUEST);
+        client.send(FrameType.RST_STREAM, 0, id, uint32(ErrorCode.CANCEL));
+      }
+      client.send(FrameType.PING, 0, 0, ping);
+      client.socket.uncork();
+      await client.ofType(FrameType.PING);
+      expect(perTurn.reduce((sum, count) => sum + count)).toBe(100);
+      expect(Math.max(...perTurn)).toBeLessThanOrEqual(most);
+    },
+  );
 
-  it('does not read for long what a client sends after its connection has failed', async () => {
+  it('limits the bytes that it reads after a connection has failed', async () => {
     const bytesRead = signalled<number>();
     const port = await bare({}, (socket) => {
       socket.on('error', () => {});
@@ -529,13 +536,13 @@ describe('errors of the connection', () => {
     expect(read).toBeLessThan(10 * limits.MAX_LINGER_BYTES);
   });
 
-  it('ends with a client that has vanished after the handshake', async () => {
+  it('closes a connection whose client does not acknowledge a keepalive PING', async () => {
     const client = await open(await bare({ keepalive: { idleMs: 10, responseMs: 10 } }));
     expect((await client.ofType(FrameType.PING)).flags).toBe(0);
     await client.closed;
   });
 
-  it('stays with a client that has nothing to say but that it is there', async () => {
+  it('keeps an idle connection whose client acknowledges keepalive PINGs', async () => {
     const client = await open(await bare({ keepalive: { idleMs: 10, responseMs: 60_000 } }));
     for (let asked = 0; asked < 3; asked++) {
       const { payload } = await client.ofType(FrameType.PING);
@@ -546,7 +553,7 @@ describe('errors of the connection', () => {
 });
 
 describe('a client that does not read', () => {
-  it('costs its streams no more than their limits, and gets all in the end', async () => {
+  it('causes backpressure on its stream, and receives everything once it reads', async () => {
     const pieces = 200;
     const message = 'x'.repeat(64 * 1024);
     const full = signalled<number>();

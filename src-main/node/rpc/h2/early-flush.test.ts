@@ -7,7 +7,7 @@ import { H2Connection } from './connection.ts';
 import { EARLY_FLUSH_BYTES } from './limits.ts';
 import { RawClient } from './testing/raw-client.ts';
 
-test('what is streamed in one turn does not wait for its end', async () => {
+test('flushes a large amount of streamed data before the end of the tick', async () => {
   const sent = signalled<{ little: number; much: number }>();
   const piece = Buffer.alloc(1024);
   const listener = createServer((socket) => {

@@ -21,7 +21,7 @@ const INPUT = Buffer.concat([
 const FRAMES = ['4 0 0 ', '0 1 3 hello', '6 0 0 12345678', '254 85 2147483647 ?'];
 
 describe('frame reader', () => {
-  it('reads the same however the bytes are cut', () => {
+  it('yields the same frames wherever the bytes are split', () => {
     for (let cut = 0; cut <= INPUT.length; cut++) {
       const { reader, seen } = collect();
       reader.push(INPUT.subarray(0, cut));
@@ -35,7 +35,7 @@ describe('frame reader', () => {
     }
   });
 
-  it('stops behind a frame when it is told, and goes on with all that came meanwhile', () => {
+  it('pauses after a frame, and resumes with the bytes buffered meanwhile', () => {
     for (let cut = 0; cut <= INPUT.length; cut++) {
       const seen: number[] = [];
       const reader = new FrameReader((type) => {
@@ -64,13 +64,13 @@ describe('frame reader', () => {
     expect(seen).toEqual(['0 0 5 ']);
   });
 
-  it('refuses another preface at its first wrong byte', () => {
+  it('rejects a wrong preface at its first wrong byte', () => {
     expect(() => collect().reader.push(Buffer.from('PRI * HTTP/1'))).toThrow(
       expect.objectContaining({ code: ErrorCode.PROTOCOL_ERROR }),
     );
   });
 
-  it('refuses a frame that is too large by its header alone', () => {
+  it('rejects an oversized frame from its header alone', () => {
     const { reader } = collect(100);
     reader.push(CLIENT_PREFACE);
     reader.push(frameBytes(FrameType.DATA, 0, 1, Buffer.alloc(100)));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { HalfRequests } from './half-requests.ts';
 
-test('beyond the limit the requests of the connection that holds most fail, and no others', () => {
+test('above the limit, fails only the partial requests of the connection that holds the most', () => {
   const half = new HalfRequests(100);
   const failed: string[] = [];
   const call = (peer: string) => {

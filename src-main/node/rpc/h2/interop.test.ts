@@ -18,8 +18,8 @@ const run = promisify(execFile);
 
 afterEach(stopAll);
 
-describe('clients that we did not write', () => {
-  it('decodes what nghttp2 encodes, Huffman and table included (random)', async () => {
+describe('with third-party clients, the server', () => {
+  it('decodes random headers from nghttp2, with Huffman coding and the dynamic table', async () => {
     const { client } = await serve([
       unary(Say, async (_text, { metadata }) => {
         const bin = metadata.get('x-bin');
@@ -41,7 +41,7 @@ describe('clients that we did not write', () => {
     }
   });
 
-  it('fails the call alone when a handler throws before it has a promise', async () => {
+  it('fails only the call whose handler throws synchronously', async () => {
     const { client } = await serve([
       unary(Say, async (text) => text),
       bidi(Chat, () => {
@@ -54,14 +54,14 @@ describe('clients that we did not write', () => {
     expect(await say(client, 'still here')).toBe('still here');
   });
 
-  it('answers many calls at once over one connection', async () => {
+  it('serves many concurrent calls on one connection', async () => {
     const { client } = await serve([unary(Say, async (text) => text.repeat(1000))]);
     const texts = Array.from({ length: 300 }, (_, i) => `<${i}>`);
     const answers = await Promise.all(texts.map((text) => say(client, text)));
     expect(answers).toEqual(texts.map((text) => text.repeat(1000)));
   });
 
-  it('ends an idle node:http2 session at stop, at once', async () => {
+  it('closes an idle node:http2 session immediately when it stops', async () => {
     const { server, port } = await serve([]);
     const session = connect(`http://127.0.0.1:${port}`);
     await new Promise((resolve) => session.once('remoteSettings', resolve));
@@ -72,7 +72,7 @@ describe('clients that we did not write', () => {
     await closed;
   });
 
-  it.skipIf(!has('curl'))('speaks to curl', async () => {
+  it.skipIf(!has('curl'))('responds to curl', async () => {
     const { port } = await serve([]);
     const args = ['-sS', '--http2-prior-knowledge', '-o', '-', '-D', '-'];
     const { stdout } = await run(programPath('curl'), [...args, `http://127.0.0.1:${port}/health`]);
@@ -80,34 +80,40 @@ describe('clients that we did not write', () => {
     expect(stdout).toContain('grpc-status: 13');
   });
 
-  it.skipIf(!has('nghttp'))('speaks to nghttp', async () => {
+  it.skipIf(!has('nghttp'))('responds to nghttp', async () => {
     const { port } = await serve([]);
     const { stdout } = await run(programPath('nghttp'), ['-nv', `http://127.0.0.1:${port}/health`]);
     expect(stdout).toContain(':status: 405');
   });
 
-  it.skipIf(!has('nghttp'))('takes priorities, padding and CONTINUATION from nghttp', async () => {
-    const { port } = await serve([unary(Say, (text) => Promise.resolve(text))]);
-    const dir = await mkdtemp(join(tmpdir(), 'raftdeck-h2-'));
-    try {
-      await writeFile(join(dir, 'body'), grpcMessage('padded'));
-      const headers = ['content-type: application/grpc', 'te: trailers'].flatMap((h) => ['-H', h]);
-      // Sends padded headers that span several frames, with a priority tree.
-      const args = ['-v', '-b', '100', '--weight=99', '--continuation', '-d', join(dir, 'body')];
-      const url = `http://127.0.0.1:${port}${Say.path}`;
-      const { stdout } = await run(programPath('nghttp'), [...args, ...headers, url]);
-      // nghttp logs the size of the entire block. The bytes beyond one frame were sent in CONTINUATION frames.
-      const sent = Number(/send HEADERS frame <length=(\d+)/.exec(stdout)?.[1]);
-      expect(sent).toBeGreaterThan(MAX_FRAME_BYTES);
-      expect(stdout).toContain('PRIORITY');
-      expect(stdout).toContain('grpc-status: 0');
-      expect(stdout).toContain('padded');
-    } finally {
-      await rm(dir, { recursive: true });
-    }
-  });
+  it.skipIf(!has('nghttp'))(
+    'accepts priorities, padding and CONTINUATION from nghttp',
+    async () => {
+      const { port } = await serve([unary(Say, (text) => Promise.resolve(text))]);
+      const dir = await mkdtemp(join(tmpdir(), 'raftdeck-h2-'));
+      try {
+        await writeFile(join(dir, 'body'), grpcMessage('padded'));
+        const headers = ['content-type: application/grpc', 'te: trailers'].flatMap((h) => [
+          '-H',
+          h,
+        ]);
+        // Sends padded headers that span several frames, with a priority tree.
+        const args = ['-v', '-b', '100', '--weight=99', '--continuation', '-d', join(dir, 'body')];
+        const url = `http://127.0.0.1:${port}${Say.path}`;
+        const { stdout } = await run(programPath('nghttp'), [...args, ...headers, url]);
+        // nghttp logs the size of the entire block. The bytes beyond one frame were sent in CONTINUATION frames.
+        const sent = Number(/send HEADERS frame <length=(\d+)/.exec(stdout)?.[1]);
+        expect(sent).toBeGreaterThan(MAX_FRAME_BYTES);
+        expect(stdout).toContain('PRIORITY');
+        expect(stdout).toContain('grpc-status: 0');
+        expect(stdout).toContain('padded');
+      } finally {
+        await rm(dir, { recursive: true });
+      }
+    },
+  );
 
-  it.skipIf(!has('h2load'))('answers every call of h2load', async () => {
+  it.skipIf(!has('h2load'))('serves every request of h2load', async () => {
     const { port } = await serve([unary(Say, (text) => Promise.resolve(text))]);
     const dir = await mkdtemp(join(tmpdir(), 'raftdeck-h2-'));
     try {

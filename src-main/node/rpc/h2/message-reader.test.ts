@@ -14,7 +14,7 @@ function wire(payload: Buffer, flag = 0): Buffer {
 }
 
 describe('MessageReader', () => {
-  it('gives messages back whole, however they are cut', () => {
+  it('reassembles messages wherever the bytes are split', () => {
     const random = seededRandom(7);
     const payloads = Array.from({ length: 60 }, (_, i) => Buffer.alloc(random.below(4000), i));
     const bytes = Buffer.concat(payloads.map((payload) => wire(payload)));
@@ -32,7 +32,7 @@ describe('MessageReader', () => {
     }
   });
 
-  it('keeps little beside the bytes of a message that comes one by one', () => {
+  it('uses bounded memory for a message that arrives byte by byte', () => {
     const reader = new MessageReader(MAX_BYTES, 'identity');
     const bytes = wire(Buffer.alloc(MAX_BYTES));
     const before = process.memoryUsage();
@@ -44,7 +44,7 @@ describe('MessageReader', () => {
     expect(used).toBeLessThan(80 * MAX_BYTES);
   });
 
-  it('opens nothing that waits: a little may stand for a thousand times as much', () => {
+  it('keeps messages compressed until they are opened', () => {
     const reader = new MessageReader(MAX_BYTES, 'gzip');
     const bomb = wire(gzipSync(Buffer.alloc(MAX_BYTES)), 1);
     const seen: WireMessage[] = [];
@@ -55,7 +55,7 @@ describe('MessageReader', () => {
     expect(reader.open(seen[0] as WireMessage)).toHaveLength(MAX_BYTES);
   });
 
-  it('fails for what is larger when it is opened, or is no such format', () => {
+  it('rejects a message that decompresses above the limit, or has an invalid format', () => {
     const reader = new MessageReader(MAX_BYTES, 'gzip');
     const large = { flag: 1, payload: gzipSync(Buffer.alloc(MAX_BYTES + 1)) };
     const status = (expected: RpcStatus) => expect.objectContaining({ status: expected });
@@ -70,7 +70,7 @@ describe('MessageReader', () => {
 });
 
 describe('BufferedRequests', () => {
-  it('opens a message when it is taken, and not before', () => {
+  it('decompresses a message only when it is delivered', () => {
     const opened: WireMessage[] = [];
     const requests = new BufferedRequests({
       context: { signal: new AbortController().signal },

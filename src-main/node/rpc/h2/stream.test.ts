@@ -21,7 +21,7 @@ function take(stream: H2Stream, bytes: number): string {
   return taken;
 }
 
-test('what is queued comes out in order, however it is cut', () => {
+test('returns queued bytes in order, whatever the size of each take', () => {
   const stream = new H2Stream(1, 'peer', 65_535, host);
   const sent = Array.from({ length: 40 }, (_, i) => `${i},`);
   for (const text of sent) stream.write(Buffer.from(text));
@@ -33,7 +33,7 @@ test('what is queued comes out in order, however it is cut', () => {
   expect(all).toBe(`${sent.join('')}late`);
 });
 
-test('a stream that is never quite empty keeps nothing of what it has sent', async () => {
+test('frees sent chunks even if the queue is never empty', async () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const stream = new H2Stream(1, 'peer', 65_535, host);

@@ -43,7 +43,7 @@ async function open(windowBytes = 65_535) {
 const isData = ({ type }: { type: number }): boolean => type === FrameType.DATA;
 const joined = (texts: string[]): Buffer => Buffer.concat(texts.map((text) => grpcMessage(text)));
 
-test('messages of one stream that go out together share a frame', async () => {
+test('consecutive messages of one stream share a DATA frame', async () => {
   const { client, first, second } = await open();
   for (const text of ['a', 'bc', 'def']) first.write(text);
   second.write('x');
@@ -53,7 +53,7 @@ test('messages of one stream that go out together share a frame', async () => {
   expect(await client.next(isData)).toMatchObject({ id: 1, payload: joined(['y']) });
 });
 
-test('no frame is larger than it may be, and nothing is lost between them', async () => {
+test('splits messages at the maximum frame size without losing bytes', async () => {
   const { client, first } = await open(2 ** 20);
   client.send(FrameType.WINDOW_UPDATE, 0, 0, uint32(2 ** 20));
   client.send(FrameType.PING, 0, 0, Buffer.alloc(8));
@@ -70,7 +70,7 @@ test('no frame is larger than it may be, and nothing is lost between them', asyn
   expect(got.equals(expected)).toBe(true);
 });
 
-test('what a window does not hold waits, with the bytes that it had and in its place', async () => {
+test('queues a copy of the bytes that exceed the window, and sends them in order', async () => {
   const { client, first } = await open(30);
   const texts = ['one', 'two', 'three', 'four', 'five'];
   for (const text of texts) first.write(text);

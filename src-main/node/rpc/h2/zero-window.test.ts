@@ -11,7 +11,7 @@ afterEach(async () => {
   await stopAll();
 });
 
-test('a client that opens no window waits alone, and gets its answers once it does', async () => {
+test('a client with a zero window delays no other client, and is served once it opens it', async () => {
   const { port } = await serve([unary(Say, async (text) => text)]);
   const stalled = await RawClient.connect(port, [[Setting.INITIAL_WINDOW_SIZE, 0]]);
   const innocent = await RawClient.connect(port);
@@ -40,7 +40,7 @@ test('a client that opens no window waits alone, and gets its answers once it do
   expect(bytes).toBe(ids.length * grpcMessage(text).length);
 });
 
-test('a client that takes no answers is told from one that does', async () => {
+test('reports a connection as congested only while its unsent responses exceed the limit', async () => {
   const congested: (boolean | undefined)[] = [];
   const { port } = await serve([
     unary(Say, async (text, { isCongested }) => {

@@ -142,9 +142,9 @@ describe('decoder', () => {
     ['the end-of-string symbol', '0084 ffff ffff 00'],
     ['Huffman padding of more than 7 bits', '0082 1fff 00'],
     ['Huffman padding of zeroes', '0081 18 00'],
-  ])('refuses %s', (_what, block) => refuses(block));
+  ])('rejects %s', (_what, block) => refuses(block));
 
-  it('stops collecting at the limit and keeps its table in step', () => {
+  it('truncates the header list at the limit, but still updates its table', () => {
     const decoder = new HpackDecoder(4096, 100);
     const encoder = new HpackEncoder(4096);
     const fields = ['a', 'b', 'c'].map((name) => ({ name, value: 'v'.repeat(10) }));
@@ -155,7 +155,7 @@ describe('decoder', () => {
     expect(decode(decoder, hex('be'))).toEqual(['c: vvvvvvvvvv']);
   });
 
-  it('does not grow by references to a large entry', () => {
+  it('limits the expansion of repeated references to a large entry', () => {
     const decoder = new HpackDecoder(4096, 65_536);
     const insert = new HpackEncoder(4096).encodeConstant({
       fields: [{ name: 'bomb', value: 'x'.repeat(4000) }],
@@ -170,7 +170,7 @@ describe('decoder', () => {
 });
 
 describe('huffman', () => {
-  it('decodes nothing to nothing', () => {
+  it('decodes empty input to an empty string', () => {
     expect(huffmanDecode(Buffer.alloc(0), 0, 0)).toBe('');
   });
 });
@@ -189,7 +189,7 @@ describe('encoder', () => {
     expect(encoder.encodeConstant(headers)).toBe(encoder.encodeConstant(headers));
   });
 
-  it('honours a peer without a table, and one that gets it back', () => {
+  it('handles a peer that disables its dynamic table and enables it again', () => {
     const encoder = new HpackEncoder(4096);
     const decoder = new HpackDecoder(4096, 65_536);
     const headers = { fields: [{ name: 'grpc-status', value: '0' }] };
@@ -208,7 +208,7 @@ describe('encoder', () => {
     expect(send()).toBe(1);
   });
 
-  it('is understood by the decoder, whatever is sent (random)', () => {
+  it('round-trips random headers through the decoder', () => {
     const random = seededRandom(7541);
     const encoder = new HpackEncoder(4096);
     const decoder = new HpackDecoder(4096, 10_000_000);

@@ -52,7 +52,7 @@ async function collect(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
 }
 
 describe('snapshots for clients', () => {
-  it('are the state of one moment, while writes go on, and leave nothing behind', async () => {
+  it('are consistent despite concurrent writes, and leave no file behind', async () => {
     const opening = snapshots.open(never);
     let written = false;
     const finished = opening.then(() => {
@@ -85,7 +85,7 @@ describe('snapshots for clients', () => {
     expect(rows.first).toBeLessThan(machine.state.revision - 3001);
   });
 
-  it('are limited in number, and closing one makes room', async () => {
+  it('are limited in number, and closing one frees a slot', async () => {
     const opened = await Promise.all(
       Array.from({ length: MAX_CLIENT_SNAPSHOTS }, () => snapshots.open(never)),
     );
@@ -97,7 +97,7 @@ describe('snapshots for clients', () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
-  it('are given up while they are written if the client goes away', async () => {
+  it('are aborted and cleaned up if the client cancels while they are written', async () => {
     for (let i = 0; i < 2 * MAX_CLIENT_SNAPSHOTS; i++) {
       const abort = new AbortController();
       const opening = snapshots.open(abort.signal);
@@ -109,7 +109,7 @@ describe('snapshots for clients', () => {
     for (let i = 0; i < 8; i++) await store.openView();
   });
 
-  it('fail with what the disk or the store says, and do not use up their number', async () => {
+  it('fail with the error of the disk or store, without leaking a slot', async () => {
     await rm(dir, { recursive: true });
     for (let i = 0; i <= MAX_CLIENT_SNAPSHOTS; i++) {
       await expect(snapshots.open(never)).rejects.toMatchObject({ code: 'ENOENT' });
@@ -124,7 +124,7 @@ describe('snapshots for clients', () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
-  it('that a crash left are removed at the next start, and nothing else is', async () => {
+  it('left by a crash are removed by removeLeftovers, which keeps other files', async () => {
     for (const name of ['client-snapshot-1.db', 'client-snapshot-7.db', 'incoming-9.snapshot']) {
       await writeFile(join(dir, name), 'left');
     }
@@ -133,8 +133,8 @@ describe('snapshots for clients', () => {
   });
 });
 
-describe('sums over the state', () => {
-  it('are formed one by one, up to a limit of those that wait', async () => {
+describe('state hashes', () => {
+  it('are queued up to a limit, above which requests are rejected', async () => {
     const hashes = new StateHashes(store, setImmediate);
     const asked = Array.from({ length: 60 }, () =>
       hashes.kv(0).catch((error: { code: string }) => error.code),
@@ -150,7 +150,7 @@ describe('sums over the state', () => {
     expect((await hashes.kv(0)).hash).toBe([...sums][0]);
   });
 
-  it('go on after one that failed or that nobody waits for', async () => {
+  it('are still computed after an earlier request failed or was aborted', async () => {
     const hashes = new StateHashes(store, setImmediate);
     const gone = AbortSignal.abort(new Error('gone'));
     const results = await Promise.allSettled([

@@ -4,19 +4,19 @@ import { nodeStatus } from './node-status.ts';
 
 const raft = { leader: 2n, term: 9, commit: 12 };
 
-test('commit and applied index are what Raft and the state say', () => {
+test('reports the commit index of Raft and the applied index of the state', () => {
   expect(nodeStatus(raft, { appliedIndex: 10, alarms: [] }, true)).toEqual({
     ...{ leader: 2n, raftTerm: 9, commitIndex: 12, appliedIndex: 10, isLearner: true, errors: [] },
   });
 });
 
-test('while a snapshot is in place that Raft has not heard of, what it holds counts as committed', () => {
+test('reports an installed snapshot as committed before Raft knows of it', () => {
   const joined = { ...raft, commit: 0 };
   const status = nodeStatus(joined, { appliedIndex: 493, alarms: [] }, false);
   expect(status).toMatchObject({ commitIndex: 493, appliedIndex: 493 });
 });
 
-test('alarms and the lack of a leader are worded as etcd does', () => {
+test("reports alarms and a missing leader with etcd's messages", () => {
   const alarms = [
     { memberID: 26n, alarm: AlarmType.NOSPACE },
     { memberID: 27n, alarm: AlarmType.CORRUPT },

@@ -88,7 +88,7 @@ async function withDriver(
   }
 }
 
-test('a broken invariant stops the node, and is not blamed on whoever sent the message', async () => {
+test('a violated invariant is reported as fatal, instead of being thrown to the transport', async () => {
   let leads = () => {};
   const leading = new Promise<void>((resolve) => {
     leads = resolve;
@@ -107,7 +107,7 @@ test('a broken invariant stops the node, and is not blamed on whoever sent the m
   });
 });
 
-test('a proposal waits until the leader can be reached, and goes there once', async () => {
+test('a proposal waits until the leader is connected, and is then forwarded once', async () => {
   const proposed: Message[] = [];
   let isConnected = false;
   const options: Partial<DriverOptions> = {
@@ -136,7 +136,7 @@ test('a proposal waits until the leader can be reached, and goes there once', as
   });
 });
 
-test('large proposals of one turn go to the leader in several messages, and all of them once', async () => {
+test('large proposals of one tick are forwarded in several messages, each once', async () => {
   const sizes: number[] = [];
   const send = (messages: Message[]) => {
     for (const { type, entries } of messages) {

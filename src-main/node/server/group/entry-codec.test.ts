@@ -23,7 +23,7 @@ function put(fields: Partial<PutRequest>): InternalRequestBody {
   return { $case: 'put', value: PutRequest.fromPartial(fields) };
 }
 
-test('a put is written and read as the generated codec does it', () => {
+test('encodes and decodes a put like the generated codec', () => {
   for (const keyBytes of SIZES) {
     for (const valueBytes of SIZES) {
       const request = put({ key: bytes(keyBytes), value: bytes(valueBytes) });
@@ -36,7 +36,7 @@ test('a put is written and read as the generated codec does it', () => {
   }
 });
 
-test('a put says who asks for it as the generated codec does', () => {
+test('encodes the principal of a put like the generated codec', () => {
   const request = put({ key: Buffer.from('k'), value: Buffer.from('v') });
   for (const user of ['ann', 'bob', 'bob', '', 'x'.repeat(300)]) {
     const principal = { user, authRevision: 7, isMember: user === '' };
@@ -47,7 +47,7 @@ test('a put says who asks for it as the generated codec does', () => {
   }
 });
 
-test('ids of any width survive', () => {
+test('round-trips request IDs of any width', () => {
   for (const one of [1n, 127n, 128n, 2n ** 28n, 2n ** 31n, 2n ** 32n, 2n ** 35n, 2n ** 64n - 1n]) {
     for (const near of [one, one - 1n || 1n]) {
       const data = encodeEntry(near, put({ key: Buffer.from('k'), value: Buffer.from('v') }));
@@ -57,7 +57,7 @@ test('ids of any width survive', () => {
   }
 });
 
-test('a put with more to it, and other requests, keep everything', () => {
+test('round-trips puts with options, and other requests', () => {
   const [key, value] = [Buffer.from('k'), Buffer.from('v')];
   const requests: InternalRequestBody[] = [
     put({ key, value, lease: -5n }),
@@ -73,14 +73,14 @@ test('a put with more to it, and other requests, keep everything', () => {
   }
 });
 
-test('bytes that are cut short are refused, wherever the cut is', () => {
+test('rejects a truncated entry', () => {
   const data = encodeEntry(300n, put({ key: bytes(200), value: bytes(200) }));
   for (let end = 4; end < data.length; end++) {
     expect(() => decodeEntry(data.subarray(0, end))).toThrow();
   }
 });
 
-test('fields that this version does not know are skipped', () => {
+test('skips unknown fields', () => {
   const plain = encodeEntry(3n, put({ key: Buffer.from('k'), value: Buffer.from('v') }));
   // Field 15 of the request, a varint.
   const data = Buffer.concat([plain, Buffer.from([0x78, 0x01])]);

@@ -66,7 +66,7 @@ function setup(rows: number, pace = { sliceRows: 50, pauseMs: 0 }) {
   };
 }
 
-test('works in slices and rests three times as long after each', async () => {
+test('compacts in slices, and pauses three times as long as each slice took', async () => {
   const { compactor, slices, rests, rest, passTurn, isResting } = setup(120);
   compactor.kick();
   compactor.kick();
@@ -79,14 +79,14 @@ test('works in slices and rests three times as long after each', async () => {
   expect(isResting()).toBe(false);
 });
 
-test('rests at least as long as it is told to', async () => {
+test('pauses at least for the configured time', async () => {
   const { compactor, rests, passTurn } = setup(10, { sliceRows: 5, pauseMs: 40 });
   compactor.kick();
   await passTurn();
   expect(rests).toEqual([40]);
 });
 
-test('a snapshot that replaces the state stops it, until it is kicked again', async () => {
+test('stops while a snapshot replaces the state, until it is kicked again', async () => {
   const { compactor, slices, rest, pause, passTurn } = setup(100);
   compactor.kick();
   await passTurn();
@@ -99,7 +99,7 @@ test('a snapshot that replaces the state stops it, until it is kicked again', as
   expect(slices).toEqual([50, 50]);
 });
 
-test('stopped, it touches nothing any more; with nothing to do it does not start', async () => {
+test('does nothing after stop, or if no compaction is pending', async () => {
   const { compactor, slices, isResting, passTurn } = setup(100);
   compactor.kick();
   await passTurn();
@@ -112,7 +112,7 @@ test('stopped, it touches nothing any more; with nothing to do it does not start
   expect(idle.slices).toEqual([]);
 });
 
-test('a failed write is told, and it does not go on', async () => {
+test('reports a failed write and stops', async () => {
   const { compactor, failures, failNow, passTurn, isResting } = setup(100);
   failNow();
   compactor.kick();

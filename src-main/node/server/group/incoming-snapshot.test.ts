@@ -11,7 +11,7 @@ import { systemFiles } from '../../wal/files.ts';
 import { GROUP } from '../start/bootstrap.ts';
 import { Snapshots } from './snapshots.ts';
 
-describe('a snapshot that comes in', () => {
+describe('an incoming snapshot', () => {
   const folders: string[] = [];
   afterEach(async () => {
     for (const dir of folders.splice(0)) await rm(dir, { recursive: true });
@@ -66,7 +66,7 @@ describe('a snapshot that comes in', () => {
     await new Promise(() => {});
   }
 
-  test('is put in place, and leaves no file behind', async () => {
+  test('is installed, and leaves no file behind', async () => {
     const { dir, imported, offer, install } = await receiving();
     const taken = offer(5, 12, whole('state'));
     await install(12);
@@ -75,7 +75,7 @@ describe('a snapshot that comes in', () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
-  test.each([5, 6])('takes the place of one of term 5 that stalls, in term %i', async (term) => {
+  test.each([5, 6])('replaces a stalled snapshot of term 5, in term %i', async (term) => {
     const { dir, imported, offer, install } = await receiving();
     const first = offer(5, 12, stalled());
     const ended = expect(first).rejects.toMatchObject({ code: 'PeerBusy' });
@@ -88,7 +88,7 @@ describe('a snapshot that comes in', () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
-  test('of an earlier leader does not disturb one of a later', async () => {
+  test('from an earlier term is rejected while one from a later term is arriving', async () => {
     const { dir, imported, offer, install } = await receiving();
     let go = () => {};
     const rest = new Promise<void>((resolve) => {
@@ -110,7 +110,7 @@ describe('a snapshot that comes in', () => {
     expect(imported).toEqual(['one']);
   });
 
-  test('is not disturbed once Raft has it', async () => {
+  test('is not replaced once Raft has accepted it', async () => {
     const { raft, imported, offer, install } = await receiving();
     const first = offer(5, 12, whole('state'));
     await expect.poll(() => raft.pendingSnapshot).toBe(12);
@@ -120,7 +120,7 @@ describe('a snapshot that comes in', () => {
     expect(imported).toEqual(['state']);
   });
 
-  test('is refused at once if Raft does not take it, and the next one is not', async () => {
+  test('is rejected immediately if Raft ignores it, without blocking the next one', async () => {
     const { raft, offer, install } = await receiving();
     raft.term = 6;
     await expect(offer(5, 12, whole('deposed'))).rejects.toMatchObject({ code: 'PeerBusy' });

@@ -38,7 +38,7 @@ function setup(limits: { snapshotCount: number; maxLogBytes: number }) {
   return { raft, compactor, calls, written, put, base };
 }
 
-test('many entries: all but the last go, once the state is on disk and the log says so', async () => {
+test('compacts by entry count, after flushing the state and persisting the snapshot mark', async () => {
   const { raft, calls, written, put, base } = setup({ snapshotCount: 5, maxLogBytes: 1 << 20 });
   const before = base();
   for (let i = 0; i < 4; i++) await put(1);
@@ -50,7 +50,7 @@ test('many entries: all but the last go, once the state is on disk and the log s
   expect(raft.appliedIndex - base()).toBeGreaterThanOrEqual(5);
 });
 
-test('few entries that weigh much go early, and no more of them than is needed', async () => {
+test('compacts by size before the entry count is reached, and keeps recent entries', async () => {
   const { raft, calls, put } = setup({ snapshotCount: 1_000, maxLogBytes: 10_000 });
   for (let i = 0; i < 9; i++) await put(1_000);
   expect(calls).toEqual([]);
@@ -63,7 +63,7 @@ test('few entries that weigh much go early, and no more of them than is needed',
   expect(calls.filter((call) => call === 'persist').length).toBeLessThan(10);
 });
 
-test('one entry that is too heavy alone makes no compaction with every other', async () => {
+test('one oversized entry causes one compaction, not one for each later entry', async () => {
   const { raft, calls, put } = setup({ snapshotCount: 1_000, maxLogBytes: 10_000 });
   await put(50_000);
   expect(raft.logBytes).toBe(0);

@@ -22,7 +22,7 @@ test('an applied entry settles the call that proposed it, by id', async () => {
   expect(proposals.size).toBe(0);
 });
 
-test('ids of two members and of two runs differ', () => {
+test('request IDs differ between members and between restarts', () => {
   const take = (member: bigint, startMs: number) => {
     const proposals = new Proposals(member, startMs);
     void proposals.add(body, 1, 1n, undefined);
@@ -31,7 +31,7 @@ test('ids of two members and of two runs differ', () => {
   expect(new Set([take(1n, 5), take(2n, 5), take(1n, 6)]).size).toBe(3);
 });
 
-test('what was put back goes first, in order', () => {
+test('proposals that are put back stay ahead of newer ones, in order', () => {
   const proposals = new Proposals(1n, 1);
   void proposals.add(body, 100, 1n, undefined);
   void proposals.add(body, 100, 1n, undefined);
@@ -43,7 +43,7 @@ test('what was put back goes first, in order', () => {
   expect(ids).toHaveLength(3);
 });
 
-test('overdue calls fail, and say whether the leader changed meanwhile', async () => {
+test('overdue calls time out, with a different code if the leader has changed', async () => {
   const proposals = new Proposals(1n, 1);
   const same = proposals.add(body, 10, 1n, undefined);
   const other = proposals.add(body, 10, 2n, undefined);
@@ -57,7 +57,7 @@ test('overdue calls fail, and say whether the leader changed meanwhile', async (
   await expect(fresh).rejects.toMatchObject({ code: 'Stopped' });
 });
 
-test('a caller that leaves before the turn ends is not proposed', () => {
+test('drops a proposal whose caller cancels before it is sent', () => {
   const proposals = new Proposals(1n, 1);
   const abort = new AbortController();
   void proposals.add(body, 10, 1n, abort.signal);
@@ -65,7 +65,7 @@ test('a caller that leaves before the turn ends is not proposed', () => {
   expect(proposals.takeOutbox(undefined)).toEqual([]);
 });
 
-test('too many are refused', async () => {
+test('rejects proposals above MAX_PENDING_PROPOSALS', async () => {
   const proposals = new Proposals(1n, 1);
   for (let i = 0; i < MAX_PENDING_PROPOSALS; i++) void proposals.add(body, 10, 1n, undefined);
   await expect(proposals.add(body, 10, 1n, undefined)).rejects.toMatchObject({
@@ -73,7 +73,7 @@ test('too many are refused', async () => {
   });
 });
 
-test('what one leader of one term may propose is handed to nobody else', async () => {
+test('a proposal bound to a term fails with NotLeader once that leadership is lost', async () => {
   const proposals = new Proposals(7n, 0);
   const add = (term?: number) =>
     proposals.add({ $case: 'leaseRevoke', value: { ID: 5n } }, 1_000, 7n, undefined, term);

@@ -30,7 +30,7 @@ function setup() {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test('one round serves all who asked before it, later ones get their own', async () => {
+test('one round serves all earlier reads, and later reads wait for the next round', async () => {
   const { reads, asked, order, request } = setup();
   void request('a');
   void request('b');
@@ -61,7 +61,7 @@ test('a confirmed read waits until its index is applied', async () => {
   expect(order).toEqual(['a']);
 });
 
-test('a refused or unanswered round is asked again under a new context; an old answer counts for nothing', async () => {
+test('retries a rejected or timed-out round with a new context, and ignores stale responses', async () => {
   const { reads, asked, order, request } = setup();
   void request('a');
   reads.startRound(0);
@@ -78,7 +78,7 @@ test('a refused or unanswered round is asked again under a new context; an old a
   expect(order).toEqual(['a']);
 });
 
-test('without a leader it waits, and times out', async () => {
+test('reads wait while Raft has no leader, until they time out or the node stops', async () => {
   const { reads, asked, order, request, refuse, accept } = setup();
   refuse();
   void request('early', 50);
@@ -95,7 +95,7 @@ test('without a leader it waits, and times out', async () => {
   expect(order).toEqual(['early:Timeout', 'a:Stopped']);
 });
 
-test('without a leader for long reads are refused at once, until there is one again', async () => {
+test('after a long time without a leader, reads fail with NoLeader until there is one', async () => {
   const { reads, asked, order, request, refuse, accept } = setup();
   refuse();
   void request('waiting', 10_000);
@@ -117,7 +117,7 @@ test('without a leader for long reads are refused at once, until there is one ag
   expect(order.slice(2)).toEqual(['served']);
 });
 
-test('an election fails no reads, nor do two with a leader in between', async () => {
+test('reads survive two short elections with a leader in between', async () => {
   const { reads, order, request, refuse, accept, asked } = setup();
   refuse();
   void request('a', 10_000);
@@ -132,7 +132,7 @@ test('an election fails no reads, nor do two with a leader in between', async ()
   expect(order).toEqual(['a']);
 });
 
-test('a read that the leader confirmed before it fell is still served', async () => {
+test('a confirmed read is still served after the leader is lost', async () => {
   const { reads, order, request } = setup();
   void request('confirmed', 10_000);
   reads.startRound(0);
@@ -144,7 +144,7 @@ test('a read that the leader confirmed before it fell is still served', async ()
   expect(order).toEqual(['confirmed']);
 });
 
-test('counts rounds without a response, and reads that are given up', async () => {
+test('counts rounds without a response, and reads that time out', async () => {
   const { reads, asked, request } = setup();
   const served = request('served');
   reads.startRound(0);

@@ -58,7 +58,7 @@ async function openViews(count: number): Promise<void> {
   for (const view of views) view.end();
 }
 
-test('the view of the state ends with the sending, also where there is no way to the member', async () => {
+test('releases the state view when sending a snapshot fails', async () => {
   const { told, ask } = setup();
   const ways: SnapshotSender[] = [
     () => Promise.reject(new Error('refused')),
@@ -76,7 +76,7 @@ test('the view of the state ends with the sending, also where there is no way to
   }
 });
 
-test('while clients hold every view a member that lags waits, and nothing fails', async () => {
+test('reports a failed send to Raft while clients hold every view, and succeeds on retry', async () => {
   const { told, ask } = setup();
   const sent: bigint[] = [];
   const send: SnapshotSender = async (to, _header, chunks) => {
@@ -98,7 +98,7 @@ test('while clients hold every view a member that lags waits, and nothing fails'
   expect(told.at(-1)).toMatchObject({ ...failed, reject: false });
 });
 
-test('nobody reads the new state before all know that it is replaced', async () => {
+test('the new state is not readable before its replacement has been announced', async () => {
   const clock = new FakeClock();
   const { snapshots, told } = setup(9, clock);
   const source = await LmdbStateStore.open(join(dir, 'source'));

@@ -50,7 +50,7 @@ function setup({ every = 10, isLeader = false } = {}) {
   return { ticker, state, seen, fire };
 }
 
-test('there is a timer only for the tick that has an effect', () => {
+test('sets a timer only for the next tick that has an effect', () => {
   const { fire, seen } = setup();
   expect([fire(), fire()]).toEqual([500, 1_000]);
   expect(seen).toEqual([10, 10]);

@@ -3,7 +3,7 @@ import { systemClock } from '../../../base/clock.ts';
 import { EventKind } from '../../../proto/raftdeck/inspect.ts';
 import { Inspector } from './inspector.ts';
 
-test('events have the time of day, however long the node took to start', () => {
+test('events carry the wall-clock time, even after the machine was suspended', () => {
   let unixMs = 10_000;
   const inspector = new Inspector({
     clusterId: 1n,

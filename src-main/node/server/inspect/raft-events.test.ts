@@ -4,7 +4,7 @@ import { MAX_EVENTS, RaftEvents } from './raft-events.ts';
 
 const kinds = (events: RaftEvents, after = 0) => events.after(after).events.map(({ kind }) => kind);
 
-test('events are numbered, and whoever knows some gets the rest', () => {
+test('numbers events, and returns those after a given number', () => {
   let nowMs = 5;
   const events = new RaftEvents(() => nowMs++);
   events.add(EventKind.STARTED);
@@ -27,7 +27,7 @@ test('events are numbered, and whoever knows some gets the rest', () => {
   expect(events.after(2)).toEqual({ events: [], lost: false });
 });
 
-test('the oldest go, and whoever has not seen them is told', () => {
+test('drops the oldest events, and reports the loss to a reader that missed them', () => {
   const events = new RaftEvents(() => 0);
   for (let i = 0; i < MAX_EVENTS + 3; i++) events.add(EventKind.FAULTS);
   expect(events.after(0).events).toHaveLength(MAX_EVENTS);
@@ -35,7 +35,7 @@ test('the oldest go, and whoever has not seen them is told', () => {
   expect(events.after(3)).toMatchObject({ lost: false });
 });
 
-test('a change of leadership says who was lost, what this member became, and who leads', () => {
+test('records the lost leader, the new role and the new leader on a leadership change', () => {
   const events = new RaftEvents(() => 0);
   const follower = { leader: 1n, role: 'follower', heardMs: 7 } as const;
   const candidate = { leader: 0n, role: 'preCandidate', term: 4, heardMs: 0 } as const;

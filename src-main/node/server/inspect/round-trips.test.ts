@@ -10,7 +10,7 @@ function setup() {
   return { clock, trips: new RoundTrips(() => clock.ms, 1_000) };
 }
 
-test('a heartbeat is timed up to its answer; those sent meanwhile are not', () => {
+test('times a heartbeat until its response, ignoring heartbeats sent meanwhile', () => {
   const { clock, trips } = setup();
   expect(trips.roundTripUs(2n)).toBe(0);
   trips.sent([heartbeat]);
@@ -24,7 +24,7 @@ test('a heartbeat is timed up to its answer; those sent meanwhile are not', () =
   expect(trips.histograms.get(2n)?.sumMs).toBe(2.5);
 });
 
-test('an answer that comes too late belongs to no heartbeat, and one that is lost does not stop the timing', () => {
+test('ignores a late response, and resumes timing after a lost one', () => {
   const { clock, trips } = setup();
   trips.sent([heartbeat]);
   clock.ms += 1_001;
@@ -40,7 +40,7 @@ test('an answer that comes too late belongs to no heartbeat, and one that is los
   expect(trips.roundTripUs(2n)).toBe(0);
 });
 
-test('appends and their answers are not timed: they wait for disks', () => {
+test('does not time appends, because they wait for the disk', () => {
   const { trips } = setup();
   trips.sent([Message.fromPartial({ type: MessageType.APPEND, to: 2n })]);
   trips.received(2n, [answer]);

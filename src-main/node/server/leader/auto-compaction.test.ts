@@ -18,7 +18,7 @@ function setup(settings: AutoCompaction) {
   return { clock, state, compacted, compactor };
 }
 
-test('without a retention nothing is ever compacted', () => {
+test('never compacts with a retention of 0', () => {
   for (const mode of ['periodic', 'revision'] as const) {
     const { clock, state, compacted, compactor } = setup({ mode, retention: 0 });
     compactor.start();
@@ -29,7 +29,7 @@ test('without a retention nothing is ever compacted', () => {
   }
 });
 
-test('revision: every five minutes, all but the last so many', () => {
+test('revision mode keeps the configured number of revisions, checking every five minutes', () => {
   const { clock, state, compacted, compactor } = setup({ mode: 'revision', retention: 1_000 });
   compactor.start();
   state.revision = 900;
@@ -47,7 +47,7 @@ test('revision: every five minutes, all but the last so many', () => {
   expect(compacted).toEqual([4_000, 4_100]);
 });
 
-test('periodic: what is older than the retention, never younger', () => {
+test('periodic mode compacts only revisions older than the retention', () => {
   const { clock, state, compacted, compactor } = setup({
     mode: 'periodic',
     retention: 60 * MINUTE,
@@ -64,7 +64,7 @@ test('periodic: what is older than the retention, never younger', () => {
   expect(180 - (compacted.at(-1) ?? 0)).toBeLessThanOrEqual(60 + 7);
 });
 
-test('a member that leads no more stops, and starts anew with nothing noted', () => {
+test('stop cancels the timer, and a restart discards the sampled revisions', () => {
   const { clock, state, compacted, compactor } = setup({
     mode: 'periodic',
     retention: 10 * MINUTE,

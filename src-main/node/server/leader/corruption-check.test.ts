@@ -42,7 +42,7 @@ async function check(peer: { revision: number; hash: number }, reads: (() => Pro
 
 const fine = async () => {};
 
-test('a peer with another hash, or with more than the leader can have, is corrupt', async () => {
+test("raises an alarm for a peer with a different hash or a revision beyond the leader's", async () => {
   for (const peer of [
     { revision: 5, hash: 8 },
     { revision: 6, hash: 7 },
@@ -56,7 +56,7 @@ test('a peer with another hash, or with more than the leader can have, is corrup
   expect(alarms).toEqual([]);
 });
 
-test('a peer that has applied what this leader has yet to apply is not', async () => {
+test('raises no alarm for a peer that is ahead only until the leader catches up', async () => {
   let catchUp = fine;
   const run = await check({ revision: 6, hash: 7 }, [fine, () => catchUp()]);
   catchUp = run.catchUp;
@@ -64,7 +64,7 @@ test('a peer that has applied what this leader has yet to apply is not', async (
   expect(run.alarms).toEqual([]);
 });
 
-test('nor is one that follows a new leader already', async () => {
+test('raises no alarm for a peer that is ahead if the leader has been deposed', async () => {
   const deposed = () => Promise.reject(new Error('there is another leader'));
   const { done, alarms } = await check({ revision: 6, hash: 7 }, [fine, deposed]);
   await expect(done).rejects.toThrow('another leader');

@@ -60,7 +60,7 @@ function setup(before: Member[]) {
   };
 }
 
-test('a change that was lost is proposed again under its id', async () => {
+test('a lost change is proposed again with the same ID', async () => {
   const { memberChanges, proposed, again, answer } = setup([]);
   const added = memberChanges.add(URLS, false);
   await again();
@@ -83,7 +83,7 @@ const changes: [
 ];
 
 test.each(changes)(
-  '%s: one that came with a snapshot is not refused for having been made',
+  '%s succeeds if its retry is rejected because the change has already taken effect',
   async (...args) => {
     const [, before, start, code] = args;
     const { memberChanges, again, comesTrue, answer } = setup(before);
@@ -95,7 +95,7 @@ test.each(changes)(
   },
 );
 
-test.each(changes)('%s: one that somebody else made first is refused', async (...args) => {
+test.each(changes)('%s fails if another request made the same change first', async (...args) => {
   const [, before, start, code] = args;
   const { memberChanges, comesTrue, answer, turn } = setup(before);
   const done = start(memberChanges);
@@ -105,7 +105,7 @@ test.each(changes)('%s: one that somebody else made first is refused', async (..
   await expect(done).rejects.toMatchObject({ code });
 });
 
-test('one that was proposed twice and is refused for another reason, or did not come true, is refused', async () => {
+test('a retried change fails if it is rejected and has not taken effect', async () => {
   for (const code of ['MemberExist', 'TooManyLearners'] as const) {
     const { memberChanges, again, answer } = setup([]);
     const done = memberChanges.add(URLS, true);

@@ -12,7 +12,7 @@ function propose(versions: (string | undefined)[], agreed?: string, strict = fal
 }
 
 describe('the version of a fresh cluster', () => {
-  it('is the lowest of those that are there', () => {
+  it('is the lowest of the known member versions', () => {
     expect(propose(['3.6.0', '3.5.0', undefined])).toBe('3.5.0');
   });
 
@@ -22,19 +22,19 @@ describe('the version of a fresh cluster', () => {
   });
 });
 
-describe('the version of a cluster that has one', () => {
-  it('stays, whoever is lost', () => {
+describe('the version of an existing cluster', () => {
+  it('is unchanged if members are unreachable or older', () => {
     expect(propose(['3.5.0', undefined, undefined], '3.5.0', true)).toBeUndefined();
     expect(propose(['3.5.0', '3.4.0'], '3.5.0')).toBeUndefined();
   });
 
-  it('is raised once all members can', () => {
+  it('is raised once every member supports a newer one', () => {
     expect(propose(['3.6.0', undefined], '3.5.0')).toBeUndefined();
     expect(propose(['3.6.0', '3.10.0'], '3.5.0')).toBe('3.6.0');
   });
 });
 
-it('compares by numbers', () => {
+it('compares versions numerically', () => {
   expect(compareVersions('3.10.0', '3.9.0')).toBeGreaterThan(0);
   expect(compareVersions('3.5', '3.5.0')).toBe(0);
 });

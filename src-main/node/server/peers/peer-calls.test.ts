@@ -3,7 +3,7 @@ import { systemClock } from '../../../base/clock.ts';
 import { PeerCall_Kind } from '../../../proto/raftdeck/raft.ts';
 import { PeerCalls } from './peer-calls.ts';
 
-test('the hash of a member whose process has ended is not waited for; other questions are', async () => {
+test("a peer's exit cancels pending hash requests to it, but no other calls", async () => {
   const calls = new PeerCalls(systemClock, () => {});
   const settled: string[] = [];
   const ask = (name: string, to: bigint, kind: PeerCall_Kind) =>

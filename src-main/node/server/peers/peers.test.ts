@@ -40,7 +40,7 @@ function peersOf(
 
 const newState = () => createStateMachine(new MemoryStore(), systemIo(systemClock));
 
-test('a member that cannot note its removal stops with that failure, and not by surprise', async () => {
+test("a failure to record the member's removal is fatal, without an unhandled rejection", async () => {
   const { network } = systemIo(systemClock);
   const clock = new FakeClock();
   const unhandled: unknown[] = [];
@@ -70,7 +70,7 @@ test('a member that cannot note its removal stops with that failure, and not by 
   expect(unhandled).toEqual([]);
 });
 
-test('members of before are no change when a node starts again', async () => {
+test('reports no membership change for existing members at startup, and a new member once', async () => {
   const state = newState();
   const [port] = await freePorts(1);
   const self = { ID: 1n, name: 'a', peerURLs: [`http://127.0.0.1:${port}`] };

@@ -27,7 +27,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const marker = { format: 1, name: 'a', clusterId: '1f', memberId: '2f' } as const;
 
-test('a new folder is made, an empty one and one with our marker are taken', async () => {
+test('creates a missing folder, and accepts an empty one or one with a marker', async () => {
   claimDataDir(join(dir, 'deep', 'er'));
   claimDataDir(dir.concat('/deep/er'));
   await writeMarker(systemFiles, join(dir, 'deep/er'), marker);
@@ -36,35 +36,35 @@ test('a new folder is made, an empty one and one with our marker are taken', asy
   expect(await readMarker(systemFiles, join(dir, 'deep/er'))).toEqual(marker);
 });
 
-test('a folder with other files is refused, and left as it was', () => {
+test('rejects a folder with unrelated files, without changing it', () => {
   writeFileSync(join(dir, 'thesis.tex'), 'x');
   expect(() => claimDataDir(dir)).toThrow(/contains unrelated files \(thesis\.tex\)/);
   expect(readdirSync(dir)).toEqual(['thesis.tex']);
 });
 
-test('a folder in which a first start was cut off is taken', () => {
+test('accepts a folder left by an interrupted first start', () => {
   writeFileSync(join(dir, 'raftdeck-node.json.tmp'), '{"for');
   expect(() => claimDataDir(dir)).not.toThrow();
 });
 
-test("etcd's data folder is named as such", () => {
+test('rejects an etcd data folder, and identifies it as one', () => {
   mkdirSync(join(dir, 'member', 'snap'), { recursive: true });
   expect(() => claimDataDir(dir)).toThrow(/belongs to an etcd server/);
 });
 
-test('a file in place of the folder', () => {
+test('rejects a path that is a file', () => {
   writeFileSync(join(dir, 'file'), '');
   expect(() => claimDataDir(join(dir, 'file'))).toThrow(/data folder .*file/);
 });
 
-test('a marker that cannot be read, or is newer, is refused', async () => {
+test('rejects a marker that is malformed or has a newer format', async () => {
   writeFileSync(join(dir, 'raftdeck-node.json'), '{"format": 2}');
   await expect(readMarker(systemFiles, dir)).rejects.toThrow(/format 2 is not 1/);
   writeFileSync(join(dir, 'raftdeck-node.json'), '{');
   await expect(readMarker(systemFiles, dir)).rejects.toThrow(/cannot be read/);
 });
 
-test.skipIf(process.platform === 'win32')('folders that others may read are named', () => {
+test.skipIf(process.platform === 'win32')('lists folders that other users can access', () => {
   const data = join(dir, 'data');
   claimDataDir(data);
   expect(exposedFolders(data)).toEqual([]);
@@ -78,7 +78,7 @@ test.skipIf(process.platform === 'win32')('folders that others may read are name
   ]);
 });
 
-test('half-made files go, all others stay', async () => {
+test('removes leftover temporary files, and keeps all others', async () => {
   const state = join(dir, 'member', 'state');
   mkdirSync(state, { recursive: true });
   const uuid = '01234567-89ab-cdef-0123-456789abcdef';
@@ -100,7 +100,7 @@ test('half-made files go, all others stay', async () => {
   expect(readdirSync(dir)).toEqual(['member']);
 });
 
-test('a marker of another shape is refused, whatever JSON it is', async () => {
+test('rejects a marker that is valid JSON of the wrong shape', async () => {
   const shapes = [null, 7, 'x', [], {}, { ...marker, name: 7 }, { ...marker, clusterId: null }];
   for (const shape of [
     ...shapes,
@@ -113,7 +113,7 @@ test('a marker of another shape is refused, whatever JSON it is', async () => {
   }
 });
 
-test('a marker has its name on the disk, too, when it is written', async () => {
+test('syncs the folder after renaming the marker into place', async () => {
   const calls: string[] = [];
   const files: WalFiles = {
     ...systemFiles,

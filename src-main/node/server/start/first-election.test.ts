@@ -30,7 +30,7 @@ function member(id: bigint, voters = [1n, 2n, 3n]) {
   return { clock, raft, reached, campaignsAtMs, election };
 }
 
-test('the first member campaigns once, as soon as it can ask a majority', () => {
+test('the first member campaigns once, as soon as a majority is reachable', () => {
   const { clock, reached, campaignsAtMs } = member(1n);
   clock.advance(300);
   expect(campaignsAtMs).toEqual([]);
@@ -40,7 +40,7 @@ test('the first member campaigns once, as soon as it can ask a majority', () => 
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('the others leave time to those before them', () => {
+test('later members delay their campaign according to their position', () => {
   const second = member(2n);
   const third = member(3n);
   for (const { reached, clock } of [second, third]) {
@@ -51,7 +51,7 @@ test('the others leave time to those before them', () => {
   expect(third.campaignsAtMs).toEqual([4 * HEARTBEAT_MS + 10]);
 });
 
-test('waits anew when the majority is lost meanwhile', () => {
+test('restarts the delay if the majority is lost meanwhile', () => {
   const { clock, reached, campaignsAtMs } = member(2n);
   reached.add(1n);
   clock.advance(150);
@@ -64,9 +64,9 @@ test('waits anew when the majority is lost meanwhile', () => {
 
 test.each<[string, Partial<ReturnType<typeof member>['raft']>]>([
   ['there is a leader', { leader: 3n }],
-  ['somebody was elected before', { term: 2 }],
+  ['the term has advanced', { term: 2 }],
   ['the log holds entries', { lastIndex: 2 }],
-])('does nothing once %s', (_case, past) => {
+])('does not campaign once %s', (_case, past) => {
   const { clock, raft, reached, campaignsAtMs } = member(1n);
   clock.advance(50);
   Object.assign(raft, past);
@@ -83,7 +83,7 @@ test('a member that does not vote never campaigns', () => {
   expect(campaignsAtMs).toEqual([]);
 });
 
-test("leaves it to Raft's time-out if nobody is reached within one, and when stopped", () => {
+test('gives up if no peer is reachable within an election timeout, or when stopped', () => {
   const alone = member(1n);
   alone.clock.advance(2 * ELECTION_MS);
   expect(alone.clock.pendingTimers).toBe(0);

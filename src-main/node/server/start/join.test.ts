@@ -41,14 +41,14 @@ const self = Member.fromPartial({ ID: 9n, peerURLs: [url('new')] });
 const a = member('a', 1n);
 const b = member('b', 2n);
 
-describe('a node that joins', () => {
-  test('takes the word of the first who knows it', async () => {
+describe('a joining node', () => {
+  test('uses the response of the first member that lists it', async () => {
     const { asked, joined } = await join({ a: [[a, b, self]], b: [[a, b, self]] });
     expect(joined).toEqual({ clusterId: 7n, memberId: 9n, members: [a, b, self] });
     expect(asked).toEqual(['a']);
   });
 
-  test('asks the others where one is silent, knows nobody, or knows others only', async () => {
+  test('tries the next member if one does not respond or does not list it', async () => {
     const others: (Member[] | 'silent')[] = ['silent', [], [a, b]];
     for (const first of others) {
       const { joined } = await join({ a: [first], b: [[a, b, self]] });
@@ -56,14 +56,14 @@ describe('a node that joins', () => {
     }
   });
 
-  test('is not put off by one who takes its URLs for those of somebody else', async () => {
+  test('fails on a peer URL conflict only if no other member lists it', async () => {
     const before = member('other', 3n, 'new');
     const { joined } = await join({ a: [[a, before]], b: [[a, b, self]] });
     expect(joined.memberId).toBe(9n);
     await expect(join({ a: [[a, before]], b: [[a, b]] })).rejects.toThrow('belong to member other');
   });
 
-  test('asks again until somebody has heard of it, and gives up with what to do', async () => {
+  test('retries until a member lists it, and otherwise fails with a hint', async () => {
     const { asked } = await join({
       a: [
         [a, b],

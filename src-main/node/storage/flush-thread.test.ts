@@ -33,17 +33,17 @@ async function written(thread: FlushThread): Promise<(string | undefined)[]> {
   return found;
 }
 
-it('writes what is seen here at once', async () => {
+it('writes from the flush thread are immediately visible on the main thread', async () => {
   expect(await written(new FlushThread())).toEqual(['2', '', undefined]);
 });
 
-it('is done without where no thread can load the package', async () => {
+it('falls back to the main thread if the flush thread cannot load LMDB', async () => {
   const thread = new FlushThread({ lmdb: join(dir, 'missing.cjs') });
   expect(await thread.start()).toBe(false);
   expect(await written(thread)).toEqual(['2', '', undefined]);
 });
 
-it('fails what waits for it when it ends', async () => {
+it('rejects a pending write when the thread exits', async () => {
   const thread = new FlushThread();
   expect(await thread.start()).toBe(true);
   const file = { path: join(dir, 'state.mdb'), options: {}, names: [] };
@@ -53,7 +53,7 @@ it('fails what waits for it when it ends', async () => {
   await ending;
 });
 
-it('tells what LMDB refused', async () => {
+it('rejects a write that LMDB fails', async () => {
   const thread = new FlushThread();
   expect(await thread.start()).toBe(true);
   await writeFile(join(dir, 'file'), '');
@@ -63,7 +63,7 @@ it('tells what LMDB refused', async () => {
   await thread.end();
 });
 
-it('ends after a while without work, and starts again with the next', async () => {
+it('the thread exits when idle, and restarts on the next write', async () => {
   const clock = new FakeClock();
   const thread = new FlushThread({ clock });
   const environment = openEnvironment(join(dir, 'state.mdb'), { thread, threadRows: 1 });

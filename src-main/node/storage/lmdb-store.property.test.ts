@@ -169,8 +169,10 @@ describe('overlay and LMDB as one ordered view', () => {
     );
   }
   for (let seed = 11; seed <= 12; seed++) {
-    it(`does so when a thread writes it (seed ${seed})`, seed === 11 ? {} : inFull, () =>
-      run(seed, 500, true),
+    it(
+      `agrees with a sorted array when the flush thread writes (seed ${seed})`,
+      seed === 11 ? {} : inFull,
+      () => run(seed, 500, true),
     );
   }
 });

@@ -79,7 +79,7 @@ describe('flushing', () => {
     );
   });
 
-  it('flushes by itself after enough rows, without the half batch behind them', async () => {
+  it('flushes automatically after enough rows, excluding an unfinished batch', async () => {
     await open({ clock: new FakeClock(), flushRows: 10 });
     for (let i = 0; i < 10; i++) put(`a${i}`, 'x');
     store.endBatch();
@@ -93,7 +93,7 @@ describe('flushing', () => {
     await expect.poll(() => afterCrash((copy) => all(copy).length)).toBe(21);
   });
 
-  it('leaves a half batch alone when a flush ends in its midst', async () => {
+  it('does not flush an unfinished batch when the previous flush completes', async () => {
     await open({ clock: new FakeClock(), flushRows: 10 });
     for (let i = 0; i < 10; i++) put(`a${i}`, 'x');
     store.endBatch();
@@ -110,7 +110,7 @@ describe('flushing', () => {
     await expect.poll(() => afterCrash((copy) => all(copy).length)).toBe(21);
   });
 
-  it('flushes a small overlay when its time is up, at the end of a batch', async () => {
+  it('flushes a small overlay after its delay, at the end of a batch', async () => {
     const clock = new FakeClock();
     await open({ clock });
     put('a', '1');
@@ -124,7 +124,7 @@ describe('flushing', () => {
     await expect.poll(() => afterCrash((copy) => all(copy))).toEqual(['a=1', 'b=2']);
   });
 
-  it('never shows a half batch after a crash', async () => {
+  it('never exposes a partial batch after a crash', async () => {
     await open({ flushRows: 5, flushDelayMs: 1 });
     for (let batch = 1; batch <= 60; batch++) {
       for (const table of TABLES) {
@@ -140,7 +140,7 @@ describe('flushing', () => {
     }
   });
 
-  it('takes many flushes at once', async () => {
+  it('handles many concurrent flushes', async () => {
     await open({ clock: new FakeClock() });
     const flushes = Array.from({ length: 50 }, (_, i) => {
       put(`k${String(i).padStart(2, '0')}`, 'v');
@@ -150,7 +150,7 @@ describe('flushing', () => {
     expect(await afterCrash((copy) => all(copy).length)).toBe(50);
   });
 
-  it('reads the newest of active layer, flushing layer and LMDB', async () => {
+  it('reads the newest value across the active layer, the flushing layer and LMDB', async () => {
     await open({ clock: new FakeClock() });
     for (const key of ['a', 'b', 'c', 'd']) put(key, 'lmdb');
     await store.flush();
@@ -171,7 +171,7 @@ describe('flushing', () => {
     expect(all()).toEqual(['b=flushing', 'c=active', 'e=active']);
   });
 
-  it('asks to wait while the overlays hold too much', async () => {
+  it('applies backpressure while the overlays exceed their limit', async () => {
     await open({ clock: new FakeClock(), overlayLimitBytes: 100_000 });
     store.put('current', Buffer.from('big'), Buffer.alloc(50_000));
     store.endBatch();
@@ -186,7 +186,7 @@ describe('flushing', () => {
     );
   });
 
-  it('catches a range that is read after a write', async () => {
+  it('throws if a range is iterated after a write', async () => {
     await open();
     put('a', '1');
     put('b', '2');
@@ -198,8 +198,8 @@ describe('flushing', () => {
   });
 });
 
-describe('keys and values of any size', () => {
-  it('takes keys and values above LMDB’s limits and the request limit', async () => {
+describe('the store', () => {
+  it('accepts keys and values above LMDB’s limits and the request limit', async () => {
     await open();
     const long = Buffer.alloc(1_600_000, 'k');
     const longer = Buffer.concat([long, Buffer.from([0])]);
@@ -221,7 +221,7 @@ describe('keys and values of any size', () => {
     expect(store.get('current', longer)?.toString()).toBe('longer');
   });
 
-  it('hands out buffers that stay as they are', async () => {
+  it('returns buffers that later reads and writes do not change', async () => {
     await open();
     put('a', 'one');
     put('b', 'two');
@@ -244,7 +244,7 @@ describe('size and defragment', () => {
     await store.flush();
   }
 
-  it('counts the overlay at once, and pages when they are written', async () => {
+  it('counts overlay bytes immediately, and pages after a flush', async () => {
     await open({ clock: new FakeClock() });
     const empty = store.size();
     store.put('current', Buffer.from('a'), Buffer.alloc(1_000_000));
@@ -257,7 +257,7 @@ describe('size and defragment', () => {
     expect(fileBytes).toBeGreaterThanOrEqual(inUseBytes);
   });
 
-  it('frees pages by deletes and gives them back when defragmented', async () => {
+  it('frees pages on delete, and shrinks the file on defragmentation', async () => {
     await open({ clock: new FakeClock() });
     await fill(3000);
     const full = store.size();
@@ -278,27 +278,30 @@ describe('size and defragment', () => {
   });
 
   // Regression: the package's LMDB crashed the process here, because a compacted copy has no free pages.
-  it.each(['at once', 'after a restart'])('frees several large values %s', async (when) => {
-    await open({ clock: new FakeClock() });
-    for (let i = 0; i < 6; i++) {
-      store.put('current', Buffer.from(`large${i}`), Buffer.alloc(500_000, i));
+  it.each(['at once', 'after a restart'])(
+    'deletes several large values from a defragmented file %s',
+    async (when) => {
+      await open({ clock: new FakeClock() });
+      for (let i = 0; i < 6; i++) {
+        store.put('current', Buffer.from(`large${i}`), Buffer.alloc(500_000, i));
+        await store.flush();
+      }
+      put('small', 'x');
       await store.flush();
-    }
-    put('small', 'x');
-    await store.flush();
-    await store.defragment();
-    if (when === 'after a restart') await reopen({ clock: new FakeClock() });
-    for (let i = 0; i < 6; i++) store.delete('current', Buffer.from(`large${i}`));
-    await store.flush();
-    for (let i = 0; i < 20; i++) {
-      put(`after${i}`, 'y'.repeat(300));
+      await store.defragment();
+      if (when === 'after a restart') await reopen({ clock: new FakeClock() });
+      for (let i = 0; i < 6; i++) store.delete('current', Buffer.from(`large${i}`));
       await store.flush();
-    }
-    await reopen();
-    expect(all()).toHaveLength(21);
-  });
+      for (let i = 0; i < 20; i++) {
+        put(`after${i}`, 'y'.repeat(300));
+        await store.flush();
+      }
+      await reopen();
+      expect(all()).toHaveLength(21);
+    },
+  );
 
-  it('takes reads and writes while it defragments', async () => {
+  it('serves reads and writes during defragmentation', async () => {
     await open({ flushRows: 100 });
     await fill(2000);
     let done = false;
@@ -318,7 +321,7 @@ describe('size and defragment', () => {
     expect(all()).toEqual(expected);
   });
 
-  it('leaves the old state or the new if it is cut short', async () => {
+  it('keeps the data if defragmentation crashes before or after the file switch', async () => {
     await open({ clock: new FakeClock() });
     await fill(100);
     await store.close();
@@ -339,8 +342,8 @@ describe('size and defragment', () => {
   });
 });
 
-describe('opening', () => {
-  it('takes up a first start that was cut short', async () => {
+describe('opening and closing the store', () => {
+  it('recovers from an interrupted first start', async () => {
     await writeFile(join(dir, 'state-000001.mdb'), '');
     await open();
     put('a', '1');
@@ -348,7 +351,7 @@ describe('opening', () => {
     expect(all()).toEqual(['a=1']);
   });
 
-  it('deletes no state file if the pointer is lost or names a damaged file', async () => {
+  it('deletes no state file if CURRENT is missing or names a damaged file', async () => {
     await writeFile(join(dir, 'state-000001.mdb'), 'data');
     await open();
     await store.close();
@@ -360,7 +363,7 @@ describe('opening', () => {
     expect(await readdir(dir)).toContain('state-000001.mdb');
   });
 
-  it('refuses what is no state', async () => {
+  it('rejects an invalid or missing state file', async () => {
     await open();
     await store.close();
     await writeFile(join(dir, 'state-000001.mdb'), Buffer.alloc(20_000, 'x'));
@@ -373,7 +376,7 @@ describe('opening', () => {
     expect(await readdir(dir)).toContain('state-000004.mdb');
   });
 
-  it('outlives a file that was cut short', async () => {
+  it('throws on a truncated file instead of crashing', async () => {
     await open({ clock: new FakeClock() });
     for (let i = 0; i < 500; i++) put(`key${i}`, 'v'.repeat(500));
     await store.flush();
@@ -392,7 +395,7 @@ describe('opening', () => {
     }
   });
 
-  it('refuses everything after it was closed', async () => {
+  it('rejects reads, writes and flushes after close', async () => {
     await open();
     await store.close();
     await store.close();
@@ -416,33 +419,36 @@ describe.each([
   ['the package', Number.POSITIVE_INFINITY],
   ['a thread', 1],
 ])('a disk that fails while %s writes', (_who, threadRows) => {
-  it.runIf(has('prlimit'))('gives up at a failed flush and says so', async () => {
-    const failures: Error[] = [];
-    const onFailure = (error: Error) => failures.push(error);
-    await open({ clock: new FakeClock(), onFailure, threadRows });
-    put('safe', '1');
-    await store.flush();
-    expect(limitFileSize('300000')).toBe(true);
-    try {
-      store.put('current', Buffer.from('big'), Buffer.alloc(3_000_000));
-      const error = await refusal(store.flush());
-      expect(error.code).toBe('StateWriteFailed');
-      expect(error.message).toContain(dir);
-      expect(failures).toEqual([error]);
-      expect(() => put('more', '2')).toThrow(error);
-      expect(() => store.endBatch()).toThrow(error);
-      expect(await refusal(store.flush())).toBe(error);
-      expect(await refusal(store.defragment())).toBe(error);
-      // Reads still see what was written.
-      expect(get('safe')).toBe('1');
-      expect(store.get('current', Buffer.from('big'))?.length).toBe(3_000_000);
-      await store.close();
-    } finally {
-      limitFileSize('unlimited');
-    }
-    await open();
-    expect(all()).toEqual(['safe=1']);
-  });
+  it.runIf(has('prlimit'))(
+    'reports the failed flush, rejects further writes, and still serves reads',
+    async () => {
+      const failures: Error[] = [];
+      const onFailure = (error: Error) => failures.push(error);
+      await open({ clock: new FakeClock(), onFailure, threadRows });
+      put('safe', '1');
+      await store.flush();
+      expect(limitFileSize('300000')).toBe(true);
+      try {
+        store.put('current', Buffer.from('big'), Buffer.alloc(3_000_000));
+        const error = await refusal(store.flush());
+        expect(error.code).toBe('StateWriteFailed');
+        expect(error.message).toContain(dir);
+        expect(failures).toEqual([error]);
+        expect(() => put('more', '2')).toThrow(error);
+        expect(() => store.endBatch()).toThrow(error);
+        expect(await refusal(store.flush())).toBe(error);
+        expect(await refusal(store.defragment())).toBe(error);
+        // Reads still see what was written.
+        expect(get('safe')).toBe('1');
+        expect(store.get('current', Buffer.from('big'))?.length).toBe(3_000_000);
+        await store.close();
+      } finally {
+        limitFileSize('unlimited');
+      }
+      await open();
+      expect(all()).toEqual(['safe=1']);
+    },
+  );
 
   it.runIf(has('prlimit'))('keeps the old state when an import fails', async () => {
     await open({ clock: new FakeClock(), threadRows });

@@ -19,7 +19,7 @@ function writeLock(holder: unknown): void {
 }
 
 describe('the lock of a data folder', () => {
-  it('is held by one at a time and gone after its release', async () => {
+  it('has one holder at a time, and is removed on release', async () => {
     const lock = LockFile.acquire(dir);
     expect(readLockHolder(dir)?.pid).toBe(process.pid);
     expect(() => LockFile.acquire(dir)).toThrow(`is in use by process ${process.pid}`);
@@ -29,7 +29,7 @@ describe('the lock of a data folder', () => {
     LockFile.acquire(dir).release();
   });
 
-  it('names the process that holds it, and is taken over once that is dead', async () => {
+  it('names the process that holds it, and is taken over once that process exits', async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
     try {
       await once(child, 'spawn');
@@ -49,52 +49,55 @@ describe('the lock of a data folder', () => {
     lock.release();
   });
 
-  it.skipIf(!existsSync('/proc/self/stat'))('sees that a pid is another process now', () => {
-    // The parent is running, but has a different start time.
-    writeLock({ pid: process.ppid, startTime: '1' });
-    LockFile.acquire(dir).release();
-    const lock = LockFile.acquire(dir);
-    const own = JSON.parse(readFileSync(lock.path, 'utf8')) as { startTime: string };
-    expect(own.startTime).toMatch(/^\d+$/);
-    lock.release();
-  });
-
-  // Linux ignores the flags that request exclusive access on the other platforms, and opens the file anyway.
-  it.each(['darwin', 'win32'] as const)('sees that without start times, too: %s', (platform) => {
-    writeLock({ pid: process.ppid, startTime: '', alone: true });
-    const held = join(dir, 'LOCK.held');
-    mkdirSync(held);
-    // Simulates another process holding the file.
-    expect(() => LockFile.acquire(dir, platform)).toThrow(`in use by process ${process.ppid}`);
-    rmdirSync(held);
-    const lock = LockFile.acquire(dir, platform);
-    expect(readLockHolder(dir)).toMatchObject({ pid: process.pid, alone: true });
-    lock.release();
-  });
-
-  it.runIf(process.platform === 'linux')(
-    'takes over from a zombie, which nobody waited for',
-    async () => {
-      // The shell starts a child and never reaps it, because exec replaces the shell under the same PID. The child must
-      // exit after the exec, or the shell would reap it.
-      const script = 'cat <&3 & echo $!; exec sleep 1000';
-      const parent = spawn('sh', ['-c', script], { stdio: ['ignore', 'pipe', 'ignore', 'pipe'] });
-      const command = () => readFileSync(`/proc/${parent.pid}/comm`, 'utf8').trim();
-      try {
-        const [line] = (await once(parent.stdout as Readable, 'data')) as [Buffer];
-        const pid = Number(line.toString());
-        const state = () => readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ')[1]?.[0];
-        await expect.poll(command).toBe('sleep');
-        parent.stdio[3]?.destroy();
-        await expect.poll(state).toBe('Z');
-        writeLock({ pid, startTime: '' });
-        LockFile.acquire(dir).release();
-      } finally {
-        parent.kill('SIGKILL');
-        await once(parent, 'exit');
-      }
+  it.skipIf(!existsSync('/proc/self/stat'))(
+    'is taken over if its pid was reused by another process',
+    () => {
+      // The parent is running, but has a different start time.
+      writeLock({ pid: process.ppid, startTime: '1' });
+      LockFile.acquire(dir).release();
+      const lock = LockFile.acquire(dir);
+      const own = JSON.parse(readFileSync(lock.path, 'utf8')) as { startTime: string };
+      expect(own.startTime).toMatch(/^\d+$/);
+      lock.release();
     },
   );
+
+  // Linux ignores the flags that request exclusive access on the other platforms, and opens the file anyway.
+  it.each(['darwin', 'win32'] as const)(
+    'detects a reused pid without start times on %s',
+    (platform) => {
+      writeLock({ pid: process.ppid, startTime: '', alone: true });
+      const held = join(dir, 'LOCK.held');
+      mkdirSync(held);
+      // Simulates another process holding the file.
+      expect(() => LockFile.acquire(dir, platform)).toThrow(`in use by process ${process.ppid}`);
+      rmdirSync(held);
+      const lock = LockFile.acquire(dir, platform);
+      expect(readLockHolder(dir)).toMatchObject({ pid: process.pid, alone: true });
+      lock.release();
+    },
+  );
+
+  it.runIf(process.platform === 'linux')('is taken over from a zombie process', async () => {
+    // The shell starts a child and never reaps it, because exec replaces the shell under the same PID. The child must
+    // exit after the exec, or the shell would reap it.
+    const script = 'cat <&3 & echo $!; exec sleep 1000';
+    const parent = spawn('sh', ['-c', script], { stdio: ['ignore', 'pipe', 'ignore', 'pipe'] });
+    const command = () => readFileSync(`/proc/${parent.pid}/comm`, 'utf8').trim();
+    try {
+      const [line] = (await once(parent.stdout as Readable, 'data')) as [Buffer];
+      const pid = Number(line.toString());
+      const state = () => readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ')[1]?.[0];
+      await expect.poll(command).toBe('sleep');
+      parent.stdio[3]?.destroy();
+      await expect.poll(state).toBe('Z');
+      writeLock({ pid, startTime: '' });
+      LockFile.acquire(dir).release();
+    } finally {
+      parent.kill('SIGKILL');
+      await once(parent, 'exit');
+    }
+  });
 
   it.runIf(process.platform === 'linux').each([
     ['another host name', { pid: 1, startTime: '1', host: 'box1', guarded: true }],
@@ -139,14 +142,14 @@ describe('the lock of a data folder', () => {
     );
   });
 
-  it('takes over what nobody can have written whole', () => {
+  it('is taken over if its content is invalid', () => {
     for (const content of ['', 'garbage', '{"pid":-5}', 'null']) {
       writeFileSync(join(dir, LOCK_FILE), content);
       LockFile.acquire(dir).release();
     }
   });
 
-  it('leaves the lock of another process alone when it is released late', () => {
+  it('is not removed by a late release if another process now holds it', () => {
     const lock = LockFile.acquire(dir);
     writeLock({ pid: process.ppid, startTime: '' });
     lock.release();

@@ -24,7 +24,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-it('is held by one at a time and gone after its release', async () => {
+it('without hard links, the lock has one holder at a time and is removed on release', async () => {
   const lock = LockFile.acquire(dir);
   expect(() => LockFile.acquire(dir)).toThrow(`is in use by process ${process.pid}`);
   lock.release();
@@ -33,12 +33,15 @@ it('is held by one at a time and gone after its release', async () => {
 
 const STALE = JSON.stringify({ pid: 4_194_305, startTime: '1' });
 it.each([
-  ['whole', 'LOCK/holder', STALE],
-  ['as a file, as it was before', 'LOCK', STALE],
-  ['half taken away', 'LOCK/other', ''],
-])('is taken over where a dead process left it %s', async (_, name, content) => {
-  if (name !== 'LOCK') mkdirSync(join(dir, 'LOCK'));
-  writeFileSync(join(dir, name), content);
-  LockFile.acquire(dir).release();
-  expect((await readdir(dir)).filter((name) => !/^LOCK\.(guard|held)/.test(name))).toEqual([]);
-});
+  ['intact', 'LOCK/holder', STALE],
+  ['a file, as in earlier versions', 'LOCK', STALE],
+  ['partly removed', 'LOCK/other', ''],
+])(
+  "without hard links, a dead process's lock is taken over if it is %s",
+  async (_, name, content) => {
+    if (name !== 'LOCK') mkdirSync(join(dir, 'LOCK'));
+    writeFileSync(join(dir, name), content);
+    LockFile.acquire(dir).release();
+    expect((await readdir(dir)).filter((name) => !/^LOCK\.(guard|held)/.test(name))).toEqual([]);
+  },
+);

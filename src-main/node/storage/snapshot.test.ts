@@ -77,7 +77,7 @@ function exampleBytes(): Buffer {
 }
 
 describe('the snapshot format', () => {
-  it('is that of the worked example, both ways', async () => {
+  it('matches the example in the README on export and import', async () => {
     const store = await open('a');
     store.put('current', Buffer.from('foo'), Buffer.from('bar'));
     store.put('meta', Buffer.from('m'), Buffer.alloc(0));
@@ -91,7 +91,7 @@ describe('the snapshot format', () => {
 });
 
 describe('export', () => {
-  it('is the state of the call, whatever is written and flushed meanwhile', async () => {
+  it('captures the state at the time of the call, despite later writes and flushes', async () => {
     const store = await open('a');
     fill(store, 1, 3000);
     await store.flush();
@@ -113,7 +113,7 @@ describe('export', () => {
     expect(contents(other)).toEqual(before);
   });
 
-  it('runs the event loop between chunks', async () => {
+  it('yields to the event loop between chunks', async () => {
     const store = await open('a');
     for (let i = 0; i < 30; i++) store.put('current', Buffer.from([i]), Buffer.alloc(100_000));
     let turns = 0;
@@ -125,7 +125,7 @@ describe('export', () => {
     expect(turns).toBeGreaterThan(0);
   });
 
-  it('lets go of its view when it is given up, read or not', async () => {
+  it('releases its view when abandoned, whether or not it was read', async () => {
     const store = await open('a');
     fill(store, 1, 3000);
     for (let i = 0; i < 20; i++) {
@@ -136,7 +136,7 @@ describe('export', () => {
     await collect(store.exportSnapshot());
   });
 
-  it('has a limit', async () => {
+  it('is limited to eight at a time', async () => {
     const store = await open('a');
     const exports = Array.from({ length: 8 }, () => store.exportSnapshot());
     expect(() => store.exportSnapshot()).toThrow(expect.objectContaining({ code: 'StateBusy' }));
@@ -144,7 +144,7 @@ describe('export', () => {
     await collect(store.exportSnapshot());
   });
 
-  it('ends with an error when the store is closed meanwhile', async () => {
+  it('fails if the store is closed meanwhile', async () => {
     const store = await open('a');
     fill(store, 1, 5000);
     const chunks = store.exportSnapshot()[Symbol.asyncIterator]();
@@ -157,7 +157,7 @@ describe('export', () => {
     await closed;
   });
 
-  it('outlives a defragmentation and an import', async () => {
+  it('survives a defragmentation and an import', async () => {
     const store = await open('a');
     fill(store, 1, 5000);
     const before = contents(store);
@@ -181,7 +181,7 @@ describe('export', () => {
 });
 
 describe('import', () => {
-  it('replaces everything, what is only in memory, too, and is durable', async () => {
+  it('durably replaces all data, including unflushed writes', async () => {
     const source = await open('a');
     fill(source, 1, 4000);
     const target = await open('b');
@@ -196,7 +196,7 @@ describe('import', () => {
     expect(contents(again).length).toBe(contents(source).length + 1);
   });
 
-  it('takes any chunking', async () => {
+  it('accepts chunks of any size', async () => {
     const source = await open('a');
     fill(source, 1, 60);
     const stream = await collect(source.exportSnapshot());
@@ -207,7 +207,7 @@ describe('import', () => {
     }
   });
 
-  it('takes no writes while it runs', async () => {
+  it('rejects writes and other imports while it runs', async () => {
     const source = await open('a');
     fill(source, 1, 100);
     const target = await open('b');
@@ -234,7 +234,7 @@ describe('import', () => {
     target.put('meta', Buffer.from('k'), Buffer.from('v'));
   });
 
-  it('refuses torn, corrupt and foreign streams and keeps the old state', async () => {
+  it('rejects truncated, corrupt and foreign streams, and keeps the old state', async () => {
     const source = await open('a');
     fill(source, 1, 40);
     const stream = await collect(source.exportSnapshot());

@@ -25,13 +25,13 @@ function stateFile(lastPage: bigint): Buffer {
   return bytes;
 }
 
-test('a file that was cut short gets its length back', () => {
+test('extends a truncated file to the length in its meta pages', () => {
   writeFileSync(path, stateFile(9n));
   checkStateFile(path);
   expect(statSync(path).size).toBe(10 * PAGE_BYTES);
 });
 
-test('a file that claims more than any state has is refused and left as it is', () => {
+test('rejects a file that claims an implausible size, without resizing it', () => {
   for (const lastPage of [2n ** 28n, 2n ** 50n, 2n ** 64n - 1n]) {
     writeFileSync(path, stateFile(lastPage));
     expect(() => checkStateFile(path)).toThrow(expect.objectContaining({ code: 'StateCorrupt' }));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
 
-it('tells of a file system that cannot sync a folder, and fails for a folder that is gone', async () => {
+it('returns false if the file system cannot sync a folder, and fails for a missing folder', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'sync-'));
   expect(await syncFolder(dir)).toBe(true);
   // /proc rejects fsync, as some network drives do.

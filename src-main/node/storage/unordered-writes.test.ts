@@ -19,7 +19,7 @@ function* writes(seed: number): Iterable<{ key: string; value: string | undefine
   }
 }
 
-it('tells the newest of a key last when asked for everything in any order', () => {
+it('forEach visits the newest value of each key last', () => {
   const overlay = new Overlay();
   const model = new Map<string, string | undefined>();
   for (const { key, value } of writes(5)) {
@@ -37,7 +37,7 @@ it('tells the newest of a key last when asked for everything in any order', () =
   expect(overlay.size).toBe(model.size);
 });
 
-it('finds the newest of a key at any moment, in order or not', () => {
+it('get returns the newest value of a key, whether or not the overlay is sorted', () => {
   const overlay = new Overlay();
   const model = new Map<string, string | undefined>();
   const random = seededRandom(9);
@@ -53,7 +53,7 @@ it('finds the newest of a key at any moment, in order or not', () => {
   }
 });
 
-it('reaches the disk as if every write had been in order', async () => {
+it('unordered writes reach the disk sorted, with the newest value of each key', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-writes-'));
   try {
     const model = new Map<string, string>();

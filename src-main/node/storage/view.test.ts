@@ -28,7 +28,7 @@ const values = (view: StateView): string[] =>
   Array.from(view.range('current', {}), ({ value }) => value.toString());
 
 describe('a view', () => {
-  it('stays as it was at the call, while writes and flushes go on', async () => {
+  it('is unaffected by later writes and flushes', async () => {
     write('old');
     const opening = store.openView();
     write('new');
@@ -48,7 +48,7 @@ describe('a view', () => {
     next.end();
   });
 
-  it('can be read by several ranges at a time, over many turns, with bounds', async () => {
+  it('supports nested, bounded ranges across event-loop ticks, until it is released', async () => {
     write('v');
     const view = await store.openView();
     let pairs = 0;
@@ -65,7 +65,7 @@ describe('a view', () => {
     expect(() => view.get('current', LONG)).toThrow('released');
   });
 
-  it('outlives a defragmentation, and the old file goes with it', async () => {
+  it('survives a defragmentation, after which the old file is removed', async () => {
     write('v');
     const view = await store.openView();
     const rows = view.range('current', {})[Symbol.iterator]();
@@ -78,7 +78,7 @@ describe('a view', () => {
     expect((await readdir(dir)).filter((name) => name.endsWith('.mdb'))).toHaveLength(1);
   });
 
-  it('says so when the store is closed under it, and never more than eight are open', async () => {
+  it('is limited to eight at a time, and throws once the store is closed', async () => {
     write('v');
     const views = await Promise.all(Array.from({ length: 8 }, () => store.openView()));
     await expect(store.openView()).rejects.toMatchObject({ code: 'StateBusy' });

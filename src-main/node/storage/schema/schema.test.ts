@@ -68,8 +68,8 @@ const KEY = Buffer.from([0x61, 0x00]);
 const NUMBERS = { createRevision: 2, modRevision: 5, sub: 1, version: 2, lease: 7n };
 const PUT = encodePut(KEY, Buffer.from('hi'), NUMBERS, 2, 0);
 
-describe('the worked example', () => {
-  it('is what is written', () => {
+describe('the example in the README', () => {
+  it('matches the output of the encoders', () => {
     expect(hex(PUT)).toBe(example('revisions'));
     expect(hex(currentOf(versionOf(PUT)))).toBe(example('current'));
     expect(hex(revisionKey(5, 1))).toBe(example('revisions key'));
@@ -84,7 +84,7 @@ describe('the worked example', () => {
     expect(hex(alarmKey({ memberID: 10n, alarm: 1 }))).toBe(example('alarms key'));
   });
 
-  it('is what is read', () => {
+  it('is decoded to the documented values', () => {
     const row = Buffer.from(example('revisions'), 'hex');
     expect(isDelete(row)).toBe(false);
     expect([previousMain(row), previousSub(row)]).toEqual([2, 0]);
@@ -119,15 +119,18 @@ describe('the worked example', () => {
   });
 });
 
-describe('numbers', () => {
-  it.each([0, 1, 2 ** 32 - 1, 2 ** 32, 2 ** 40 + 5, Number.MAX_SAFE_INTEGER])('%d', (value) => {
-    const buffer = Buffer.alloc(8);
-    expect(writeU64(buffer, value, 0)).toBe(8);
-    expect(buffer.readBigUInt64BE()).toBe(BigInt(value));
-    expect(readU64(buffer, 0)).toBe(value);
-  });
+describe('number encoding', () => {
+  it.each([0, 1, 2 ** 32 - 1, 2 ** 32, 2 ** 40 + 5, Number.MAX_SAFE_INTEGER])(
+    'round-trips %d as a 64-bit integer',
+    (value) => {
+      const buffer = Buffer.alloc(8);
+      expect(writeU64(buffer, value, 0)).toBe(8);
+      expect(buffer.readBigUInt64BE()).toBe(BigInt(value));
+      expect(readU64(buffer, 0)).toBe(value);
+    },
+  );
 
-  it('keeps negative leases and orders ids as unsigned', () => {
+  it('preserves negative lease IDs, and orders IDs as unsigned', () => {
     const numbers = { ...NUMBERS, lease: -3n };
     const row = versionOf(encodePut(KEY, Buffer.alloc(0), numbers, 0, 0));
     expect(keyValueOf(KEY, row).lease).toBe(-3n);
@@ -136,7 +139,7 @@ describe('numbers', () => {
     expect(leaseKeyBounds(7n)).toEqual({ gte: idKey(7n), lt: idKey(8n) });
   });
 
-  it('takes whatever alarm type a client sent', () => {
+  it('round-trips unknown alarm types', () => {
     for (const alarm of [-1, 99]) {
       const odd = { memberID: 2n ** 64n - 1n, alarm: alarm as 1 };
       expect(decodeAlarmKey(alarmKey(odd))).toEqual(odd);
@@ -153,7 +156,7 @@ describe('escaped keys', () => {
     return key;
   };
 
-  it('keep the order of keys, then of revisions, and can be read back', () => {
+  it('sort by key and then by revision, and can be decoded', () => {
     for (let i = 0; i < 5_000; i++) {
       const [a, b] = [randomKey(), randomKey()];
       const [mainA, mainB] = [random.below(3) * 2 ** 33, random.below(3) * 2 ** 33];
@@ -175,7 +178,7 @@ describe('escaped keys', () => {
 describe('corrupt rows', () => {
   const refused = expect.objectContaining({ code: 'StateCorrupt' });
 
-  it('are refused whatever their length and bytes', () => {
+  it('are rejected for a wrong length, an oversized number or a truncated field', () => {
     const decoders: [(row: Buffer) => unknown, soundBytes: number][] = [
       [decodeApplied, 33],
       [decodeCompaction, 36],

@@ -61,7 +61,7 @@ test('errors name the flag and the file', async () => {
   }
 });
 
-test('certificates are made once, for the hosts and years wanted', async () => {
+test('generates a self-signed certificate once, for the given hosts and years', async () => {
   const made = { cert: named('data-dir', 'new/cert.pem'), key: named('data-dir', 'new/key.pem') };
   const selfSigned = { hosts: ['::1', '127.0.0.1', 'localhost'], years: 40 };
   const { context } = await read({ ...made, selfSigned });

@@ -87,7 +87,7 @@ async function answerOf(socket: TLSSocket): Promise<string | undefined> {
   return text === '' ? undefined : text;
 }
 
-test('only certificates of the trusted authority come in, and lend their name', async () => {
+test('accepts only valid certificates of the trusted CA, and reports their common name', async () => {
   const tls = options({ trustedCa: file('ca', authority.certPem), clientCertAuth: true });
   const { port, reasons } = await serve(tls);
   const past = { from: new Date(Date.now() - 3 * 86_400_000), days: 1 };
@@ -102,7 +102,7 @@ test('only certificates of the trusted authority come in, and lend their name', 
   ]);
 });
 
-test('judges the usages of a client certificate as etcd does', async () => {
+test('checks the key usages of a client certificate as etcd does', async () => {
   const revoked = file('crl', revocationList(authority, []));
   const trustedCa = file('ca', authority.certPem);
   const { port } = await serve(options({ trustedCa, revoked, clientCertAuth: true }));
@@ -120,7 +120,7 @@ test('judges the usages of a client certificate as etcd does', async () => {
   expect(await ask(port, clients[0]?.[1])).toBeUndefined();
 });
 
-test('a certificate that is revoked stays out from then on, also with the session of before', async () => {
+test('rejects a newly revoked certificate, even with a resumed session', async () => {
   const list = file('crl', revocationList(authority, []));
   const tls = options({
     trustedCa: file('ca', authority.certPem),
@@ -146,7 +146,7 @@ test('a certificate that is revoked stays out from then on, also with the sessio
   expect(reasons).toEqual([revoked, revoked]);
 });
 
-test('names may be demanded, of which a common name is none', async () => {
+test('enforces allowed hostnames and common names, and never treats a common name as a hostname', async () => {
   const trustedCa = file('ca', authority.certPem);
   const hosts = await serve(
     options({ trustedCa, allowedHostnames: ['db.shop.example', '10.0.0.7'], clientCertAuth: true }),
@@ -165,7 +165,7 @@ test('names may be demanded, of which a common name is none', async () => {
   expect(await ask(names.port, issued())).toBeUndefined();
 });
 
-test('a member comes from an address that its certificate is for', async () => {
+test('rejects a peer whose certificate is for other addresses', async () => {
   const tls = options({ trustedCa: file('ca', authority.certPem) });
   const { port, reasons } = await serve(tls, { checksAddresses: true });
   expect(await ask(port, issued({ hosts: ['10.0.0.7', '127.0.0.1'] }))).toBeDefined();
@@ -175,7 +175,7 @@ test('a member comes from an address that its certificate is for', async () => {
   expect(reasons).toEqual(['the certificate is not for 127.0.0.1, but for IP Address:10.0.0.7']);
 });
 
-test('new files count from the next connection on; what cannot be used is left', async () => {
+test('reloads changed files for the next connection, but keeps the old pair on a mismatch', async () => {
   const tls = options();
   const { port, reasons } = await serve(tls);
   const shown = async () => {
@@ -194,14 +194,14 @@ test('new files count from the next connection on; what cannot be used is left',
   expect(await shown()).toBe(next.serial.toString('hex'));
 });
 
-test('old versions are refused', async () => {
+test('rejects TLS versions below the minimum', async () => {
   const { port } = await serve(options());
   const old = { minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1', ciphers: 'ALL@SECLEVEL=0' } as const;
   expect(await ask(port, undefined, old)).toBeUndefined();
   expect(await ask(port, undefined, { maxVersion: 'TLSv1.2' })).toBeDefined();
 });
 
-test('handshakes that take too long are cut', async () => {
+test('closes a connection whose handshake times out', async () => {
   const { port } = await serve(options(), { handshakeTimeoutMs: 100 });
   const silent = connectPlain(port, '127.0.0.1').on('error', () => {});
   await once(silent, 'close');

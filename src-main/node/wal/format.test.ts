@@ -30,8 +30,8 @@ const append: WalBatch = {
   entries: [{ term: 1, index: 1, type: 0, data: Buffer.from('hello') }],
 };
 
-describe('the format of the log', () => {
-  it('is that of the worked example', async () => {
+describe('the WAL format', () => {
+  it('matches the example in the README', async () => {
     const dir = await mkdtemp(join(tmpdir(), 'raftdeck-wal-'));
     try {
       const snapshot = { index: 0, term: 0, confState };

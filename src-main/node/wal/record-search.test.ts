@@ -9,7 +9,7 @@ const record = (offset: number, last = 3) =>
   encodeRecord([{ entries: run(1, last, 1) }], 1, offset, Buffer.alloc(4096));
 
 describe('RangeCrc', () => {
-  it('gives what zlib gives, for any range and beginning', () => {
+  it('matches zlib for random ranges and initial values', () => {
     const random = seededRandom(1);
     const bytes = Buffer.from(Array.from({ length: 20_000 }, () => random.below(256)));
     const sums = new RangeCrc(bytes);
@@ -24,7 +24,7 @@ describe('RangeCrc', () => {
 });
 
 describe('nextRecord', () => {
-  it('finds a sound record at its own place only', () => {
+  it('finds an intact record only at its original offset and in its own segment', () => {
     const damaged = Buffer.alloc(64, 0xff);
     const content = Buffer.concat([damaged, Buffer.from(record(64))]);
     expect(nextRecord(content, 0, 1)).toBe(64);
@@ -36,7 +36,7 @@ describe('nextRecord', () => {
     expect(nextRecord(moved, 0, 1)).toBeUndefined();
   });
 
-  it('takes no hours over data that is headers from end to end', () => {
+  it('stays fast on data that consists entirely of record headers', () => {
     const bytes = 1024 * 1024;
     const content = Buffer.alloc(bytes);
     for (let at = 0; at + 16 <= bytes; at += 16) {

@@ -44,8 +44,8 @@ async function smallLog(): Promise<{ path: string; content: Buffer; ends: number
   return { path, content: await readFile(path), ends };
 }
 
-describe('damage', () => {
-  it('cuts off a tail whose sectors were written out of order', async () => {
+describe('recovery of a damaged WAL', () => {
+  it('truncates a tail whose sectors were written out of order', async () => {
     const { path, content, ends } = await smallLog();
     const before = ends[3] as number;
     for (let at = before; at < content.length; at += 8) {
@@ -57,7 +57,7 @@ describe('damage', () => {
     }
   });
 
-  it('names the file and the byte', async () => {
+  it('names the file and offset of the corruption', async () => {
     const { path, content, ends } = await smallLog();
     const damaged = Buffer.from(content);
     damaged[(ends[1] as number) + 30] = 0xee;
@@ -68,7 +68,7 @@ describe('damage', () => {
     expect(error.hint).toContain('Nothing was changed');
   });
 
-  it('refuses damage in a segment that has a successor', async () => {
+  it('rejects damage in a segment that is not the last', async () => {
     const wal = await createWal(dir, metadata, [], { segmentBytes: 300 });
     for (let i = 1; i <= 20; i++) await wal.append([{ entries: run(i, i, 1) }]);
     await wal.close();
@@ -150,8 +150,8 @@ function breakable(): { files: WalFiles; fail(operation: Operation): void; calls
   };
 }
 
-describe('a log that is opened', () => {
-  it('makes durable what it found before anybody acts upon it', async () => {
+describe('opening a WAL', () => {
+  it('rewrites and syncs the recovered tail before it returns', async () => {
     const wal = await createWal(dir, metadata);
     await wal.append([{ entries: run(1, 3, 1) }]);
     await wal.close();
@@ -166,7 +166,7 @@ describe('a log that is opened', () => {
     expect((await recoverGroup(dir, 0)).entries).toEqual(run(1, 4, 1));
   });
 
-  it('is refused if that fails', async () => {
+  it('fails if the recovered tail cannot be synced', async () => {
     await (await createWal(dir, metadata)).close();
     const { files, fail } = breakable();
     fail('datasync');
@@ -174,9 +174,9 @@ describe('a log that is opened', () => {
   });
 });
 
-describe('failing disks', () => {
+describe('a WAL on a failing disk', () => {
   for (const operation of ['write', 'datasync'] as const) {
-    it(`takes no append any more once a ${operation} failed`, async () => {
+    it(`rejects all further appends once a ${operation} has failed`, async () => {
       const { files, fail, calls } = breakable();
       const wal = await createWal(dir, metadata, [], { files });
       await wal.append([{ entries: run(1, 3, 1) }]);
@@ -208,14 +208,14 @@ describe('failing disks', () => {
     });
   }
 
-  it('does not make a log that cannot be synced', async () => {
+  it('is not created if it cannot be synced', async () => {
     const { files, fail } = breakable();
     fail('datasync');
     expect((await refusal(createWal(dir, metadata, [], { files }))).code).toBe('WalWriteFailed');
     expect(await walExists(dir)).toBe(false);
   });
 
-  it('goes on when a segment cannot be removed', async () => {
+  it('still accepts appends if a segment cannot be removed', async () => {
     const { files, fail } = breakable();
     const wal = await createWal(dir, metadata, [], { files, segmentBytes: 1 });
     await wal.append([{ entries: run(1, 1, 1) }]);

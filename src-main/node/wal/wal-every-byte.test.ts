@@ -126,9 +126,9 @@ async function goesOnAfter(log: Log, content: Buffer, index: number): Promise<vo
   expect((await recover(files)).groups.get(0)?.entries.at(-1)).toEqual(entry(index, 9));
 }
 
-describe.each(Object.entries(LAST))('a last record of %s', inFull, (_, last) => {
-  describe.each([false, true])('the second of a segment: %s', (rollsOver) => {
-    it('is torn as a whole wherever it is cut, and the log goes on before it', async () => {
+describe.each(Object.entries(LAST))('a last record with %s', inFull, (_, last) => {
+  describe.each([false, true])('(after a segment rollover: %s)', (rollsOver) => {
+    it('is dropped entirely wherever it is truncated, and appends continue after recovery', async () => {
       const log = await logEndingWith(last, rollsOver);
       expect(log.after.groups).not.toEqual(log.before.groups);
       for (let length = log.start; length < log.content.length; length++) {
@@ -140,7 +140,7 @@ describe.each(Object.entries(LAST))('a last record of %s', inFull, (_, last) => 
       expect(await recoverWith(log, log.content)).toBe(textOf(log.after));
     });
 
-    it('is torn as a whole whichever of its bytes is damaged', async () => {
+    it('is dropped entirely whichever of its bytes is damaged', async () => {
       const log = await logEndingWith(last, rollsOver);
       // Flips every bit of the mixed record, and at least one bit per byte of the other records.
       const step = last === MIXED ? 1 : 7;
@@ -153,8 +153,8 @@ describe.each(Object.entries(LAST))('a last record of %s', inFull, (_, last) => 
   });
 });
 
-describe('what stands before the last record', () => {
-  it('is refused for every bit, in the only segment and in one that repeats the state', async () => {
+describe('a flipped bit before the last record', () => {
+  it('fails recovery anywhere in the last segment, with or without a rollover', async () => {
     for (const rollsOver of [false, true]) {
       const log = await logEndingWith(MIXED, rollsOver);
       for (let bit = 0; bit < log.start * 8; bit++) {
@@ -163,7 +163,7 @@ describe('what stands before the last record', () => {
     }
   });
 
-  it('is refused for every bit of a segment that has a successor', async () => {
+  it('fails recovery anywhere in an earlier segment', async () => {
     const { files } = await logEndingWith(MIXED, true);
     const names = files.names(DIR);
     for (const name of names.slice(0, -1)) {
@@ -175,8 +175,8 @@ describe('what stands before the last record', () => {
   });
 });
 
-describe('the first record of a segment, with nothing behind it', () => {
-  it('only repeats the state, so that nothing is lost with it', async () => {
+describe('damage to the only record of a segment', () => {
+  it('loses nothing after a rollover, because that record only repeats the state', async () => {
     const log = await logEndingWith(MIXED, true);
     const content = log.content.subarray(0, log.start);
     const groups = textOf({ ...log.before, tornBytes: 0 });
@@ -197,7 +197,7 @@ describe('the first record of a segment, with nothing behind it', () => {
     expect(refused).toBeGreaterThan(0);
   });
 
-  it('is refused if it is the log', async () => {
+  it('fails recovery if it is the only record of the log', async () => {
     const files = new MemoryFiles();
     await (await createWal(DIR, metadata, [{ snapshot: mark(0, 0) }], { files })).close();
     const name = files.names(DIR)[0] as string;

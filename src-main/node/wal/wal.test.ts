@@ -27,8 +27,8 @@ const recover = () => recoverLog(dir);
 const group = (id = 0) => recoverGroup(dir, id);
 const segments = () => listSegments(dir);
 
-describe('round trips', () => {
-  it('gives back what was appended', async () => {
+describe('the WAL', () => {
+  it('recovers what was appended', async () => {
     expect(await walExists(dir)).toBe(false);
     const wal = await createWal(dir, metadata, [{ snapshot: mark(0, 0) }]);
     expect(await walExists(dir)).toBe(true);
@@ -55,7 +55,7 @@ describe('round trips', () => {
     });
   });
 
-  it('goes on after it was reopened', async () => {
+  it('accepts appends after it is reopened', async () => {
     await (await createWal(dir, metadata)).close();
     for (let i = 1; i <= 5; i++) {
       const { wal, recovery } = await openWal(dir);
@@ -74,7 +74,7 @@ describe('round trips', () => {
     expect((await group()).entries).toEqual([...run(1, 5, 1), ...run(6, 7, 2)]);
   });
 
-  it('keeps groups apart', async () => {
+  it('keeps the state of each group separate', async () => {
     const wal = await createWal(dir, metadata);
     await wal.append([
       { group: 3, entries: run(1, 4, 1), hardState: { term: 1, vote: 1n, commit: 2 } },
@@ -104,29 +104,34 @@ describe('round trips', () => {
   });
 });
 
-describe('snapshot marks', () => {
+describe('a snapshot mark', () => {
   const cases: [string, WalBatch[], number, Entry[]][] = [
     [
-      'drops entries up to the mark',
+      'drops the entries up to its index',
       [{ entries: run(1, 9, 1) }, { snapshot: mark(4, 1) }],
       4,
       run(5, 9, 1),
     ],
-    ['drops all at the last entry', [{ entries: run(1, 9, 1) }, { snapshot: mark(9, 1) }], 9, []],
     [
-      'drops a log that the snapshot is ahead of',
+      'drops all entries if it is at the last one',
+      [{ entries: run(1, 9, 1) }, { snapshot: mark(9, 1) }],
+      9,
+      [],
+    ],
+    [
+      'drops all entries if it is beyond the log',
       [{ entries: run(1, 9, 1) }, { snapshot: mark(20, 3) }],
       20,
       [],
     ],
     [
-      'drops a log of another term',
+      'drops all entries if its term conflicts with them',
       [{ entries: run(1, 9, 1) }, { snapshot: mark(4, 2), entries: run(5, 6, 2) }],
       4,
       run(5, 6, 2),
     ],
     [
-      'ignores a mark that is behind',
+      'is ignored if it is behind an earlier mark',
       [{ entries: run(1, 9, 1) }, { snapshot: mark(8, 1) }, { snapshot: mark(3, 1) }],
       8,
       run(9, 9, 1),
@@ -144,10 +149,10 @@ describe('snapshot marks', () => {
   }
 });
 
-describe('segments', () => {
+describe('a segmented WAL', () => {
   const small = { segmentBytes: 512 };
 
-  it('rolls over and reads all of them', async () => {
+  it('rolls over, and recovers entries from every segment', async () => {
     const wal = await createWal(dir, metadata, [{ snapshot: mark(0, 0) }], small);
     for (let i = 1; i <= 100; i++) await wal.append([{ entries: run(i, i, 1) }]);
     await wal.close();
@@ -157,7 +162,7 @@ describe('segments', () => {
     expect((await group()).entries).toEqual(run(1, 100, 1));
   });
 
-  it('releases what no group needs, and keeps state, marks and metadata', async () => {
+  it('releases segments that no group needs, and keeps state, marks and metadata', async () => {
     let wal = await createWal(dir, metadata, [{ group: 1, snapshot: mark(0, 0) }], small);
     await wal.append([{ group: 1, hardState: { term: 5, vote: 3n, commit: 0 } }]);
     await wal.append([
@@ -197,7 +202,7 @@ describe('segments', () => {
     expect((await group(1)).entries).toEqual([]);
   });
 
-  it('survives marks that arrive while the entries before them are released', async () => {
+  it('recovers correctly after random appends, snapshot marks and releases', async () => {
     const random = seededRandom(11);
     let wal = await createWal(dir, metadata, [{ snapshot: mark(0, 0) }], small);
     let last = 0;
@@ -223,7 +228,7 @@ describe('segments', () => {
     await wal.close();
   });
 
-  it('refuses a log with a missing segment', async () => {
+  it('fails to open if a needed segment is missing', async () => {
     const wal = await createWal(dir, metadata, [], small);
     for (let i = 1; i <= 60; i++) await wal.append([{ entries: run(i, i, 1) }]);
     await wal.close();
@@ -239,8 +244,8 @@ describe('segments', () => {
   });
 });
 
-describe('making and opening', () => {
-  it('replaces the log of a first start that was cut short', async () => {
+describe('WAL setup', () => {
+  it('replaces the log of an interrupted first start', async () => {
     await (await createWal(dir, metadata, [{ snapshot: mark(0, 0) }])).close();
     await (await createWal(dir, metadata, [{ snapshot: mark(0, 0) }])).close();
     expect(await segments()).toHaveLength(1);
@@ -254,11 +259,11 @@ describe('making and opening', () => {
     expect((await group()).hardState.term).toBe(1);
   });
 
-  it('says so when there is no log', async () => {
+  it('fails with WalMissing if there is no log', async () => {
     expect((await refusal(openWal(join(dir, 'nowhere')))).code).toBe('WalMissing');
   });
 
-  it('refuses a foreign file and a newer version', async () => {
+  it('rejects a foreign file and a newer version', async () => {
     await writeFile(
       join(dir, '0000000000000001-0000000000000000.wal'),
       'Dear diary, today'.repeat(9),
@@ -273,7 +278,7 @@ describe('making and opening', () => {
     expect(error.message).toContain('version 2');
   });
 
-  it('takes a last segment that a crash left empty, and removes half-made ones', async () => {
+  it('accepts a last segment that a crash left empty, and removes temporary files', async () => {
     const wal = await createWal(dir, metadata);
     await wal.append([{ entries: run(1, 3, 1) }]);
     await wal.close();
@@ -287,7 +292,7 @@ describe('making and opening', () => {
     expect(await readdir(dir)).toHaveLength(2);
   });
 
-  it('rejects after it was closed', async () => {
+  it('rejects appends after close', async () => {
     const wal = await createWal(dir, metadata);
     await wal.close();
     await wal.close();

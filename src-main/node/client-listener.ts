@@ -72,7 +72,7 @@ export async function listenForClients(
       calls,
       v2,
       metrics: () => {
-        // The results are part of the next scrape, so a node that nobody monitors sends nothing.
+        // The results are part of the next scrape, so an unmonitored node sends nothing.
         member?.probeLinks();
         return {
           leaderChanges: node.leaderChanges,

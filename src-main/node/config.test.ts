@@ -26,7 +26,7 @@ function refusal(run: () => unknown): ConfigError {
 }
 
 describe('flags', () => {
-  test("etcd's defaults", () => {
+  test("have etcd's defaults for URLs, timing and limits", () => {
     const config = parse();
     expect(config).toMatchObject({
       name: 'default',
@@ -43,7 +43,7 @@ describe('flags', () => {
     });
   });
 
-  test('a cluster of three, with values after = and after a space', () => {
+  test('define a cluster of three, with values after = or a space', () => {
     const config = parse(
       '--name=b',
       '--initial-advertise-peer-urls',
@@ -56,7 +56,7 @@ describe('flags', () => {
     expect(config.heartbeatIntervalMs).toBe(15);
   });
 
-  test("etcd's defaults of the switches and intervals", () => {
+  test("have etcd's defaults for switches, intervals and logging", () => {
     expect(parse()).toMatchObject({
       strictReconfigCheck: true,
       strictCapability: false,
@@ -70,7 +70,7 @@ describe('flags', () => {
     });
   });
 
-  test("Go's ways to write a flag: one dash, a switch with and without a value, the last one wins", () => {
+  test("follow Go's syntax: one dash, booleans with or without a value, and the last one wins", () => {
     expect(parse('-name', 'x', '--name=y').name).toBe('y');
     expect(parse('--strict-capability').strictCapability).toBe(true);
     expect(parse('--strict-capability', '--name', 'z')).toMatchObject({
@@ -86,7 +86,7 @@ describe('flags', () => {
     expect(parse('--initial-cluster-token=a=b').initialClusterToken).toBe('a=b');
   });
 
-  test("etcd 3.6's names of what was an experiment", () => {
+  test("accept etcd 3.6's names for formerly experimental settings", () => {
     const config = parse(
       ...['--max-learners=4', '--corrupt-check-time', '1m', '--compaction-batch-limit=9'],
       '--feature-gates=StopGRPCServiceOnDefrag=true,InitialCorruptCheck=true',
@@ -95,7 +95,7 @@ describe('flags', () => {
     expect(config).toMatchObject({ compactionBatchLimit: 9, initialCorruptCheck: true });
   });
 
-  test('durations', () => {
+  test('parse durations, with a default and a minimum for the progress interval', () => {
     const config = parse(
       '--experimental-corrupt-check-time=1m30s',
       '--experimental-watch-progress-notify-interval',
@@ -115,11 +115,11 @@ describe('flags', () => {
     ],
     [['--grpc-keepalive-interval=0'], undefined],
     [['--grpc-keepalive-timeout=-1s'], undefined],
-  ])('reads the keepalive times from %j', (flags, times) => {
+  ])('set the keepalive times from %j', (flags, times) => {
     expect(parse(...flags).keepalive).toEqual(times);
   });
 
-  test('what etcd takes and we need not act on', () => {
+  test('accept etcd settings that have no effect here', () => {
     const config = parse(
       ...['--logger=zap', '--max-wals=0', '--max-snapshots', '3', '--log-level=panic'],
       ...['--experimental-enable-lease-checkpoint', '--proxy=off'],
@@ -175,7 +175,7 @@ describe('flags', () => {
     [['-'], /unexpected argument "-"/],
     [['---name', 'x'], /unexpected argument "---name"/],
     [['--constructor', 'x'], /unknown flag --constructor/],
-  ])('%j is refused in one line', (args, message) => {
+  ])('%j are rejected with a one-line message', (args, message) => {
     const { message: said } = refusal(() => parse(...args));
     expect(said).toMatch(message);
     expect(said).not.toContain('\n');
@@ -188,7 +188,7 @@ describe('flags', () => {
     [['--proxy', 'on'], 'Raftdeck has no v2 proxy: connect clients to the members.'],
     [['--zzzzzzzzzzzz'], 'See raftdeck node --help.'],
     [['--pre-vote', 'false'], 'Write --pre-vote=false.'],
-  ])('%j: a way out', (args, hint) => {
+  ])('%j are rejected with a hint', (args, hint) => {
     expect(refusal(() => parse(...args)).hint).toBe(hint);
   });
 });
@@ -198,7 +198,7 @@ test.each([
   ['unix:///run/my%20etcd.sock', '/run/my etcd.sock', false],
   ['unixs:/run/etcd.sock', '/run/etcd.sock', true],
   ['unix://2379', './2379', false],
-])('the socket of %s', (url, path, secure) => {
+])('parses the socket path of %s', (url, path, secure) => {
   expect(parseUrl(url)).toMatchObject({ path, secure });
 });
 
@@ -210,7 +210,7 @@ test.each([
   [['--initial-advertise-peer-urls=http://10.0.0.1:9', '--initial-cluster=a=http://a:9'], 'a:9'],
   [['--initial-cluster=default=http://localhost:2380'], '127.0.0.1:2380'],
   [['--initial-cluster=', '--initial-advertise-peer-urls='], '127.0.0.1:2380'],
-])('%j founds a cluster, as in etcd', (args, address) => {
+])('%j bootstraps a cluster, as in etcd', (args, address) => {
   const peerUrls = [`http://${address}`];
   expect(parse('--name=a', ...args)).toMatchObject({
     initialAdvertisePeerUrls: peerUrls,
@@ -218,8 +218,8 @@ test.each([
   });
 });
 
-describe('variables', () => {
-  test('a variable is taken, a flag wins over it, and an empty one is none', () => {
+describe('environment variables', () => {
+  test('set options unless a flag overrides them, and are ignored if empty', () => {
     const env = {
       ETCD_NAME: 'b',
       ETCD_INITIAL_CLUSTER: 'b=http://127.0.0.1:2380,c=http://127.0.0.1:2390',
@@ -239,7 +239,7 @@ describe('variables', () => {
     });
   });
 
-  test('every flag has its variable', () => {
+  test('exist for every flag', () => {
     const outcome = (args: string[], env: NodeJS.ProcessEnv) => {
       try {
         return readSettings(args, env, []);
@@ -259,12 +259,12 @@ describe('variables', () => {
     }
   });
 
-  test("other programs' variables are not ours", () => {
+  test('of other applications are ignored', () => {
     const env = { ETCDCTL_API: '3', ETCDCTL_NONSENSE: 'x', MY_ETCD_NAME: 'x' };
     expect(parseWith({ ...env, ETCD_UNSUPPORTED_ARCH: 'arm64' })).toEqual(parse());
   });
 
-  test('unknown variables are reported without their values, and ignored', () => {
+  test('with unknown names are reported without their values, and ignored', () => {
     const config = parseWith({ ETCD_NAMES: 'x', ETCD_ROOT_PASSWORD: 'secret', ETCD_PROXY: 'on' });
     expect(config.unrecognized).toMatchObject([
       { name: 'ETCD_NAMES', hint: 'Did you mean ETCD_NAME?' },
@@ -277,17 +277,17 @@ describe('variables', () => {
   test.each([
     ['ETCD_DISCOVERY_SRV', 'ETCD_DISCOVERY_SRV is not supported'],
     ['ETCD_SNAPSHOT_COUNT', 'ETCD_SNAPSHOT_COUNT "x": it must be an integer'],
-  ])('%s is refused by name', (variable, message) => {
+  ])('are named in the error for %s', (variable, message) => {
     expect(() => parseWith({ [variable]: 'x' })).toThrow(message);
   });
 
-  test('a variable that cannot be read is refused even if a flag is fine elsewhere', () => {
+  test('with an invalid value are rejected, even if the flags are valid', () => {
     expect(() => parseWith({ ETCD_PRE_VOTE: 'si' }, '--name', 'x')).toThrow(/ETCD_PRE_VOTE "si"/);
   });
 });
 
 describe('help', () => {
-  test('names every flag and its default, in lines that fit a terminal', () => {
+  test('lists every flag, shows defaults, and fits in 100 columns', () => {
     const help = helpText();
     for (const name of Object.keys(FLAGS)) expect(help).toContain(`  --${name}`);
     expect(help).toContain('(default: http://127.0.0.1:2379)');
@@ -301,11 +301,11 @@ test.each([
   ['.5h', 1_800_000],
   ['1h2m3s4ms', 3_723_004],
   ['1500us', 1.5],
-])('the duration %s', (written, ms) => {
+])('parses the duration %s', (written, ms) => {
   expect(duration(written)).toBeCloseTo(ms, 6);
 });
 
-test('retention: hours, revisions, Go durations', () => {
+test('parses a retention as hours, revisions or a Go duration', () => {
   expect(parseRetention('periodic', '2')).toBe(7_200_000);
   expect(parseRetention('revision', '1000')).toBe(1000);
   expect(parseRetention('periodic', '1h30m')).toBe(5_400_000);
@@ -314,7 +314,7 @@ test('retention: hours, revisions, Go durations', () => {
   expect(() => parseRetention('revision', '1h')).toThrow(/number of revisions/);
 });
 
-describe('flags without end', () => {
+describe('flag parsing', () => {
   const seconds = (run: () => unknown) => {
     const before = process.cpuUsage();
     refusal(run);
@@ -322,11 +322,11 @@ describe('flags without end', () => {
     return (user + system) / 1e6;
   };
 
-  test('a duration of very many digits is refused at once', () => {
+  test('rejects a duration of 50,000 digits quickly', () => {
     expect(seconds(() => duration('1'.repeat(50_000)))).toBeLessThan(1);
   });
 
-  test('the nearest name to a very long one is not searched for', () => {
+  test('rejects a flag name of a million characters quickly', () => {
     expect(seconds(() => parse(`--${'n'.repeat(1_000_000)}=1`))).toBeLessThan(2);
   });
 });

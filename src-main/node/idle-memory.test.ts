@@ -35,27 +35,27 @@ test('a node collects garbage once when it becomes idle', () => {
   expect(more).toEqual([]);
 });
 
-test('it collects again after more work', () => {
+test('a node collects garbage again after each busy period', () => {
   const day = [...times(4, 0.9), ...times(20, 0)];
   expect(tidiedIn([...day, ...day, ...day])).toHaveLength(3);
 });
 
-test('it collects after light work only if memory has grown, and not during it', () => {
+test('a node collects garbage after light work only if memory has grown, and not during it', () => {
   const shares = [...times(60, 0.05), ...times(60, 0)];
   expect(tidiedIn(shares)).toEqual([11]);
   expect(tidiedIn(shares, 10_000)).toEqual([11, 71]);
 });
 
-test('it collects after startup', () => {
+test('a node collects garbage once after startup', () => {
   expect(tidiedIn(times(60, 0.02))).toHaveLength(1);
 });
 
-test('it does not collect while it is busy', () => {
+test('a node does not collect garbage while it is busy', () => {
   expect(tidiedIn(times(60, 0.9))).toEqual([]);
   expect(tidiedIn([...times(30, 0.9), ...times(8, 0), ...times(30, 0.9)])).toEqual([]);
 });
 
-test('it clears the caches first, so that the collection frees them', () => {
+test('a node clears its caches before it collects garbage', () => {
   const clock = new FakeClock();
   const calls: string[] = [];
   collectWhenIdle({
@@ -69,7 +69,7 @@ test('it clears the caches first, so that the collection frees them', () => {
   expect(calls).toEqual(['clear', 'collect']);
 });
 
-test('garbage is collected', async () => {
+test('collectGarbage frees an unreachable buffer', async () => {
   const garbage = new WeakRef(Buffer.alloc(1_000));
   // A WeakRef keeps its target alive until the end of the tick that created it.
   await new Promise((resolve) => setImmediate(resolve));

@@ -70,7 +70,7 @@ describe.runIf(process.platform === 'linux')('the keychain', () => {
   });
 
   it.each(UNPROTECTED)(
-    'reports secrets under the fixed key as open if it is %s',
+    'reports secrets under the fixed key as unprotected if the keyring is %s',
     async (keyring) => {
       await (await start('stopped', unchecked)).replace('shop', SHOP);
       await (await start(keyring)).replace('other', { password: 'new' });

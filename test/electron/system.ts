@@ -103,7 +103,7 @@ export const nativeTheme = emitting('nativeTheme', ['updated'], {
 export const dialog = strict('dialog', {
   // docs/api/dialog.md, "dialog.showErrorBox(title, content)": writes to stderr if no window can be shown.
   showErrorBox: (title, content) => void process.stderr.write(`${title}\n${content}\n`),
-  // The dialog is never answered.
+  // The dialog never closes.
   showMessageBox: () => new Promise<never>(() => {}),
 } satisfies Members<Dialog>);
 

@@ -14,9 +14,9 @@ beforeAll(() => {
 });
 afterAll(() => last.close());
 
-describe('inputs that others made', inFull, () => {
+describe('fuzzed inputs', inFull, () => {
   for (const [name, { make, testExecutions }] of Object.entries(TARGETS)) {
-    it(`do no harm: ${name}`, async () => {
+    it(`cause no failure in the target ${name}`, async () => {
       const result = await runTarget(make, {
         seed: SEED,
         executions: testExecutions,

@@ -80,7 +80,7 @@ describe.skipIf(ETCD_3_7 === undefined)('limited access', inFull, () => {
     );
   });
 
-  test('names an address that leads to no member', async () => {
+  test('reports an endpoint at which no member listens', async () => {
     const scene = await Scene.start({ count: 1 });
     const [closed] = (await freePorts(1)).map(url) as [string];
     const endpoints = [...scene.endpoints, closed].join();
@@ -92,7 +92,7 @@ describe.skipIf(ETCD_3_7 === undefined)('limited access', inFull, () => {
     });
   });
 
-  test('clusters status waits for the verdict on a lost quorum', async () => {
+  test('clusters status waits until it can report a lost quorum', async () => {
     const scene = await Scene.start();
     await Promise.all(scene.followers.map((member) => member.kill()));
     const status = await raftdeckJson('clusters', 'status', '--endpoints', scene.endpoints.join());

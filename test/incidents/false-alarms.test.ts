@@ -23,45 +23,49 @@ async function expectNoAlarm(name: string, scene: Scene): Promise<void> {
   }
 }
 
-describe.skipIf(ETCD_3_7 === undefined)('doctor raises no alarm on a sound cluster', inFull, () => {
-  test('that is idle', async () => {
-    await expectNoAlarm('sound and idle', await Scene.start());
-  });
-
-  test('under heavy load', async () => {
-    const scene = await Scene.start({ flags: ['--auto-compaction-retention=30s'] });
-    let puts = 0;
-    for (let i = 0; i < 300; i++) scene.repeat(() => scene.put(`/key/${puts++ % 5_000}`, 100));
-    for (const { client } of scene.cluster.members) {
-      client.watch({ key: '/key/0' }, () => {});
-      for (let i = 0; i < 20; i++) scene.repeat(() => client.get(`/key/${i}`));
-    }
-    await expectNoAlarm('sound under heavy load', scene);
-    expect(puts).toBeGreaterThan(3_000);
-  });
-
-  test.skipIf(!hasKubernetes)('below kube-apiserver', async () => {
-    const scene = await Scene.start();
-    const kubernetes = await TestKubernetes.start(scene.endpoints);
-    onTestFinished(() => kubernetes.dispose());
-    const configMap = { metadata: { generateName: 'load-' }, data: { text: 'x'.repeat(2_000) } };
-    scene.repeat(
-      () => kubernetes.ask('POST', '/api/v1/namespaces/default/configmaps', configMap),
-      50,
-    );
-    await expectNoAlarm('sound below kube-apiserver', scene);
-  });
-
-  test('that is 150 ms away', async () => {
-    const speed = { roundTripMs: 150, bitsPerSecond: 20_000_000 };
-    const links = await Promise.all([0, 1, 2].map(() => SlowLink.open(speed)));
-    onTestFinished(() => {
-      for (const link of links) link.close();
+describe.skipIf(ETCD_3_7 === undefined)(
+  'doctor raises no alarm on a healthy cluster',
+  inFull,
+  () => {
+    test('that is idle', async () => {
+      await expectNoAlarm('sound and idle', await Scene.start());
     });
-    const scene = await Scene.start({ advertise: (i) => links[i]?.url as string });
-    for (const [i, link] of links.entries()) link.leadsTo(scene.endpoints[i] as string);
-    scene.endpoints = links.map(({ url }) => url);
-    scene.keepWriting();
-    await expectNoAlarm('sound and 150 ms away', scene);
-  });
-});
+
+    test('under heavy load', async () => {
+      const scene = await Scene.start({ flags: ['--auto-compaction-retention=30s'] });
+      let puts = 0;
+      for (let i = 0; i < 300; i++) scene.repeat(() => scene.put(`/key/${puts++ % 5_000}`, 100));
+      for (const { client } of scene.cluster.members) {
+        client.watch({ key: '/key/0' }, () => {});
+        for (let i = 0; i < 20; i++) scene.repeat(() => client.get(`/key/${i}`));
+      }
+      await expectNoAlarm('sound under heavy load', scene);
+      expect(puts).toBeGreaterThan(3_000);
+    });
+
+    test.skipIf(!hasKubernetes)('that backs kube-apiserver', async () => {
+      const scene = await Scene.start();
+      const kubernetes = await TestKubernetes.start(scene.endpoints);
+      onTestFinished(() => kubernetes.dispose());
+      const configMap = { metadata: { generateName: 'load-' }, data: { text: 'x'.repeat(2_000) } };
+      scene.repeat(
+        () => kubernetes.ask('POST', '/api/v1/namespaces/default/configmaps', configMap),
+        50,
+      );
+      await expectNoAlarm('sound below kube-apiserver', scene);
+    });
+
+    test('with a 150 ms round trip', async () => {
+      const speed = { roundTripMs: 150, bitsPerSecond: 20_000_000 };
+      const links = await Promise.all([0, 1, 2].map(() => SlowLink.open(speed)));
+      onTestFinished(() => {
+        for (const link of links) link.close();
+      });
+      const scene = await Scene.start({ advertise: (i) => links[i]?.url as string });
+      for (const [i, link] of links.entries()) link.leadsTo(scene.endpoints[i] as string);
+      scene.endpoints = links.map(({ url }) => url);
+      scene.keepWriting();
+      await expectNoAlarm('sound and 150 ms away', scene);
+    });
+  },
+);

@@ -26,7 +26,7 @@ const rejection = (text: string) => ({
 
 describe.skipIf(ETCD_3_7 === undefined)('the app', inFull, () => {
   test.skipIf(!canDelaySyncs)(
-    'protects the sound members while the disk of a follower hangs',
+    'protects the healthy members while the disk of a follower hangs',
     async () => {
       const scene = await Scene.start();
       const [stalled, sound] = scene.followers;
@@ -58,7 +58,7 @@ describe.skipIf(ETCD_3_7 === undefined)('the app', inFull, () => {
     await expect(removal).rejects.toMatchObject(rejection('would lose the quorum'));
   });
 
-  test("says that it cannot verify a removal through a follower's port", async () => {
+  test("rejects a removal that it cannot verify through one follower's forwarded port", async () => {
     const scene = await Scene.start({ isForwarded: true });
     const [seen, unseen] = scene.followers;
     const { client, clusterId } = await connect([seen.clientUrl]);
@@ -72,7 +72,7 @@ describe.skipIf(ETCD_3_7 === undefined)('the app', inFull, () => {
     await client.call('members.remove', { clusterId, id: scene.idOf(unseen) });
   });
 
-  test('keeps a divergence after it has closed, until equal hashes clear it', async () => {
+  test('remembers a data divergence after the app closes, until equal hashes clear it', async () => {
     const scene = await Scene.start();
     const dataDir = folder();
     const { app, client, clusterId } = await connect(scene.endpoints, dataDir);

@@ -234,18 +234,26 @@ async function statusById(scene: Scene, { memberId }: NodeView) {
 }
 
 export const CLUSTER_CHECKS: readonly Check[] = [
-  { title: 'tells how it does, and keeps to it', run: tellsHealth },
+  { title: 'reports a stable health status', run: tellsHealth },
   { title: 'lists the members', run: listsMembers },
   { title: 'tests the connection', run: testsConnection },
-  { title: 'compares what the members have', run: comparesHashes },
-  { title: 'says what the user may not', run: tellsWhatIsRefused, only: ['prefixUser'] },
-  { title: 'writes past a member that hangs', run: writesPastHanging, only: ['paused'] },
-  { title: 'watches on over a restart', run: watchesOverRestart },
+  { title: 'compares the hashes of the members', run: comparesHashes },
   {
-    title: 'compacts, and defragments the member it names',
+    title: 'reports PermissionDenied promptly for keys outside the permissions of the user',
+    run: tellsWhatIsRefused,
+    only: ['prefixUser'],
+  },
+  { title: 'keeps writing while a member hangs', run: writesPastHanging, only: ['paused'] },
+  { title: 'resumes watches after a member restarts', run: watchesOverRestart },
+  {
+    title: 'compacts, and defragments the selected member',
     run: freesSpace,
     // Only root may compact or defragment.
     except: ['prefixUser'],
   },
-  { title: 'notices that the cluster was restored', run: noticesRestore, only: ['restored'] },
+  {
+    title: 'detects that the cluster was restored from a backup',
+    run: noticesRestore,
+    only: ['restored'],
+  },
 ];

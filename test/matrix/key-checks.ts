@@ -215,12 +215,16 @@ async function mayBeClosed(scene: Scene): Promise<void> {
 
 export const KEY_CHECKS: readonly Check[] = [
   { title: 'writes, reads, lists and deletes keys', run: writesAndReads },
-  { title: 'succeeds with every call, whoever is asked', run: everyCallSucceeds },
+  { title: 'succeeds with every call, whichever member serves it', run: everyCallSucceeds },
   { title: 'runs transactions', run: runsTransactions },
   { title: 'shows and keeps leases', run: keepsLeases },
-  { title: 'undoes bulk changes with the leases', run: undoesBulkChanges },
+  { title: 'undoes bulk changes, including lease attachments', run: undoesBulkChanges },
   { title: 'imports a file and undoes it', run: importsAndUndoes },
-  { title: 'closes a check without harm', run: mayBeClosed, only: ['direct'] },
+  {
+    title: 'cancels an import check without crashing the server',
+    run: mayBeClosed,
+    only: ['direct'],
+  },
   { title: 'searches, exports and measures while others write', run: looksThroughAll },
   { title: 'ranks keys by their retained versions', run: measuresUsage },
   { title: 'shows history and deleted keys', run: looksBack },

@@ -96,14 +96,14 @@ function checkPackage(system: System, cpu: Cpu): void {
   const resources = join(folder, layout.resources);
   const archive = join(resources, 'app.asar');
 
-  it('has the one binary that this processor runs', () => {
+  it('contains only the native binary for its CPU architecture', () => {
     const unpacked = join(resources, 'app.asar.unpacked', 'node_modules', '@lmdb');
     expect(filesIn(join(resources, 'app.asar.unpacked'))).toHaveLength(1);
     const binary = readFileSync(join(unpacked, layout.binary(cpu)));
     expect(layout.machine(binary)).toBe(layout.machines[cpu]);
   });
 
-  it('has all that the app reads, and nothing that only developers do', () => {
+  it('contains all runtime files and no development files', () => {
     const files = asar.listPackage(archive, { isPack: false });
     const { main } = JSON.parse(asar.extractFile(archive, 'package.json').toString());
     const read = ['notes', 'scenarios'].flatMap((name) =>
@@ -118,7 +118,7 @@ function checkPackage(system: System, cpu: Cpu): void {
     expect(statSync(archive).size).toBeLessThan(17_500_000);
   });
 
-  it('has the licences of all that is in it', () => {
+  it('includes the licences of the app and its dependencies', () => {
     const files = asar.listPackage(archive, { isPack: false });
     const licences = ['node_modules/lmdb/LICENSE', 'node_modules/pino/LICENSE', 'LICENSE'];
     const expected = [...licences, 'dist/THIRD-PARTY-NOTICES.txt'].map((file) => `/${file}`);
@@ -130,7 +130,7 @@ function checkPackage(system: System, cpu: Cpu): void {
     expect(besides.sort()).toEqual(['LICENSE.electron.txt', 'LICENSES.chromium.html']);
   });
 
-  it('can be started, with the switches that are chosen', async () => {
+  it('has the expected Electron fuses and an executable launcher', async () => {
     const program = join(folder, layout.program);
     const wire = await fuses.getCurrentFuseWire(system === 'mac' ? folder : program);
     const isOn = (name: string) => wire[fuses.FuseV1Options[name] ?? -1] === '1'.charCodeAt(0);
@@ -163,7 +163,7 @@ describe('the package for linux x64', () => {
   beforeAll(() => pack('linux', ['x64']));
   checkPackage('linux', 'x64');
 
-  it('names the repository that builds it, and has the command on PATH, as a deb', async () => {
+  it('as a deb has the repository URL and installs the command on PATH', async () => {
     const fpm = join(home, 'fpm');
     writeFileSync(fpm, '#!/bin/sh\nprintf "%s\\n" "$@" > "$0.args"\n', { mode: 0o755 });
     vi.stubEnv('CUSTOM_FPM_PATH', fpm);
@@ -201,12 +201,8 @@ describe('the package for linux x64', () => {
 
 const OTHERS = { linux: ['arm64'], mac: ['x64', 'arm64'], win: ['x64', 'arm64'] } as const;
 
-describe.each(Object.keys(OTHERS) as System[])(
-  'packages for other machines, %s',
-  inFull,
-  (system) => {
-    const cpus = [...OTHERS[system]];
-    beforeAll(() => pack(system, cpus));
-    for (const cpu of cpus) describe(cpu, () => checkPackage(system, cpu));
-  },
-);
+describe.each(Object.keys(OTHERS) as System[])('cross-built packages for %s', inFull, (system) => {
+  const cpus = [...OTHERS[system]];
+  beforeAll(() => pack(system, cpus));
+  for (const cpu of cpus) describe(cpu, () => checkPackage(system, cpu));
+});

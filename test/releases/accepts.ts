@@ -1,8 +1,8 @@
 /**
- * What a caller may pass, in a form that people read and that two releases are compared by:
+ * Describes the inputs that a caller may pass, in a readable form that can be compared between releases:
  *
- *     "string 1..64"  "integer 0..5000"  "bytes ..65536"  "string /^[0-9a-f]+$/"  "=put"  (that very text)
- *     { "key": "bytes ..65536", "limit?": "integer 1..5000" }     no other names are taken
+ *     "string 1..64"  "integer 0..5000"  "bytes ..65536"  "string /^[0-9a-f]+$/"  "=put"  (that literal)
+ *     { "key": "bytes ..65536", "limit?": "integer 1..5000" }     no other fields are accepted
  *     { "each 1..10": "string" }                                  a list
  *     ["=put", "=delete"]                                   one of these
  */
@@ -11,7 +11,7 @@ export type Accepted = string | Accepted[] | { [name: string]: Accepted };
 const LIST = /^each( |$)/;
 const LEAF = /^(\w+)(?: (-?[\d.]*)\.\.(-?[\d.]*))?(?: (\/.*\/))?$/s;
 
-/** Where `now` refuses something that `then` took, and why; null where it takes all of it. */
+/** Describes an input that `then` accepted and `now` rejects. Returns null if there is none. */
 export function narrowed(then: Accepted, now: Accepted, at = ''): string | null {
   if (Array.isArray(then)) {
     return firstOf(then.map((one) => narrowed(one, now, at)));
@@ -53,7 +53,7 @@ function narrowedFields(then: Fields, now: Fields, at: string): string | null {
   return firstOf([...lost, ...added]);
 }
 
-/** Whether all that the one leaf says is taken by the other. */
+/** Returns true if the leaf `now` accepts every value that the leaf `then` accepts. */
 function isPart(then: string, now: string): boolean {
   if (then === now || now === 'any') return true;
   const [, kind, from, to, pattern] = LEAF.exec(then) ?? [];
@@ -68,7 +68,7 @@ function isPart(then: string, now: string): boolean {
   );
 }
 
-/** [hms] is [smh]. Any other change of a pattern counts as taking less: somebody has to look at it. */
+/** Sorts character classes, so that [hms] equals [smh]. Any other change to a pattern counts as narrowing. */
 function inOrder(pattern: string): string {
   return pattern.replace(/\[([a-z]+)\]/g, (_, letters) => `[${[...letters].sort().join('')}]`);
 }

@@ -1,4 +1,4 @@
-/** All that a release says of its data when it opens it again, as answers.json has it. */
+/** The responses that a release gives about its data after reopening it, as recorded in answers.json. */
 import { join } from 'node:path';
 import { readLaterData } from './later-data.ts';
 import { type Answer, AppProgram, startUp } from './program.ts';
@@ -6,11 +6,11 @@ import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from
 import { PASSPHRASE, SECURED, SECURED_QUESTIONS } from './secured.ts';
 
 export interface Answers {
-  /** By the questions. */
+  /** Keyed by query name. */
   app: Record<string, Answer>;
-  /** By the ids of local clusters, and the questions. */
+  /** Keyed by local cluster id, then by query name. */
   clusters: Record<string, Record<string, Answer>>;
-  /** The keys of the cluster without the app. */
+  /** The keys of the `raftdeck up` cluster. */
   up: Answer;
   /** The first release had no secured clusters and no passphrase. */
   secured?: Record<string, Answer>;
@@ -42,7 +42,7 @@ export async function answersOf(checkout: string, home: string): Promise<Answers
   return answers;
 }
 
-/** The app sees it as a remote cluster. */
+/** Returns the keys of the `raftdeck up` cluster, which the app treats as a remote cluster. */
 export async function keysOfUp(app: AppProgram): Promise<Answer> {
   const clusters: Answer[] = await app.call('clusters.list');
   return keysThenAndNow(app, clusters.find(({ name }) => name === 'Up').id);

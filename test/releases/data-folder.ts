@@ -1,6 +1,6 @@
 /**
- * A release's data as a file that can be opened anywhere: the absolute paths in it are those of nowhere while it is
- * packed, and those of its new place once it is unpacked.
+ * Packs a release's data into a relocatable archive. Absolute paths are replaced with placeholders when it is packed,
+ * and with the new location when it is unpacked.
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ export function pack({ home, program }: Place, archive: string): void {
   execFileSync('gzip', ['-9nf', `${archive}.tar`]);
 }
 
-/** Of what was said about the data, too. */
+/** Replaces absolute paths with placeholders. Also used for the recorded responses. */
 export function withoutPlace(text: string, { home, program }: Place): string {
   return text.replaceAll(home, HOME).replaceAll(program, PROGRAM);
 }

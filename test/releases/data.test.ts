@@ -1,4 +1,4 @@
-/** Opens what every release has written with today's build, and misses nothing. */
+/** Opens the data of every release with the current build, and checks that nothing is lost. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -32,7 +32,7 @@ import { RELEASES } from './transcripts/recordings.ts';
 
 const HERE = import.meta.dirname;
 
-describe.each(RELEASES)('what release %s wrote', (release) => {
+describe.each(RELEASES)('data written by release %s', (release) => {
   const home = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
   const said = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
   const then = JSON.parse(withPlace(said, home)) as Answers;
@@ -61,7 +61,7 @@ describe.each(RELEASES)('what release %s wrote', (release) => {
       expect(await ask(app, clusterId)).toMatchObject(then.clusters[clusterId]?.[name]);
     });
 
-    it('takes writes', async () => {
+    it('accepts writes', async () => {
       const [key, value] = [Buffer.from('/today'), Buffer.from('new')];
       const { revision } = await app.call('keys.put', { clusterId, key, value });
       const found = await app.call('keys.get', { clusterId, key });
@@ -99,7 +99,7 @@ describe.each(RELEASES)('what release %s wrote', (release) => {
       ['undoes a finished command', 'undo', 'b1', '/cli-deleted/', 3],
       ['resumes a killed command', 'go-on', 'b2', '/cli-killed/', 0],
       ['undoes the command that it resumed', 'undo', 'b2', '/cli-killed/', MANY],
-    ])('%s by its address', async (_, verb, id, prefix, count) => {
+    ])('%s, with the cluster selected by its address', async (_, verb, id, prefix, count) => {
       await command(ROOT, ['keys', verb, id, ...addressFlags(home)]);
       expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
     });
@@ -128,7 +128,7 @@ describe.each(RELEASES)('what release %s wrote', (release) => {
       expect(await readLaterData(app)).toMatchObject(later);
     });
 
-    it('counts the old backups for --keep', async () => {
+    it('count older backups towards --keep', async () => {
       const { file, deleted } = await command(ROOT, backupCommand(home, 2));
       const kept = readdirSync(backupFolder(home)).filter((name) => name.endsWith('.db'));
       expect(deleted).toHaveLength(1);
@@ -174,7 +174,7 @@ describe.each(RELEASES)('what release %s wrote', (release) => {
     }
   });
 
-  it('its file of connections can be imported', async () => {
+  it('its connections file can be imported', async () => {
     const text = readFileSync(join(home, 'files', 'profiles.json'), 'utf8');
     const { names } = await app.call('profiles.import', { text });
     const profiles = await APP_QUESTIONS['profiles of remote clusters']?.(app);
@@ -198,17 +198,20 @@ describe.each(RELEASES)('what release %s wrote', (release) => {
     expect(seen).toEqual([{ name: 'root', password: 'pässword' }]);
   });
 
-  it.runIf(isFirst)('passwords and pasted keys leave the disk once somebody chooses', async () => {
-    const texts = () => {
-      const files = readdirSync(join(home, 'app')).filter((name) => name.endsWith('.json'));
-      return files.map((name) => readFileSync(join(home, 'app', name), 'utf8')).join('\n');
-    };
-    expect(texts()).toMatch(/pässword/);
-    await app.call('secrets.keep', { keeping: 'memory' });
-    expect(texts()).not.toMatch(/pässword|PRIVATE KEY/);
-  });
+  it.runIf(isFirst)(
+    'passwords and pasted keys are removed from disk once in-memory storage is chosen',
+    async () => {
+      const texts = () => {
+        const files = readdirSync(join(home, 'app')).filter((name) => name.endsWith('.json'));
+        return files.map((name) => readFileSync(join(home, 'app', name), 'utf8')).join('\n');
+      };
+      expect(texts()).toMatch(/pässword/);
+      await app.call('secrets.keep', { keeping: 'memory' });
+      expect(texts()).not.toMatch(/pässword|PRIVATE KEY/);
+    },
+  );
 
-  it('the folder of a cluster without the app comes back', async () => {
+  it('the data folder of `raftdeck up` starts with its keys', async () => {
     const up = await until(() => startUp(ROOT, ['--data-dir', join(home, 'up')]));
     const keys = await until(() => keysOfUp(app));
     await up.stop();
@@ -228,13 +231,13 @@ async function importKeys(app: AppProgram, clusterId: string, format: string, fi
   expect(run).toMatchObject({ ended: 'done' });
 }
 
-/** Keys and values alone: what an import brings along. */
+/** Returns only the latest keys and values, which is all that an import preserves. */
 function newest(revisions: Record<string, Answer>): [string, string][] {
   const [last] = Object.values(revisions).slice(-1);
   return last.keys.map(({ key, value }: Answer) => [key, value]);
 }
 
-/** Stands for an etcd that demands the client's certificate, and writes down who signs in. */
+/** Starts a fake etcd that requires a client certificate and records each login. */
 async function signInServer(files: string) {
   const cert = readFileSync(join(files, 'tls.crt'));
   const pair = { cert_chain: cert, private_key: readFileSync(join(files, 'tls.key')) };

@@ -1,6 +1,6 @@
-// Records a release for the tests beside this: node test/releases/make.mjs <built checkout of the release> <its name>
-// writes test/releases/<name>/ with data.tar.gz (what a user of it may have on the disk), answers.json (what it said of
-// that data) and promises.json (what programs may ask of it).
+// Records a release for the tests in this folder: node test/releases/make.mjs <built checkout> <release name>
+// It writes test/releases/<name>/ with data.tar.gz (sample user data), answers.json (the release's responses about that
+// data) and promises.json (the inputs that its public interfaces accept).
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -13,10 +13,10 @@ if (name === undefined) {
 }
 const release = resolve(checkout);
 const here = import.meta.dirname;
-// Where a new member listens: as write-data.ts has it, apart from all ports that tests choose.
+// The ports for a new member. Like those in write-data.ts, they are outside the ranges that tests use.
 process.env.RAFTDECK_BASE_PORT = '9730';
 
-/** Runs a file of this folder over the sources of the release. */
+/** Loads a file of this folder against the sources of the release. */
 async function load(file) {
   const sources = { find: /^(?:\.\.\/)+src-main\//, replacement: `${release}/src-main/` };
   const config = {
@@ -45,5 +45,5 @@ const answers = JSON.stringify(await answersOf(release, opened), null, 1);
 const place = { home: opened, program: release };
 writeFileSync(join(folder, 'answers.json'), `${withoutPlace(answers, place)}\n`);
 rmSync(temporary, { recursive: true });
-// Sockets of the killed app hold nothing up.
+// Exit explicitly, so that sockets to the killed app do not keep this process running.
 process.exit();

@@ -1,7 +1,7 @@
 /**
- * A program written against the first release: it starts the app, takes the address that is printed, and speaks to the
- * app as its page does. It must go on working as it is, so it is not adapted when the app changes; nor does it import
- * any of the app.
+ * A client written against the first release: it starts the app, reads the printed address, and calls the app as the
+ * renderer does. It must keep working unchanged, so it is not adapted when the app changes and imports none of the
+ * app's code.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,13 +11,13 @@ import type { Readable } from 'node:stream';
 import { decode, encode } from '@msgpack/msgpack';
 import { WebSocket } from 'ws';
 
-// biome-ignore lint/suspicious/noExplicitAny: what the app answers is looked at as a program without types would
+// biome-ignore lint/suspicious/noExplicitAny: responses are read as an untyped client would read them
 export type Answer = any;
 
 type Frame = { t: string; id: number } & Record<string, Answer>;
 
 const CREDITS = 8;
-/** A call, or a whole stream, that takes longer is told by its name. */
+/** The timeout for a call or an entire stream. The error names the call. */
 const PATIENCE_MS = 30_000;
 
 export class AppProgram {
@@ -55,7 +55,7 @@ export class AppProgram {
     return this.#ask({ t: 'call', name, input, confirm }, (frame) => frame.output);
   }
 
-  /** All items until the stream ends, or until one is what was looked for. */
+  /** Collects a stream's items until it ends or `isLast` returns true. */
   async follow(name: string, input: object, isLast = (_: Answer) => false): Promise<Answer[]> {
     const all: Answer[] = [];
     return this.#ask({ t: 'open', name, input, credits: CREDITS }, (frame) => {
@@ -67,7 +67,7 @@ export class AppProgram {
     });
   }
 
-  /** Ctrl-C: ends with the app. */
+  /** Sends Ctrl-C and waits for the app to exit. */
   async stop(): Promise<void> {
     if (this.process.exitCode !== null || this.process.signalCode !== null) return;
     const ended = once(this.process, 'exit');
@@ -79,7 +79,7 @@ export class AppProgram {
     this.#socket.send(encode(frame, { ignoreUndefined: true }));
   }
 
-  /** Until `take` answers something. */
+  /** Sends a request and waits until `take` returns a result. */
   #ask(
     frame: { t: string; name: string } & Record<string, Answer>,
     take: (frame: Frame) => Answer,
@@ -114,12 +114,12 @@ export function command(checkout: string, args: string[]): Promise<Answer> {
 }
 
 export interface Up {
-  /** Its line of JSON. */
+  /** The JSON line that the command printed. */
   said: Answer;
   stop(): Promise<void>;
 }
 
-/** `raftdeck up` of a built checkout, once it has a leader. */
+/** Runs `raftdeck up` of a built checkout, and resolves once it has a leader. */
 export async function startUp(checkout: string, args: string[]): Promise<Up> {
   const all = [join(checkout, 'bin/raftdeck'), 'up', '--json', ...args];
   const up = spawn(process.execPath, all, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -12,7 +12,7 @@ beforeAll(async () => {
   now = await readPromises();
 });
 
-/** What a program written against that release would miss. */
+/** Returns the inputs of that release that are no longer accepted. */
 function broken(then: Record<string, Accepted>, today: Record<string, Accepted>): string[] {
   return Object.entries(then).flatMap(([name, accepted]) => {
     const taken = today[name];
@@ -21,7 +21,7 @@ function broken(then: Record<string, Accepted>, today: Record<string, Accepted>)
   });
 }
 
-describe.each(RELEASES)('a program written against release %s', (name) => {
+describe.each(RELEASES)('a client written against release %s', (name) => {
   const then = JSON.parse(readFileSync(join(HERE, name, 'promises.json'), 'utf8')) as Promises;
 
   it.each(Object.keys(then) as (keyof Promises)[])('still finds all %s', (group) => {
@@ -29,7 +29,7 @@ describe.each(RELEASES)('a program written against release %s', (name) => {
   });
 });
 
-describe('what counts as taking less', () => {
+describe('detection of narrowed inputs', () => {
   it.each<[string, Accepted, Accepted]>([
     ['x.a: is not taken any more', { a: 'string' }, {}],
     ['x.a: must be given now', { 'a?': 'string' }, { a: 'string' }],

@@ -1,6 +1,6 @@
 /**
- * What programs may rely on: what the app's contract, the command line and a node take. make.mjs reads it out of a
- * release's sources, the test beside this out of today's.
+ * The inputs that clients may rely on: those accepted by the app's contract, the command line and a node. make.mjs
+ * extracts them from a release's sources, and promises.test.ts from the current sources.
  */
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -24,7 +24,7 @@ export type Promises = Record<
   Record<string, Accepted>
 >;
 
-/** What etcd's client port answers over HTTP, all of which a program may ask a node for. */
+/** The HTTP paths of etcd's client port. A client may request any of them from a node. */
 const HTTP_PATHS = ['/health', '/livez', '/readyz', '/version', '/metrics', '/debug/vars'];
 
 export async function readPromises(): Promise<Promises> {
@@ -44,7 +44,7 @@ export async function readPromises(): Promise<Promises> {
 
 type Table = Record<string, z.ZodType | { input: z.ZodType }>;
 
-/** The first release had tables of the inputs alone, under names of their own. */
+/** The first release's tables held only the input schemas, and had different names. */
 function tableOf(module: object, name: string, firstName: string): Table {
   return Reflect.get(module, name) ?? Reflect.get(module, firstName);
 }
@@ -106,7 +106,7 @@ async function httpPaths(): Promise<Record<string, Accepted>> {
   );
 }
 
-/** One line a name. */
+/** Formats the promises with one line per name. */
 export function promisesText(promises: Promises): string {
   const groups = Object.entries(promises).map(([group, names]) => {
     const lines = Object.entries(names)

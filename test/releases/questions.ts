@@ -1,6 +1,6 @@
 /**
- * What a release is asked once it has written its data, and every later one that opens it. The answers must be the same,
- * but for fields that a later release adds: so nothing is asked here that passes.
+ * The queries that run on the release that wrote the data, and on every later release that opens it. The responses must
+ * be equal except for added fields, so no query reads transient state.
  */
 import { createHash } from 'node:crypto';
 import type { Answer, AppProgram } from './program.ts';
@@ -8,14 +8,14 @@ import type { Answer, AppProgram } from './program.ts';
 type Question = (app: AppProgram) => Promise<Answer>;
 type ClusterQuestion = (app: AppProgram, clusterId: string) => Promise<Answer>;
 
-/** A longer value is told by its digest. */
+/** A longer value is recorded as its digest. */
 const MAX_SHOWN_BYTES = 1_000;
 const EVERY_KEY = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 
 export const APP_QUESTIONS: Record<string, Question> = {
   settings: (app) => app.call('settings.get'),
   'own notes': (app) => app.call('notes.own'),
-  /** Own notes hang on them. */
+  /** The user's notes are attached to these rows. */
   'rows of the notes': async (app) => {
     const topics = await app.call('notes.list');
     const rowIds = ({ id, rows }: Answer) => [
@@ -46,7 +46,7 @@ export async function keysThenAndNow(app: AppProgram, clusterId: string): Promis
   return Object.fromEntries(await Promise.all(revisions.map(ask)));
 }
 
-/** Of a local cluster that runs. */
+/** The queries for a running local cluster. */
 export const CLUSTER_QUESTIONS: Record<string, ClusterQuestion> = {
   'ids and members': async (app, clusterId) => {
     const isWhole = ({ clusterIdHex }: Answer) => clusterIdHex !== null;
@@ -80,7 +80,7 @@ export const CLUSTER_QUESTIONS: Record<string, ClusterQuestion> = {
     };
     return Object.fromEntries(await Promise.all(ids.map(ask)));
   },
-  /** Members of two releases compare their data by it while a cluster is upgraded. */
+  /** Members of different releases compare their data by this hash during an upgrade. */
   'hash of the history': async (app, clusterId) => {
     const { revision, members } = await app.call('storage.hashes', { clusterId });
     return { revision, hashes: members.map(({ name, hash }: Answer) => ({ name, hash })) };
@@ -97,7 +97,7 @@ async function keysAt(app: AppProgram, clusterId: string, revision: number): Pro
   return { count, keys: found };
 }
 
-/** Bytes as text where they are text. */
+/** Converts bytes to text where possible. */
 function readable(row: Record<string, Answer>): Record<string, Answer> {
   const entries = Object.entries(row).map(([name, value]) => [
     name,
@@ -114,7 +114,7 @@ function text(bytes: Uint8Array): string {
   return Buffer.from(said).equals(bytes) ? said : `0x${Buffer.from(bytes).toString('hex')}`;
 }
 
-/** Asks until it is answered: a cluster may be starting, or a change of members may wait for the one before. */
+/** Retries until the call succeeds: a cluster may be starting, or an earlier membership change may be pending. */
 export async function until<T>(ask: () => Promise<T>, withinMs = 60_000): Promise<T> {
   const deadline = Date.now() + withinMs;
   for (;;) {
@@ -131,9 +131,9 @@ export async function until<T>(ask: () => Promise<T>, withinMs = 60_000): Promis
 export async function started(app: AppProgram, clusterId: string): Promise<void> {
   const isLed = ({ leader, nodes }: Answer) =>
     leader !== null && nodes.every(({ term }: Answer) => term !== null);
-  // Another run of the same on this machine may hold the ports.
+  // Another run of this test on this machine may hold the ports.
   await until(() => app.call('clusters.start', { clusterId }));
   await app.follow('cluster.overview', { clusterId }, isLed);
-  // Connections that were refused while the nodes started are made anew within a moment.
+  // Connections that were refused while the nodes started are re-established shortly.
   await until(() => app.call('keys.bounds', { clusterId }));
 }

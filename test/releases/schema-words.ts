@@ -1,8 +1,8 @@
-/** The schemas of the app's contract as accepts.ts has them. */
+/** Converts the schemas of the app's contract to the notation of accepts.ts. */
 import { z } from 'zod';
 import type { Accepted } from './accepts.ts';
 
-/** Bytes are a check of our own, whose limits no schema tells: they are found by trying. */
+/** Bytes use a custom check whose limits the schema does not expose, so they are probed with these sizes. */
 const BYTES_TRIED = [0, 1, 64 * 1024, 1024 * 1024, 1.5 * 1024 * 1024, 4 * 1024 * 1024];
 
 type JsonSchema = z.core.JSONSchema.BaseSchema;

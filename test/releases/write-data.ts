@@ -1,6 +1,6 @@
 /**
- * Writes what a user of a release may have on the disk, a bit of everything, by that release's own commands and app. Ends
- * as after a power cut: one cluster was stopped, another and the app were killed.
+ * Writes a sample of every kind of user data, with the release's own commands and app. The result looks like a power
+ * cut: one cluster was stopped, and another cluster and the app were killed.
  */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,7 +12,7 @@ import { until } from './questions.ts';
 import { PASSPHRASE, PROXY_PORT } from './secured.ts';
 import { writeSecured } from './write-secured.ts';
 
-/** Local nodes listen where they did, wherever the data is opened: apart from all ports that tests choose. */
+/** Local nodes keep their ports wherever the data is opened, so these are outside the ranges that tests use. */
 const PORTS = {
   orders: 9_720,
   journal: 9_740,
@@ -51,14 +51,14 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   await app.call('clusters.stop', { clusterId: 'copy' }, 'Copy');
 
   const { nodes } = await inApp('clusters', 'status', 'journal');
-  // At once after the last write: what came last is in the write-ahead log alone.
+  // The kill follows the last write immediately, so the latest changes are only in the write-ahead log.
   await fill(app, 'journal');
   app.process.kill('SIGKILL');
   for (const { pid } of nodes) process.kill(pid, 'SIGKILL');
   await once(app.process, 'exit');
 }
 
-/** Text and bytes, several revisions, deletions, transactions, leases, and a compaction amid them. */
+/** Writes text and binary values, several revisions, deletions, transactions and leases, and compacts midway. */
 async function fill(app: AppProgram, clusterId: string): Promise<void> {
   const put = (key: string | Buffer, value: string | Buffer, more = {}) =>
     app.call('keys.put', { clusterId, key: Buffer.from(key), value: Buffer.from(value), ...more });
@@ -89,9 +89,9 @@ async function fill(app: AppProgram, clusterId: string): Promise<void> {
   await app.call('keys.txn', { clusterId, compare: [], success: puts, failure: [] });
 }
 
-/** A fourth member takes the place of the first; what it has came to it as a snapshot. */
+/** Replaces the first member with a fourth, which receives its data as a snapshot. */
 async function changeMembers(app: AppProgram, clusterId: string): Promise<void> {
-  // The app judges a change by what it saw of the members last, and looks while somebody follows the cluster.
+  // The app validates a change against the last member status, which it polls only while a client follows the cluster.
   const change = async (name: string, input = {}) => {
     const isUp = ({ nodes }: Answer) => nodes.every(({ term }: Answer) => term !== null);
     await app.follow('cluster.overview', { clusterId }, isUp);
@@ -118,7 +118,7 @@ async function makeOtherClusters(app: AppProgram, snapshot: string): Promise<voi
   }
 }
 
-/** The folder of a cluster without the app, which fills it as a remote one. */
+/** Writes the folder of a `raftdeck up` cluster, which the app fills as a remote cluster. */
 async function writeUpFolder(checkout: string, app: AppProgram, dataDir: string): Promise<void> {
   const ports = ['--nodes', '1', '--base-port', String(PORTS.up)];
   const up = await startUp(checkout, [...ports, '--data-dir', dataDir]);
@@ -162,7 +162,7 @@ async function addProfiles(app: AppProgram, files: string): Promise<void> {
   }
 }
 
-/** Whatever else the app keeps. */
+/** Writes all other data that the app stores. */
 async function keepAll(app: AppProgram): Promise<void> {
   await app.call('settings.set', {
     ...{ theme: 'dark', language: 'zh', density: 'compact', startClusters: 'lastRun' },

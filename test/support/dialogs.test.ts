@@ -11,7 +11,7 @@ function found(folder: string, ending: string, pattern: RegExp): string[] {
     .map(([, name = '']) => name);
 }
 
-test('axe looks at every dialog in a browser test', () => {
+test('every dialog has an accessibility check in an end-to-end test', () => {
   // Matches up to the first child element. Test IDs that the caller supplies contain braces and are skipped.
   const dialog = /<\w*Dialog\b[^<]*?testid="([^"{]+)"/g;
   const dialogs = found('src-renderer', '.svelte', dialog);

@@ -44,11 +44,11 @@ function isBroken(link: string): boolean {
 }
 
 describe('the documents', () => {
-  test.each(pages)('%s: its links lead somewhere', (page) => {
+  test.each(pages)('%s has no broken links', (page) => {
     expect(linksOf(page).filter(isBroken)).toEqual([]);
   });
 
-  test('show every picture', () => {
+  test('reference every picture', () => {
     const shown = new Set(pages.flatMap(linksOf));
     expect(filesOf('docs/pictures', '').filter((picture) => !shown.has(picture))).toEqual([]);
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ROOT, removeDir, tempDir } from './tools.ts';
 
-test('a Node that is too old is told so before anything else is loaded', () => {
+test('an unsupported Node version is reported before anything else is loaded', () => {
   const dir = tempDir();
   onTestFinished(() => removeDir(dir));
   cpSync(join(ROOT, 'bin'), join(dir, 'bin'), { recursive: true });

@@ -14,7 +14,7 @@ function files(dir: string): string[] {
     .sort();
 }
 
-test('src-main/proto is what resources/proto generates', () => {
+test('src-main/proto matches the code generated from resources/proto', () => {
   const args = ['generate', '--template', 'resources/proto/buf.gen.yaml', '-o', out];
   const result = spawnSync(process.execPath, [toolPath('buf'), ...args], {
     cwd: root,

@@ -19,7 +19,7 @@ const AVAILABLE = {
 for (const [name, script] of Object.entries(SCRIPTS)) {
   const canRun = script.needs === undefined || AVAILABLE[script.needs];
   it.runIf(canRun)(
-    `the script ${name} runs as in the releases`,
+    `the script ${name} matches the transcripts of the releases`,
     script.isInGate ? {} : inFull,
     async () => {
       const messages: string[] = [];

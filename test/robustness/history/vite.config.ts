@@ -1,6 +1,6 @@
 import { defineConfig } from 'vite';
 
-/** The script as one file that Node runs: packages stay outside. */
+/** Bundles the script into one file for Node. Packages stay external. */
 export default defineConfig({
   build: {
     ssr: 'test/robustness/history/main.ts',

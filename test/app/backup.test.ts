@@ -49,7 +49,7 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
     expect(second).toMatchObject({ revision: 2, keys: 1 });
   });
 
-  it('makes a backup with --every only if the last one is old or gone', inFull, async () => {
+  it('makes a backup with --every only if the last one is too old or missing', inFull, async () => {
     const dir = await tempDir();
     const dataDir = ['--data-dir', join(dir, 'data')];
     await raftdeck(['connections', 'add', 'shop', '--endpoints', etcd.address, ...dataDir]).exit;

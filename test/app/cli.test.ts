@@ -27,13 +27,13 @@ describe('the command line', () => {
       ['node', '--help'],
       ['--listen-client-urls', '--initial-cluster', '--quota-backend-bytes'],
     ],
-  ])('explains itself: %s', async (args, words) => {
+  ])('prints help for %s', async (args, words) => {
     const { code, stdout } = await raftdeck(args).exit;
     expect(code).toBe(0);
     for (const word of words) expect(stdout).toContain(word);
   });
 
-  it('tells its version', async () => {
+  it('prints its version', async () => {
     const { version } = JSON.parse(
       await readFile(new URL('../../package.json', import.meta.url), 'utf8'),
     ) as { version: string };
@@ -52,7 +52,7 @@ describe('the command line', () => {
     [['up', 'extra'], 'too many arguments', 'see raftdeck up --help'],
     [['serve', '--port'], 'argument missing', 'see raftdeck serve --help'],
     [['--bogus'], "unknown option '--bogus'", 'see raftdeck --help'],
-  ])('refuses %s as wrong usage', async (args, message, hint) => {
+  ])('rejects %s as a usage error', async (args, message, hint) => {
     const { code, stdout, stderr } = await raftdeck(args).exit;
     expect(code).toBe(2);
     expect(stdout).toBe('');
@@ -63,7 +63,7 @@ describe('the command line', () => {
     expect(rest).toEqual(['']);
   });
 
-  it('refuses an unknown flag of a node', async () => {
+  it('rejects an unknown node flag', async () => {
     const { code, stderr } = await raftdeck(['node', '--nam', 'x']).exit;
     expect(code).toBe(2);
     expect(stderr).toBe('raftdeck node: unknown flag --nam\n  Did you mean --name?\n');
@@ -71,7 +71,7 @@ describe('the command line', () => {
 });
 
 describe('the settings of a new cluster', () => {
-  it('are written down, and hold: others are refused later', async () => {
+  it('are saved, and different settings are rejected on a later start', async () => {
     const dir = await tempDir();
     const settings = ['--timing', 'paper', '--quota-backend-bytes', '123456789'];
     settings.push('--auto-compaction-mode', 'revision', '--auto-compaction-retention', '500');
@@ -102,7 +102,7 @@ describe('the settings of a new cluster', () => {
   it.each([
     [['--engine', '/bin/sh'], 'is not etcd'],
     [['--auto-compaction-mode', 'periodic'], 'must be given together'],
-  ])('are refused before anything is made: %s', async (flags, message) => {
+  ])('are rejected before anything is created: %s', async (flags, message) => {
     const dir = await tempDir();
     const { code, stderr } = await raftdeck(['up', '--data-dir', dir, ...flags]).exit;
     expect(code).toBe(1);
@@ -112,7 +112,7 @@ describe('the settings of a new cluster', () => {
 });
 
 describe('bad folders and ports', () => {
-  it('a folder of something else is refused and left alone', async () => {
+  it('a folder with unrelated files is rejected and left unchanged', async () => {
     const dir = await tempDir();
     await writeFile(join(dir, 'thesis.txt'), 'precious');
     const { code, stderr, stdout } = await raftdeck(['up', '--data-dir', dir]).exit;
@@ -122,13 +122,13 @@ describe('bad folders and ports', () => {
     expect(await readdir(dir)).toEqual(['thesis.txt']);
   });
 
-  it.runIf(process.platform === 'linux')('a folder that nobody can write to is named', async () => {
+  it.runIf(process.platform === 'linux')('an unwritable data folder is reported', async () => {
     const { code, stderr } = await raftdeck(['up', '--data-dir', '/proc/raftdeck']).exit;
     expect(code).toBe(1);
     expect(stderr).toContain('cannot use /proc/raftdeck as data folder');
   });
 
-  it('a corrupt definition is named and left alone', async () => {
+  it('a corrupt cluster definition is reported and left unchanged', async () => {
     const dir = join(await tempDir(), 'up');
     await mkdir(dir);
     await writeFile(join(dir, 'raftdeck.json'), '{"raftdeck":1,"kind":"up"}');
@@ -139,7 +139,7 @@ describe('bad folders and ports', () => {
     expect(await readFile(join(dir, 'cluster.json'), 'utf8')).toBe('{"schemaVersion":1,');
   });
 
-  it('a port that somebody has is named with the node, and nothing is started', async () => {
+  it('a port in use is reported with its node, and nothing is started', async () => {
     const basePort = await freeBasePort(2);
     const port = basePort + 1;
     const server = createServer().listen(port, '127.0.0.1');

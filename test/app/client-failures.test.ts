@@ -1,4 +1,4 @@
-/** The five failures, as a client that we did not write meets them. */
+/** Tests the five injectable failures with a third-party client. */
 import { Etcd3 } from 'etcd3';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '../../src-main/hosts/testing/api.d.ts';
@@ -35,7 +35,7 @@ afterAll(() => cluster.stop());
 describe.each([
   [1, {}],
   [10, inFull],
-])('%i times', (times, options) => {
+])('client failures, run %i times', (times, options) => {
   for (const [failure, { run, correct, naive }] of Object.entries(SCENARIOS)) {
     it(`${failure}: a correct client survives, and a naive one fails`, options, async () => {
       for (let i = 0; i < times; i++) {
@@ -67,13 +67,13 @@ it('reset restarts a node that the test killed, and returns once every node has 
   expect(await Promise.all(cluster.endpoints.map(local))).toEqual([0, 0, 0]);
 });
 
-it('healing cancels a pending loss', async () => {
+it('heal cancels a pending lost response', async () => {
   await cluster.fail('lost-response');
   await cluster.heal();
   expect(await put(cluster.endpoints[0] as string, 'a')).toBe(200);
 });
 
-it('each armed loss happens once, to a write with its own prefix', async () => {
+it('each armed lost response happens once, to a write with its own prefix', async () => {
   const [a, b] = [
     await cluster.fail('lost-response', { prefix: 'a' }),
     await cluster.fail('lost-response', { prefix: 'b' }),
@@ -105,7 +105,7 @@ it('a range deletion loses its response only if it deletes a key with the prefix
   expect(await send('txn', { success: [{ request_delete_range: range('\0', '\0') }] })).toBe(503);
 });
 
-it('reset warns of a loss that never happened, and of a misspelled option', async () => {
+it('reset warns of a lost response that never happened, and fail warns of a misspelled option', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   const loss = await cluster.fail('lost-response', { prefix: '/typo', leese: 1 } as never);
@@ -134,7 +134,7 @@ it('only the selected leases expire', async () => {
   expect(await client.getAll().keys()).toEqual(['c']);
 });
 
-it('a failure that would affect nobody, or is misspelled, is an error', async () => {
+it('a failure that would affect no client, or is misspelled, is an error', async () => {
   await expect(cluster.fail('lease-expires')).rejects.toThrow('no matching lease');
   await expect(cluster.fail('lease-expires', { lease: '0' })).rejects.toThrow('not a lease ID');
   await expect(cluster.fail('lost-response', { prefix: 1 as never })).rejects.toThrow('a string');

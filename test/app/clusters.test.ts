@@ -138,7 +138,7 @@ describe('raftdeck clusters, while no app runs', () => {
     expect(await get(endpoint, 'greeting')).toBe('hello');
   });
 
-  it('kills, pauses and brings back single nodes', inFull, async () => {
+  it('kills, starts, pauses, resumes and restarts a single node', inFull, async () => {
     const dir = await tempDir();
     await json(dir, 'clusters', 'create', 'dev');
     const node = async (verb: string) => (await json(dir, 'nodes', verb, 'dev', 'n2')).nodes[1];
@@ -156,7 +156,7 @@ describe('raftdeck clusters, while no app runs', () => {
     expect((await node('restart'))?.pid).not.toBe(before);
   });
 
-  it('saves a snapshot, and makes a new cluster of it', inFull, async () => {
+  it('saves a snapshot, and restores it as a new cluster', inFull, async () => {
     const dir = await tempDir();
     const { endpoints } = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     await put(endpoints[0], 'greeting', 'hello');
@@ -180,7 +180,7 @@ describe('raftdeck clusters, while no app runs', () => {
   });
 
   it.runIf(has('etcdctl'))(
-    'says how to get into what was restored with its users',
+    'explains how to get access to a restored cluster that has authentication enabled',
     inFull,
     async () => {
       const dir = await tempDir();
@@ -202,7 +202,7 @@ describe('raftdeck clusters, while no app runs', () => {
     },
   );
 
-  it('leaves a guarded cluster alone unless its name is given', async () => {
+  it('does not kill a node of a guarded cluster unless --confirm gives its name', async () => {
     const dir = await tempDir();
     const made = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const marks = JSON.stringify({ schemaVersion: 1, clusterIds: ['dev'] });
@@ -216,7 +216,7 @@ describe('raftdeck clusters, while no app runs', () => {
     expect(await alive(made)).toEqual([false]);
   });
 
-  it('says what a removal comes to before it does it', async () => {
+  it('describes the effect of a removal, and performs it only with --yes', async () => {
     const dir = await tempDir();
     const made = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const asked = await run(dir, 'clusters', 'remove', 'dev');
@@ -232,8 +232,8 @@ describe('raftdeck clusters, while no app runs', () => {
   });
 });
 
-describe('raftdeck clusters, beside the app', () => {
-  it('has a running app do it', async () => {
+describe('raftdeck clusters, while the app runs', () => {
+  it('delegates commands to the running app, which adopts existing nodes', async () => {
     const dir = await tempDir();
     await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const before = await json(dir, 'clusters', 'status', 'dev');
@@ -249,16 +249,20 @@ describe('raftdeck clusters, beside the app', () => {
     expect(await alive(adopted)).toEqual([false]);
   });
 
-  it('says what to do where the folder is held and nobody answers', inFull, async () => {
-    const dir = await tempDir();
-    await prepareDataDir(dir, 'app');
-    const lock = await InstanceLock.acquire(dir);
-    const { code, stderr } = await run(dir, 'clusters');
-    await lock.release();
-    expect(code).toBe(1);
-    expect(stderr).toContain(`in use by process ${process.pid}, which does not respond`);
-    expect(stderr).toContain('hint: use that Raftdeck instance, or close it');
-  });
+  it(
+    'gives a hint if the data folder is locked by a process that does not respond',
+    inFull,
+    async () => {
+      const dir = await tempDir();
+      await prepareDataDir(dir, 'app');
+      const lock = await InstanceLock.acquire(dir);
+      const { code, stderr } = await run(dir, 'clusters');
+      await lock.release();
+      expect(code).toBe(1);
+      expect(stderr).toContain(`in use by process ${process.pid}, which does not respond`);
+      expect(stderr).toContain('hint: use that Raftdeck instance, or close it');
+    },
+  );
 });
 
 describe('invalid arguments', () => {
@@ -276,7 +280,7 @@ describe('invalid arguments', () => {
     expect(stderr).toContain(`hint: ${hint}`);
   });
 
-  it('a name that two clusters have is asked for by id', async () => {
+  it('an ambiguous cluster name is rejected with the matching ids', async () => {
     const dir = await tempDir();
     for (const _ of [1, 2]) {
       await json(dir, 'clusters', 'create', 'My test', '--nodes', '1', '--no-start');

@@ -75,7 +75,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     await expect.poll(left).toBe('-1');
   });
 
-  it('serves what is there, and keeps its password to itself', async () => {
+  it('serves its data after a restart, and does not store its password', async () => {
     const url = postgres.guardedDatabase(PASSWORD);
     const { id, engine, databaseUrl } = await create(url, 3);
     expect({ engine, databaseUrl }).toEqual({
@@ -99,7 +99,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     expect(await readValue(id)).toBe('one');
   });
 
-  it('is not made if the nodes cannot use it', async () => {
+  it('is not created if the nodes cannot use the database', async () => {
     const url = postgres.guardedDatabase(PASSWORD);
     const wrong = create(url.replace(/:[^:@]*@/, ':wrong@'));
     await expect(wrong).rejects.toMatchObject({
@@ -111,7 +111,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
   });
 
   it(
-    'goes on with another database, and with the old one where that cannot be used',
+    'switches to another database, and keeps the old one if the new URL does not work',
     inFull,
     async () => {
       const first = postgres.guardedDatabase(PASSWORD);
@@ -148,7 +148,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     expect(await readValue(id)).toBe('kept');
   });
 
-  it('has no quota and no elections', async () => {
+  it('rejects quota and election timing options', async () => {
     const engine = { kind: 'database', url: postgres.database() } as const;
     const made = { name: 'shop', nodes: 1, engine, start: false } as const;
     for (const more of [{ quotaBytes: 1_000_000 }, { timing: 'paper' } as const]) {
@@ -160,7 +160,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     }
   });
 
-  it('has nodes that come and go by themselves', inFull, async () => {
+  it('adds and removes nodes, but does not remove the last one', inFull, async () => {
     const { id } = await create(postgres.database());
     await put(id, 'one');
     const added = await client.call('members.add', { clusterId: id, insist: false });
@@ -177,7 +177,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     });
   });
 
-  it('can have TLS and access control, and has no clone', inFull, async () => {
+  it('supports TLS and access control, but not cloning', inFull, async () => {
     const { id } = await create(postgres.database());
     const secured = await client.call('clusters.secure', { clusterId: id }, 'shop');
     expect(secured.endpoints[0]).toMatch(/^https:/);

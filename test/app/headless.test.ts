@@ -91,7 +91,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
     },
   );
 
-  it("verifies the member's own name, lends the login, and cleans up", async () => {
+  it('verifies the server name, passes the login to the command, and removes the key file', async () => {
     const etcd = await SecureEtcd.start();
     onTestFinished(() => etcd.dispose());
     etcd.enableAuth();

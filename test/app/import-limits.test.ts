@@ -10,7 +10,7 @@ import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 const MIB = 2 ** 20;
 const MAX_MIB = 300;
-/** Processor time of all threads. It is above the usual two seconds, because a busy machine inflates it. */
+/** CPU time of all threads. It is above the usual two seconds, because a busy machine inflates it. */
 const MAX_CPU_SECONDS = 6;
 
 /** Runs in the command's main thread, which is idle while a worker parses the file. */
@@ -31,7 +31,7 @@ const gigabyteLine = () =>
 const doublingAliases = () =>
   Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join('');
 
-describe('keys import refuses', inFull, () => {
+describe('keys import rejects', inFull, () => {
   let etcd: TestMember;
   beforeAll(async () => {
     requireBuild();

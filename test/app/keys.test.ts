@@ -30,7 +30,7 @@ async function withCluster(terminal: { run: Run }): Promise<string> {
 
 const MARKED = JSON.stringify({ schemaVersion: 1, clusterIds: ['dev'] });
 
-it('knows a cluster by its id, its address or as the only one, and keeps to its marks', async () => {
+it('selects a cluster by id, by address or as the only one, and respects guarded and read-only', async () => {
   const { dir, run } = await terminal();
   const address = await withCluster({ run });
   expect(await run(['keys', 'put', '/a'], Buffer.of(1, 255))).toMatchObject({ code: 0 });
@@ -62,8 +62,8 @@ it('knows a cluster by its id, its address or as the only one, and keeps to its 
   );
 });
 
-describe('several shells', inFull, () => {
-  it('take their turns, whether the app is open or not', async () => {
+describe('concurrent keys commands', inFull, () => {
+  it('all succeed, whether or not the app is open', async () => {
     const { dir, run } = await terminal();
     await withCluster({ run });
     const names = Array.from({ length: 8 }, (_, i) => `/p/${i}`);
@@ -82,7 +82,7 @@ describe('several shells', inFull, () => {
   });
 });
 
-it('commands can read what another one prints, while no app is open', inFull, async () => {
+it('keys commands can be piped into each other while no app is open', inFull, async () => {
   const { dir, run } = await terminal();
   await withCluster({ run });
   // The output exceeds the pipe buffer.
@@ -98,7 +98,7 @@ it('commands can read what another one prints, while no app is open', inFull, as
   expect(stdout).toBe(`${'x'.repeat(1_000)}\n`.repeat(11));
 });
 
-describe('an operation', inFull, () => {
+describe('a bulk operation', inFull, () => {
   it('is cancelled by Ctrl-C or from another shell, and resumes', async () => {
     const etcd = await startMember(ANY_ENGINE);
     onTestFinished(() => etcd.dispose());

@@ -161,9 +161,9 @@ function atMoments(
   }
 }
 
-describe.skipIf(!hasEtcd)('an app that ends', () => {
+describe.skipIf(!hasEtcd)('an app', () => {
   atMoments(
-    'killed as it restores a snapshot leaves all of it or none',
+    'killed while restoring a snapshot leaves a complete cluster or none',
     { regressions: [3] },
     async (seed) => {
       const dataDir = await emptyFolder();
@@ -173,7 +173,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
     },
   );
 
-  atMoments('killed as it clones a cluster leaves all of it or none', {}, async (seed) => {
+  atMoments('killed while cloning a cluster leaves a complete clone or none', {}, async (seed) => {
     const { dataDir, first, clusterId } = await withSingle();
     const clone = { clusterId, name: 'clone', withData: true };
     await endDuring(first, first.client.call('clusters.clone', clone), seed);
@@ -181,7 +181,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
   });
 
   atMoments(
-    'killed as it adds a member has it or not, and all agree',
+    'killed while adding a member leaves a consistent membership',
     { regressions: [5] },
     async (seed) => {
       const { dataDir, first, clusterId } = await withSingle();
@@ -191,7 +191,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
   );
 
   atMoments(
-    'killed as it removes a member has it or not, and all agree',
+    'killed while removing a member leaves a consistent membership',
     { count: 2 },
     async (seed) => {
       const dataDir = await emptyFolder();
@@ -207,7 +207,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
   );
 
   atMoments(
-    'killed in its first start has its first cluster at the next',
+    'killed during its first start has the default cluster after the next start',
     { count: 2 },
     async (seed) => {
       const dataDir = join(await tempDir(), 'data');
@@ -220,7 +220,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
   );
 
   atMoments(
-    'killed as it restarts nodes tells which are left, and restarts them',
+    'killed during a rolling restart reports the remaining nodes, and can restart them',
     { regressions: [4] },
     async (seed) => {
       const dataDir = await emptyFolder();
@@ -258,7 +258,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
   );
 
   atMoments(
-    'killed as it secures or opens a cluster ends that at its next start',
+    'killed while securing or unsecuring a cluster settles the change at its next start',
     { count: 4 },
     async (seed) => {
       const dataDir = await emptyFolder();
@@ -294,12 +294,16 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
     },
   );
 
-  atMoments('on request, while it restores, leaves no node running', { count: 2 }, async (seed) => {
-    const dataDir = await emptyFolder();
-    const first = await open(dataDir);
-    const work = first.client.call('clusters.createLocal', copyOf(snapshot));
-    await expectCleanEnd(first, work, seed, dataDir);
-  });
+  atMoments(
+    'stopped with Ctrl-C while it restores leaves no node running',
+    { count: 2 },
+    async (seed) => {
+      const dataDir = await emptyFolder();
+      const first = await open(dataDir);
+      const work = first.client.call('clusters.createLocal', copyOf(snapshot));
+      await expectCleanEnd(first, work, seed, dataDir);
+    },
+  );
 
   const setting = { mode: 'revision', retention: '5000' } as const;
   const changes = {
@@ -310,7 +314,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
   };
   for (const [name, change] of Object.entries(changes)) {
     atMoments(
-      `on request, while it ${name}, leaves no node running`,
+      `stopped with Ctrl-C while it ${name} leaves no node running`,
       { count: 2 },
       async (seed) => {
         const { dataDir, first, clusterId } = await withSingle();

@@ -29,7 +29,7 @@ test.each([
   [['--cert-file=x'], {}, '--cert-file and --key-file must be set together', undefined],
   [[], { ETCD_AUTH_TOKEN: 'jwt' }, 'ETCD_AUTH_TOKEN "jwt": sign-method must be', undefined],
   [[], { ETCD_ELECTION_TIMEOUT: 'soon' }, 'ETCD_ELECTION_TIMEOUT "soon"', undefined],
-])('%j with %j: exit code 2, and nothing is touched', async (flags, env, message, hint) => {
+])('%j with %j exits with code 2 and creates no files', async (flags, env, message, hint) => {
   const dir = await tempDir();
   const log = join(dir, 'node.log');
   const args = ['--data-dir', join(dir, 'data'), '--log-outputs', log, ...flags];
@@ -44,7 +44,7 @@ test.each([
 });
 
 test.runIf(has('etcdctl'))(
-  'variables alone start a node, and a flag wins over its variable',
+  'environment variables alone start a node, and a flag overrides its variable',
   async () => {
     const dir = await tempDir();
     const base = await freeBasePort(2);
@@ -76,7 +76,7 @@ test.runIf(has('etcdctl'))(
   },
 );
 
-test('idle watchers hear of progress as often as the flag says', async () => {
+test('idle watchers get progress notifications when the interval flag is set', async () => {
   const dir = await tempDir();
   const base = await freeBasePort(2);
   const flags = ['--data-dir', join(dir, 'data'), '--listen-client-urls', url(base)];
@@ -93,14 +93,17 @@ test('idle watchers hear of progress as often as the flag says', async () => {
   await expect.poll(() => told, { timeout: 60_000 }).toBeGreaterThanOrEqual(3);
 });
 
-test.runIf(has('etcdctl'))("a supervisor's ETCD_* variables stay out of its nodes", async () => {
-  const dir = await tempDir();
-  // The second variable would make a node reject every put.
-  const env = { ETCD_NO_SUCH_SETTING: 'x', ETCD_MAX_REQUEST_BYTES: '1' };
-  const app = raftdeck(['up', '--json', '--nodes', '1', '--data-dir', dir], env);
-  const { endpoints } = JSON.parse(await app.firstLine()) as { endpoints: string[] };
-  const put = etcdctl(endpoints, 'put', 'key', 'value');
-  expect(put.stdout).toBe('OK\n');
-  app.process.kill('SIGTERM');
-  expect((await app.exit).code).toBe(0);
-});
+test.runIf(has('etcdctl'))(
+  'a supervisor does not pass its ETCD_* variables to its nodes',
+  async () => {
+    const dir = await tempDir();
+    // The second variable would make a node reject every put.
+    const env = { ETCD_NO_SUCH_SETTING: 'x', ETCD_MAX_REQUEST_BYTES: '1' };
+    const app = raftdeck(['up', '--json', '--nodes', '1', '--data-dir', dir], env);
+    const { endpoints } = JSON.parse(await app.firstLine()) as { endpoints: string[] };
+    const put = etcdctl(endpoints, 'put', 'key', 'value');
+    expect(put.stdout).toBe('OK\n');
+    app.process.kill('SIGTERM');
+    expect((await app.exit).code).toBe(0);
+  },
+);

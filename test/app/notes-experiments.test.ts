@@ -87,7 +87,7 @@ describe('experiments on the bundled node', () => {
     });
   }
 
-  it('wait for a member that answers late', inFull, async () => {
+  it('wait for a member that responds late', inFull, async () => {
     const stream = client.open('notes.try', { experiment: 'pre-vote' });
     const isWaiting = () => stream.items.some(({ kind }) => kind === 'say') || undefined;
     await until('a member is cut off', isWaiting, END_MS);
@@ -102,7 +102,7 @@ describe('experiments on the bundled node', () => {
     expect(stream.items.at(-1)).toEqual({ kind: 'verdict', held: true });
   });
 
-  it('all of them leave nothing behind', async () => {
+  it('leave no keys or clusters behind', async () => {
     const prefix = bytes(EXPERIMENT_PREFIX);
     const { count } = await client.call('keys.list', { clusterId: 'dev', prefix, limit: 10 });
     expect(count).toBe(0);
@@ -110,7 +110,7 @@ describe('experiments on the bundled node', () => {
     expect(await readdir(join(dir, 'data', 'clusters'))).toEqual(['dev']);
   });
 
-  it('deletes its cluster when it is stopped half-way', async () => {
+  it('delete their cluster when stopped midway', async () => {
     const stream = client.open('notes.try', { clusterId: 'dev', experiment: 'quorum-reads' });
     const names = async () => (await client.call('clusters.list', {})).map(({ name }) => name);
     await until('its cluster serves', () => stream.items.some((item) => item.kind === 'answer'));

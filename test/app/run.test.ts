@@ -130,7 +130,7 @@ describe('raftdeck run', () => {
   );
 
   it.runIf(has('strace') && has('etcdctl'))(
-    'never syncs, unless a flag turns that off',
+    'never calls fsync unless --unsafe-no-fsync=false is passed',
     inFull,
     async () => {
       const syncs = async (...flags: string[]) => {
@@ -160,7 +160,7 @@ describe('raftdeck run', () => {
     },
   );
 
-  it('has its own exit codes for its own failures', inFull, async () => {
+  it('exits with distinct codes for its own failures', inFull, async () => {
     const TMPDIR = await tempDir();
     const fails = async (args: string[], code: number, text: string) =>
       expect(await raftdeck(['run', ...args], { TMPDIR }).exit).toMatchObject({

@@ -54,7 +54,7 @@ describe.skipIf(!hasEtcd)('a snapshot file', () => {
     expect([existsSync(data), readdirSync(tmp)]).toEqual([false, []]);
   });
 
-  test('overwrites keys only on request if it is damaged', inFull, async () => {
+  test('overwrites keys only with --allow-damaged if it is damaged', inFull, async () => {
     const { file, run } = await sandbox();
     const corrupt = file(
       'corrupt',
@@ -108,7 +108,7 @@ describe.skipIf(!hasEtcd)('a snapshot file', () => {
   });
 
   test(
-    'opens in the app, is not listed as a cluster, and goes away when the app is killed',
+    'opens in the app, is not listed as a cluster, and is closed when the app is killed',
     inFull,
     async () => {
       const { data, tmp, file, start, run } = await sandbox();

@@ -30,7 +30,7 @@ async function during<T>(dir: string, settings: object, look: () => Promise<T>):
   return seen;
 }
 
-it('leaves the clusters running when the app ends, if that is wanted', async () => {
+it('leaves the clusters running or stops them when the app quits, according to the setting', async () => {
   const dir = await tempDir();
   const { nodes } = await run(dir, 'clusters', 'create', 'dev', '--nodes', '1');
   const pid = nodes[0]?.pid ?? 0;
@@ -48,35 +48,39 @@ it('leaves the clusters running when the app ends, if that is wanted', async () 
   expect(await processInfo(restarted.nodes[0]?.pid ?? 0)).toBeNull();
 });
 
-it('starts all, none, or those that ran', inFull, async () => {
-  const dir = await tempDir();
-  await run(dir, 'clusters', 'create', 'ran', '--nodes', '1');
-  await run(dir, 'clusters', 'create', 'idle', '--nodes', '1', '--no-start');
-  const runs = async () => {
-    const states = await Promise.all(
-      ['ran', 'idle'].map((name) => run(dir, 'clusters', 'status', name)),
+it(
+  'starts all, none or the previously running clusters, according to the setting',
+  inFull,
+  async () => {
+    const dir = await tempDir();
+    await run(dir, 'clusters', 'create', 'ran', '--nodes', '1');
+    await run(dir, 'clusters', 'create', 'idle', '--nodes', '1', '--no-start');
+    const runs = async () => {
+      const states = await Promise.all(
+        ['ran', 'idle'].map((name) => run(dir, 'clusters', 'status', name)),
+      );
+      return states.map(({ nodes }) => nodes[0]?.pid != null);
+    };
+    await during(dir, {}, () =>
+      until(
+        'only the first cluster runs',
+        passes(async () => expect(await runs()).toEqual([true, false])),
+      ),
     );
-    return states.map(({ nodes }) => nodes[0]?.pid != null);
-  };
-  await during(dir, {}, () =>
-    until(
-      'only the first cluster runs',
-      passes(async () => expect(await runs()).toEqual([true, false])),
-    ),
-  );
-  // A cluster that stopped with the app restarts with it, unless a setting prevents that.
-  await during(dir, { startClusters: 'none' }, async () =>
-    expect(await runs()).toEqual([false, false]),
-  );
-  await during(dir, { startClusters: 'all' }, () =>
-    until(
-      'both clusters run',
-      passes(async () => expect(await runs()).toEqual([true, true])),
-    ),
-  );
-});
+    // A cluster that stopped with the app restarts with it, unless a setting prevents that.
+    await during(dir, { startClusters: 'none' }, async () =>
+      expect(await runs()).toEqual([false, false]),
+    );
+    await during(dir, { startClusters: 'all' }, () =>
+      until(
+        'both clusters run',
+        passes(async () => expect(await runs()).toEqual([true, true])),
+      ),
+    );
+  },
+);
 
-it('opens the browser with an address that is worth nothing afterwards', async () => {
+it('opens the browser with a single-use URL', async () => {
   const dir = await tempDir();
   const [dataDir, opened] = [join(dir, 'data'), join(dir, 'opened')];
   const script = `#!/bin/sh\necho "$1" > '${opened}.new' && mv '${opened}.new' '${opened}'\n`;

@@ -116,7 +116,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(etcd.read()).toContain('/shop/db=stale');
   });
 
-  it('reads and exports without revisions, and rejects the rest', inFull, async () => {
+  it('reads and exports keys, and rejects writes and reads of old revisions', inFull, async () => {
     const at = ['--endpoints', `${server.url}/shop`];
     const found = await keys(['search', '--values', '543', ...at]);
     expect(found).toMatchObject({ code: 1, stdout: '/db/port: 5432\n' });
@@ -139,7 +139,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect((await keys(['get', '/secret', ...at], env)).stderr).toContain('does not permit');
   });
 
-  it('saves a connection through a proxy apart from those of etcd', inFull, async () => {
+  it('saves a proxied connection separately from the etcd connections', inFull, async () => {
     const proxy = await socksProxy(new Map([['zk.invalid:2181', server.servers[0]?.port ?? 0]]));
     onTestFinished(() => proxy.close());
     const dir = await tempDir();

@@ -142,7 +142,7 @@ it('a test can isolate, pause, stop and heal chosen nodes, and lose the quorum',
   await expect(isolated.pause()).rejects.toThrow(`node ${isolated.name} is down`);
 });
 
-it('an armed loss survives a restart of the only node', async () => {
+it('an armed lost response survives a restart of the only node', async () => {
   const cluster = await started({});
   const loss = await cluster.fail('lost-response');
   await cluster.fail('leader-dies');

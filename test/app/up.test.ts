@@ -77,7 +77,7 @@ async function stop(cluster: Raftdeck & { summary: Summary }): Promise<void> {
 }
 
 describe('raftdeck up', () => {
-  it('prints one line once there is a leader, and the nodes as they are', async () => {
+  it('prints one JSON line with the running nodes once there is a leader', async () => {
     const dir = await tempDir();
     const cluster = await up(dir);
     const { endpoints, nodes } = cluster.summary;
@@ -97,7 +97,7 @@ describe('raftdeck up', () => {
     expect(cluster.stdout().split('\n')).toHaveLength(2);
   });
 
-  it('keeps data and ports over a restart, and refuses another number of nodes', async () => {
+  it('keeps data and ports across a restart, and rejects a different node count', async () => {
     const dir = await tempDir();
     const first = await up(dir, '--nodes', '3');
     await put(first.summary.endpoints[0] ?? '', 'k', 'kept');
@@ -111,7 +111,7 @@ describe('raftdeck up', () => {
     await stop(second);
   });
 
-  it('starts a node again that was killed, which then has what it missed', async () => {
+  it('restarts a killed node, which then catches up', async () => {
     const dir = await tempDir();
     const cluster = await up(dir);
     const [victim, other] = cluster.summary.nodes;
@@ -140,7 +140,7 @@ describe('raftdeck up', () => {
     expect(await isAlive(restarted)).toBe(false);
   });
 
-  it('serves nobody without a certificate of the cluster with --tls', inFull, async () => {
+  it('rejects clients without a cluster certificate with --tls', inFull, async () => {
     const cluster = await up(await tempDir(), '--tls', '--nodes', '1');
     const { endpoints, certificates } = cluster.summary;
     const [ca, own] = await Promise.all(
@@ -171,16 +171,19 @@ describe('raftdeck up', () => {
     await stop(heir);
   });
 
-  it.runIf(process.platform === 'linux')("keeps a terminal's Ctrl-C from its nodes", async () => {
-    const cluster = await up(await tempDir(), '--nodes', '1');
-    const parentGroup = await processGroup(cluster.process.pid ?? 0);
-    for (const { pid } of cluster.summary.nodes) {
-      expect(await processGroup(pid)).not.toBe(parentGroup);
-    }
-    await stop(cluster);
-  });
+  it.runIf(process.platform === 'linux')(
+    "runs its nodes in another process group, so that a terminal's Ctrl-C does not reach them",
+    async () => {
+      const cluster = await up(await tempDir(), '--nodes', '1');
+      const parentGroup = await processGroup(cluster.process.pid ?? 0);
+      for (const { pid } of cluster.summary.nodes) {
+        expect(await processGroup(pid)).not.toBe(parentGroup);
+      }
+      await stop(cluster);
+    },
+  );
 
-  it.skipIf(process.platform === 'win32')('kills at the second signal what hangs', async () => {
+  it.skipIf(process.platform === 'win32')('kills a hanging node on the second signal', async () => {
     const cluster = await up(await tempDir(), '--nodes', '1');
     const pid = cluster.summary.nodes[0]?.pid ?? 0;
     // A stopped process cannot handle the shutdown signal.
@@ -194,7 +197,7 @@ describe('raftdeck up', () => {
     expect(await isAlive(pid)).toBe(false);
   });
 
-  it('is the only one on its folder', async () => {
+  it('rejects a second instance on the same data folder', async () => {
     const dir = await tempDir();
     const cluster = await up(dir, '--nodes', '1');
     const second = await raftdeck(['up', '--data-dir', dir]).exit;
@@ -204,7 +207,7 @@ describe('raftdeck up', () => {
     await stop(cluster);
   });
 
-  it('runs beside another cluster on ports of its own', async () => {
+  it('runs alongside another cluster on different ports', async () => {
     const env = { RAFTDECK_DATA_DIR: await tempDir() };
     const first = raftdeck(['up', '--json', '--nodes', '1'], env);
     const one = JSON.parse(await first.firstLine()) as Summary;
@@ -215,7 +218,7 @@ describe('raftdeck up', () => {
     await stop({ ...first, summary: one });
   });
 
-  it('prints a table and an export line for people', async () => {
+  it('prints a table and an export line without --json', async () => {
     const cluster = raftdeck(['up', '--nodes', '1', '--data-dir', await tempDir()]);
     await until(
       'the banner is printed',

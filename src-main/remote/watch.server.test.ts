@@ -402,13 +402,24 @@ describe('WatchSubscription', () => {
     expect(kinds(reports)).not.toContain('failed');
   });
 
-  it('reports nothing after dispose()', async () => {
-    const { endpoint } = await scriptedServer((call) => call.write(response({ created: true }, 4)));
-    const { reports, subscription } = watch(connect(endpoint));
+  it('cancels its stream on dispose(), and ignores an event that the server still sends', async () => {
+    const calls: WatchCall[] = [];
+    const accept = (call: WatchCall) => {
+      calls.push(call);
+      call.write(response({ created: true }, 4));
+    };
+    const connection = connect((await scriptedServer(accept, accept)).endpoint);
+    const { reports, subscription } = watch(connection);
     await opened(reports);
+    const control = watch(connection);
+    await opened(control.reports);
     subscription.dispose();
     subscription.dispose();
-    await new Promise((resolve) => setImmediate(resolve));
+    // Both streams share a connection, so the control watch receives its event last.
+    for (const call of calls) call.write(response({ events: [event('a', 5)] }, 5));
+    await until('the control watch has the event', () => eventsOf(control.reports).length > 0);
+    expect(kinds(reports)).toEqual(['opened']);
+    await until('the stream is cancelled', () => calls[0]?.cancelled === true);
     expect(kinds(reports)).toEqual(['opened']);
   });
 });

@@ -26,7 +26,10 @@ function applied(a: readonly string[], b: readonly string[]): string[] {
 
 describe('diffLines', () => {
   it('returns minimal hunks for replacements, insertions and deletions', () => {
-    expect(diffLines(lines('abcabba'), lines('cbabac'))).not.toEqual([]);
+    // The example from Myers' paper, whose shortest edit script has five steps.
+    const hunks = diffLines(lines('abcabba'), lines('cbabac'));
+    expect(countChanged(hunks)).toEqual({ added: 2, removed: 3 });
+    expect(applied(lines('abcabba'), lines('cbabac'))).toEqual(lines('cbabac'));
     expect(diffLines(lines('abcdef'), lines('abXdef'))).toEqual([
       { aFrom: 2, aTo: 3, bFrom: 2, bTo: 3 },
     ]);

@@ -15,10 +15,13 @@ it('a success toast closes automatically, and a failure toast stays until it is 
   expect(toasts.current).toBeNull();
 });
 
-it('the number of failure toasts is limited', () => {
+it('only the newest failure toasts are kept, and the newest is shown first', () => {
   const toasts = new Toasts();
   for (let i = 0; i < 2 * MAX_TOASTS; i++) toasts.failed(String(i));
-  let count = 0;
-  for (; toasts.current !== null; count++) toasts.close(toasts.current.id);
-  expect(count).toBe(MAX_TOASTS);
+  const shown: string[] = [];
+  while (toasts.current !== null) {
+    shown.push(toasts.current.text);
+    toasts.close(toasts.current.id);
+  }
+  expect(shown).toEqual(Array.from({ length: MAX_TOASTS }, (_, i) => `${2 * MAX_TOASTS - 1 - i}`));
 });

@@ -109,15 +109,20 @@ describe('access control', () => {
     socket.close();
   });
 
-  it('accepts a ticket URL only once, and only from the same user', async () => {
+  // Only root can run a process as another user.
+  it.skipIf(process.getuid?.() !== 0)(
+    'rejects a ticket URL from another user, and keeps it valid for its owner',
+    async () => {
+      const { search } = new URL(server.addressToOpen());
+      const code = `fetch('${url.origin}/${search}').then(({ status }) => console.log(status))`;
+      const nobody = { uid: 65_534, gid: 65_534, cwd: '/' };
+      expect((await run(process.execPath, ['-e', code], nobody)).stdout).toBe('401\n');
+      expect((await get(`/${search}`)).headers['set-cookie']).toBeDefined();
+    },
+  );
+
+  it('accepts a ticket URL only once', async () => {
     const { search } = new URL(server.addressToOpen());
-    const code = `fetch('${url.origin}/${search}').then(({ status }) => console.log(status))`;
-    // Only root can run a process as another user.
-    const stranger = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : null;
-    if (stranger !== null) {
-      const { stdout } = await run(process.execPath, ['-e', code], { ...stranger, cwd: '/' });
-      expect(stdout).toBe('401\n');
-    }
     expect((await get(`/${search}`, {}, 'HEAD')).status).toBe(401);
     expect((await get(`/${search}`)).headers['set-cookie']).toBeDefined();
     expect((await get(`/${search}`)).status).toBe(401);

@@ -37,14 +37,16 @@ describe('the minimum TTL', () => {
 describe('lease expiry', () => {
   beforeEach(() => leases.promote([lease(1n, 10), lease(2n, 20)], 0));
 
-  it('reports leases once their TTL has passed, up to the limit per call', () => {
+  it('reports leases once their TTL has passed, longest expired first, up to the limit', () => {
     leases.granted(lease(3n, 5));
+    leases.granted(lease(4n, 15));
     expect(leases.expired(10)).toEqual([]);
     seconds(9.999);
     expect(leases.expired(10)).toEqual([3n]);
+    leases.revoked(3n);
     seconds(10.001);
-    expect(leases.expired(2)).toHaveLength(2);
-    expect(leases.expired(10)).toHaveLength(1);
+    expect(leases.expired(2)).toEqual([1n, 4n]);
+    expect(leases.expired(10)).toEqual([2n]);
   });
 
   it('reports a lease again after a delay until it is revoked', () => {

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { EntryType, ConfChangeSingle_Type as Type } from '../../proto/raftdeck/raft.ts';
+import {
+  EntryType,
+  MessageType,
+  ConfChangeSingle_Type as Type,
+} from '../../proto/raftdeck/raft.ts';
 import { Cluster } from './testing/cluster.ts';
 
 const add = (id: number) => ({ type: Type.ADD_VOTER, nodeId: BigInt(id) });
@@ -77,22 +81,24 @@ describe('membership changes', () => {
     expect(cluster.changeMembers(1, { changes: [learn(5)] })).toBe('ok');
   });
 
-  it('are rejected by a restarted former leader that is isolated and campaigning', () => {
-    const cluster = new Cluster();
-    const node = cluster.node(1);
-    node.act((raft) => raft.campaign());
-    cluster.settle();
-    cluster.proposeAndSettle(1);
-    cluster.crash(1);
-    cluster.run(() => cluster.leader !== undefined);
-    const leader = cluster.leader;
-    if (leader === undefined) throw new Error('no leader');
-    cluster.crash(leader.id);
-    leader.start();
-    node.start();
-    cluster.isolate(Number(leader.id));
-    leader.act((raft) => raft.campaign());
-    expect(cluster.changeMembers(leader.id, { changes: [learn(3)] })).not.toBe('ok');
+  it('are rejected by a new leader until it has applied its log', () => {
+    const cluster = new Cluster({ logs: [[1], [1], [1]] });
+    const change = () => cluster.changeMembers(1, { changes: [remove(3)] });
+    cluster.filter = (message) => message.type === MessageType.APPEND;
+    const leader = cluster.elect(1);
+    expect(leader.up.commit).toBe(0);
+    expect(change()).toBe('confChangePending');
+    cluster.heal();
+    // Replicates the log without applying it, which `settle` would do.
+    for (let round = 0; round < 20 && leader.up.commit === 0; round++) {
+      leader.act((raft) => raft.tick());
+      while (cluster.packets.length > 0) cluster.deliver(0);
+      for (const node of cluster.nodes) node.sync();
+    }
+    expect([leader.up.commit, leader.app.applied]).toEqual([2, 0]);
+    expect(change()).toBe('confChangePending');
+    leader.apply();
+    expect(change()).toBe('ok');
   });
 
   it('are rejected by leader and follower if invalid, and forwarded by a follower if valid', () => {

@@ -91,16 +91,26 @@ test('the check rejects a zeroed leaf, an emptied leaf and a wrong key in a bran
   await expect(check(secondKey, 8)).rejects.toMatchObject(damaged);
 });
 
-test('random damage never breaks the scan', async () => {
+test('random damage loses no key outside the damaged pages', async () => {
   const small = await database(40);
+  const pageOf = (pair: string) =>
+    Math.floor(small.indexOf(pair.slice(0, pair.indexOf('='))) / PAGE_BYTES);
   for (let seed = 1; seed <= 40; seed++) {
     const bytes = Buffer.from(small);
+    const damaged = new Set<number>();
     // Damages the headers and elements at the start of the pages.
     for (let i = 1; i <= 6; i++) {
       const page = 2 + ((seed * i * 31) % (bytes.length / PAGE_BYTES - 3));
       bytes[page * PAGE_BYTES + ((seed * 7 + i * 13) % 80)] = (seed * i * 97) % 256;
+      damaged.add(page);
     }
-    expect((await read(bytes)).found.length).toBeLessThanOrEqual(40);
+    const { found } = await read(bytes);
+    const spared = pairs(40).filter((pair) => !damaged.has(pageOf(pair)));
+    expect(
+      found.filter((pair) => spared.includes(pair)),
+      `seed ${seed}`,
+    ).toEqual(spared);
+    expect(found.length, `seed ${seed}`).toBeLessThanOrEqual(40);
   }
 });
 

@@ -52,7 +52,7 @@ function withoutRoom(files: MemoryFiles): WalFiles {
 }
 
 describe('preallocation', () => {
-  it('grows the file rarely, and is not a torn tail', async () => {
+  it('grows the file rarely, is not a torn tail, and is truncated on close', async () => {
     const { files, wal, last } = await begin();
     const lengths = new Set<number>();
     for (let i = 1; i <= 40; i++) {
@@ -62,7 +62,10 @@ describe('preallocation', () => {
     }
     expect(lengths.size).toBeLessThan(5);
     await wal.close();
-    expect(last().at(-1)).toBeDefined();
+    const plain = await begin({ preallocateBytes: 0 });
+    for (let i = 1; i <= 40; i++) await plain.wal.append([{ entries: run(i, i, 1) }]);
+    expect(last().length).toBe(plain.last().length);
+    await plain.wal.close();
     expect(last().length).toBeLessThan(Math.max(...lengths));
     expect(await found(files)).toEqual({ torn: 0, entries: run(1, 40, 1) });
   });

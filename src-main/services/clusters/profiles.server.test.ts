@@ -257,9 +257,17 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
     await client.overviewWhere(clusterId, hasLeader, 'it is let in again');
   });
 
-  it('leaves no password on disk after it is removed', async () => {
+  it('deletes the stored password when the connection is removed', async () => {
     const [cluster] = await client.call('clusters.list', {});
-    await client.call('clusters.remove', { clusterId: cluster?.id ?? '', deleteData: false });
+    const clusterId = cluster?.id ?? '';
+    // Choosing a passphrase writes the password, which was only in memory, to disk.
+    await client.call('secrets.keep', { keeping: 'passphrase', passphrase: 'open sesame' });
+    const { secretsFile, hasPassword } = await client.call('profiles.get', { clusterId });
+    const stored = async () => JSON.parse(await readFile(secretsFile, 'utf8')).clusters;
+    expect(hasPassword).toBe(true);
+    expect(await stored()).toMatchObject([{ id: clusterId, locked: expect.any(String) }]);
+    await client.call('clusters.remove', { clusterId, deleteData: false });
+    expect(await stored()).toEqual([]);
     for (const name of await readdir(join(dir, 'data'))) {
       if (!name.endsWith('.json')) continue;
       expect(await readFile(join(dir, 'data', name), 'utf8'), name).not.toContain('secret"');

@@ -117,9 +117,8 @@ describe('an HTTP/2 connection', () => {
     ['no path', { ':path': '' }],
   ])('resets a request with %s, and serves the next one', async (_what, headers) => {
     const client = await echo();
-    const { te, 'content-type': type, ...pseudo } = GRPC_REQUEST;
+    const { te: _, 'content-type': type, ...pseudo } = GRPC_REQUEST;
     client.headers(1, { ...pseudo, ...headers, 'content-type': type ?? '' });
-    expect(te).toBe('trailers');
     expect(await resetCode(client, 1)).toBe(ErrorCode.PROTOCOL_ERROR);
     client.request(3, 'next');
     expect((await client.response(3)).body).toEqual(grpcMessage('next'));

@@ -103,12 +103,16 @@ function reportChanges(
   const working = nodes.filter(({ problem }) => problem === null).length;
   const problems = nodes.flatMap(({ problem }) => problem ?? []);
   const fatal = problems.find(({ code }) => previous === undefined || PERMANENT.includes(code));
-  if (working === 0 && fatal) throw new CodedError(fatal.code, fatal.message, { hint: fatal.hint });
+  if (working === 0 && fatal) {
+    if (previous !== undefined) output.err('Warning: the last requests may be missing.\n');
+    throw new CodedError(fatal.code, fatal.message, { hint: fatal.hint });
+  }
   if (nodes.length === 0 && previous === undefined) {
     throw new CodedError('Unavailable', 'no node of the cluster is running');
   }
   for (const { name, problem } of nodes) {
     const before = previous?.nodes.find((one) => one.name === name)?.problem;
+    if (problem === null && before) output.err(`${displayText(name)} is recording again.\n`);
     if (problem === null || problem.code === before?.code) continue;
     output.err(`Warning: ${problem.message}.${problem.hint ? ` ${problem.hint}` : ''}\n`);
   }

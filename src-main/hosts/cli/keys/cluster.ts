@@ -149,10 +149,11 @@ async function onSaved<T>(
   const again = ` --cluster ${word}${credentialArguments(flags, given)}`;
   const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
   const running = { ...cluster, endpoints };
+  // A command that holds the data folder keeps the app from starting, and cannot release it while it serves this one.
+  const detaches = flags.runsUntilStopped && (await client.call('app.info', {})).host === 'cli';
   const access =
     (await separateAccess({ ...request, cluster: running })) ??
-    // Holding the data folder would keep the app from starting for as long as the command runs.
-    (isOwn && flags.runsUntilStopped ? await detachedAccess(client, running, given) : null);
+    (detaches ? await detachedAccess(client, running, given) : null);
   if (access !== null) {
     const connection = {
       access,

@@ -35,6 +35,13 @@ describe('SettingsService', () => {
     expect(await readFile(join(dir, 'settings.json.broken.1'), 'utf8')).toBe('first');
   });
 
+  it('keeps concurrent changes of different settings', async () => {
+    const settings = await SettingsService.open(dir, silentLogger);
+    await Promise.all([settings.set({ theme: 'dark' }), settings.set({ language: 'zh' })]);
+    const reopened = await SettingsService.open(dir, silentLogger);
+    expect(reopened.get()).toMatchObject({ theme: 'dark', language: 'zh' });
+  });
+
   it('keeps the last of concurrent writes', async () => {
     const settings = await SettingsService.open(dir, silentLogger);
     await Promise.all([settings.set({ theme: 'dark' }), settings.set({ theme: 'light' })]);

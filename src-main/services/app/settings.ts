@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { z } from 'zod';
 import type { Disposable } from '../../base/disposable.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import type { Settings } from '../../contract/app/app.ts';
 import { settingsInput } from '../../contract/app/app.ts';
 import { DEFAULT_SETTINGS } from '../../contract/app/shared.ts';
@@ -19,6 +20,8 @@ const schema: z.ZodType<Settings> = settingsInput
 export class SettingsService {
   readonly #file: JsonFile<Settings>;
   readonly #changes = new Signal<Settings>();
+  /** Each change starts from the result of the previous one. */
+  readonly #queue = new Sequencer();
   #settings: Settings;
 
   private constructor(file: JsonFile<Settings>, settings: Settings) {
@@ -39,12 +42,14 @@ export class SettingsService {
     return this.#changes.on(listener);
   }
 
-  async set(changes: CallParsed<'settings.set'>): Promise<Settings> {
-    const next = schema.parse({ ...this.#settings, ...definedOnly(changes) });
-    await this.#file.write(next);
-    this.#settings = next;
-    this.#changes.emit(next);
-    return next;
+  set(changes: CallParsed<'settings.set'>): Promise<Settings> {
+    return this.#queue.take(async () => {
+      const next = schema.parse({ ...this.#settings, ...definedOnly(changes) });
+      await this.#file.write(next);
+      this.#settings = next;
+      this.#changes.emit(next);
+      return next;
+    });
   }
 }
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Logger } from '../../base/logger.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import { clusterColor, clusterGroup } from '../../contract/clusters/looks.ts';
 import type { ClusterTraits } from '../../contract/clusters/summary.ts';
 import { JsonFile } from '../shared/json-file.ts';
@@ -26,6 +27,8 @@ const PLAIN: ClusterAppearance = { color: null, group: null };
 /** Stores each cluster's colour and group, and the order of the cluster list. */
 export class ClusterAppearances {
   readonly #file: JsonFile<z.infer<typeof schema>>;
+  /** Each change starts from the result of the previous one. */
+  readonly #queue = new Sequencer();
   #looks: ReadonlyMap<string, ClusterAppearance>;
   #order: readonly string[];
 
@@ -48,12 +51,14 @@ export class ClusterAppearances {
   }
 
   /** Throws DataDir, in which case nothing has changed. */
-  async set(id: string, { color, group }: ClusterAppearance): Promise<void> {
-    const looks = new Map(this.#looks);
-    const isPlain = color === null && group === null;
-    if (isPlain && !looks.delete(id)) return;
-    if (!isPlain) looks.set(id, { color, group });
-    await this.#save(looks, this.#order);
+  set(id: string, { color, group }: ClusterAppearance): Promise<void> {
+    return this.#queue.take(async () => {
+      const looks = new Map(this.#looks);
+      const isPlain = color === null && group === null;
+      if (isPlain && !looks.delete(id)) return;
+      if (!isPlain) looks.set(id, { color, group });
+      await this.#save(looks, this.#order);
+    });
   }
 
   arranged<C extends { id: string }>(clusters: readonly C[]): C[] {
@@ -64,7 +69,7 @@ export class ClusterAppearances {
 
   /** Throws DataDir. */
   arrange(order: readonly string[]): Promise<void> {
-    return this.#save(this.#looks, order);
+    return this.#queue.take(() => this.#save(this.#looks, order));
   }
 
   async #save(

@@ -119,9 +119,13 @@ test('stopping the leader is listed before the election, and both views report t
   await expect
     .poll(async () => (await kinds()).indexOf('stopped') - (await kinds()).indexOf('leader'))
     .toBeGreaterThan(0);
-  const [gap = ''] = /after .* without a leader/.exec(await won.innerText()) ?? [];
-  await goTo(page, 'raft');
-  await expect(page.getByTestId('raft-events')).toContainText(gap);
+  // The polled duration is replaced when the winner reports its own times.
+  await expect(async () => {
+    await goTo(page, 'overview');
+    const [gap = 'no duration'] = /after .* without a leader/.exec(await won.innerText()) ?? [];
+    await goTo(page, 'raft');
+    await expect(page.getByTestId('raft-events')).toContainText(gap, { timeout: 5_000 });
+  }).toPass({ timeout: 30_000 });
   await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
     'Not running',
   );

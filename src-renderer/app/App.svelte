@@ -13,14 +13,12 @@ import { acceptFiles, refuseFiles } from '../lib/file-drop.ts';
 import { leaveToInputMethod, type Shortcut } from '../lib/keyboard.ts';
 import { keepFocus } from '../lib/lost-focus.ts';
 import type { AppState } from './app-state.svelte.ts';
-import ClusterPane from './ClusterPane.svelte';
 import ConnectionNotice from './ConnectionNotice.svelte';
 import AddCluster from './clusters/AddCluster.svelte';
 import AllowWritingDialog from './clusters/AllowWritingDialog.svelte';
 import CloneClusterDialog from './clusters/CloneClusterDialog.svelte';
 import ClusterGone from './clusters/ClusterGone.svelte';
 import ClusterLookDialog from './clusters/ClusterLookDialog.svelte';
-import ClusterRail from './clusters/ClusterRail.svelte';
 import ConnectionDialog from './clusters/ConnectionDialog.svelte';
 import DatabaseDialog from './clusters/DatabaseDialog.svelte';
 import GuardDialog from './clusters/GuardDialog.svelte';
@@ -30,11 +28,10 @@ import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
 import StopClusterDialog from './clusters/StopClusterDialog.svelte';
 import PluginOutputDialog from './connect/PluginOutputDialog.svelte';
 import SshQuestionDialog from './connect/SshQuestionDialog.svelte';
-import PaneHead from './PaneHead.svelte';
 import CommandPalette from './palette/CommandPalette.svelte';
 import { enterView, forwardToFirstList, stepRegion } from './regions.ts';
-import SectionNav from './SectionNav.svelte';
 import ShortcutSheet from './ShortcutSheet.svelte';
+import Sidebar from './Sidebar.svelte';
 import StatusBar from './StatusBar.svelte';
 import LoginDialog from './secrets/LoginDialog.svelte';
 import SecretsDialog from './secrets/SecretsDialog.svelte';
@@ -55,8 +52,6 @@ const cluster = $derived(app.cluster);
 const view = $derived(
   route.kind === 'cluster' ? viewOf(cluster, route.view) : route.kind === 'notes' ? 'notes' : null,
 );
-
-const isSplit = $derived(app.panes.list.length > 0);
 
 // Theme, density, language and title are attributes of the document, outside any component.
 $effect(() => {
@@ -169,9 +164,8 @@ $effect(() => {
       label: () => app.i18n.t('shortcuts.view', { view: app.i18n.t(`nav.${section}`) }),
       group,
       run: () => {
-        const pane = app.panes.of(document.activeElement);
-        (pane ?? app).navigate(section);
-        enterView(document, pane?.id);
+        app.navigate(section);
+        enterView(document);
       },
     })),
   ]);
@@ -197,16 +191,7 @@ function onkeydown(event: KeyboardEvent): void {
     event.preventDefault();
     return;
   }
-  const pane = app.panes.of(event.target);
-  if (pane === null) {
-    app.shortcuts.handle(event);
-    return;
-  }
-  // A side pane handles the shortcuts of its own view and the global shortcuts.
-  const everywhere = app.i18n.t('shortcuts.groupApp');
-  if (!pane.shortcuts.handle(event)) {
-    app.shortcuts.handle(event, (shortcut) => shortcut.group() === everywhere);
-  }
+  app.shortcuts.handle(event);
 }
 
 /** A dropped file is opened as a snapshot, unless a view takes it or another dialog is open. */
@@ -248,28 +233,12 @@ onMount(() => {
 
 <svelte:window {onkeydown} onkeydowncapture={leaveToInputMethod} {ondragover} {ondrop} />
 
-<div
-  class="app"
-  class:no-nav={cluster === null || isSplit}
-  {@attach keepFocus}
-  data-connection={app.connection.state}>
+<div class="app" {@attach keepFocus} data-connection={app.connection.state}>
   <TitleBar {app} onjump={() => openPalette('')} />
-  <ClusterRail {app} />
-  {#if cluster !== null && !isSplit}
-    <SectionNav {app} {cluster} />
-  {/if}
-  <div class="panes">
+  <Sidebar {app} />
   <main class="main" tabindex="-1" aria-label={view === null ? undefined : app.i18n.t(sectionName(cluster, view))} aria-busy={app.connection.state !== 'open'}>
     {#if app.connection.lostSinceMs !== null}
       <ConnectionNotice {app} />
-    {/if}
-    {#if isSplit && cluster !== null && view !== null}
-      <PaneHead
-        clusters={app.clusters.list}
-        {cluster}
-        {view}
-        onchoose={(clusterId, next) => app.router.toView(clusterId, next)}
-      />
     {/if}
     {#if cluster !== null && route.kind === 'cluster'}<IdentityNotice {app} {cluster} />{/if}
     <div class="view-place">
@@ -300,8 +269,6 @@ onMount(() => {
     </div>
     <ToastHost />
   </main>
-  {#each app.panes.list as pane (pane.id)}<ClusterPane {app} {pane} />{/each}
-  </div>
   <StatusBar {app} {cluster} />
 </div>
 
@@ -335,31 +302,17 @@ onMount(() => {
   .app {
     display: grid;
     height: 100vh;
-    grid-template:
-      var(--h-title) minmax(0, 1fr) var(--h-status) / var(--w-rail) var(--w-nav)
-      minmax(0, 1fr);
+    grid-template: var(--h-title) minmax(0, 1fr) var(--h-status) / var(--w-sidebar) minmax(0, 1fr);
     grid-template-areas:
-      'title title title'
-      'rail nav main'
-      'status status status';
-  }
-  .app.no-nav {
-    grid-template-areas:
-      'title title title'
-      'rail main main'
-      'status status status';
-  }
-  .panes {
-    grid-area: main;
-    display: flex;
-    min-width: 0;
-    min-height: 0;
+      'title title'
+      'sidebar main'
+      'status status';
   }
   .main {
     position: relative;
     display: flex;
     flex-direction: column;
-    flex: 1;
+    grid-area: main;
     container: pane / inline-size;
     min-width: 0;
     min-height: 0;

@@ -64,7 +64,7 @@ function count(section: ViewName): string {
   <li>
     <a
       href={formatRoute({ kind: 'cluster', clusterId: cluster.id, view: section, params: {} })}
-      class:on={section === current}
+      class="sidebar-item"
       aria-current={section === current ? 'page' : undefined}
       title={isNarrow.current ? name : undefined}
       aria-label={isNarrow.current ? name : undefined}
@@ -79,48 +79,23 @@ function count(section: ViewName): string {
   </li>
 {/snippet}
 
-<nav class="nav" aria-label={t('app.sections')}>
-  <ul>
-    {#each sections.filter((s) => s !== 'notes') as section (section)}{@render link(section)}{/each}
-  </ul>
-  <ul>{@render link('notes')}</ul>
-</nav>
+<ul class="views">
+  {#each sections.filter((s) => s !== 'notes') as section (section)}{@render link(section)}{/each}
+</ul>
+<ul>{@render link('notes')}</ul>
 
 <style>
-  .nav {
-    grid-area: nav;
-    display: flex;
-    flex-direction: column;
-    justify-content: space-between;
-    padding: var(--s-3) var(--s-2);
-    background: var(--bg-1);
-    border-right: 1px solid var(--line-1);
-    overflow: auto;
+  .views {
+    flex: 1;
+    align-content: start;
   }
-  ul {
-    display: flex;
-    flex-direction: column;
-    gap: 1px;
+  @media (max-width: 800px) {
+    .views {
+      display: grid;
+      grid-template-columns: repeat(3, 1fr);
+    }
   }
-  a {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-    height: 28px;
-    padding: 0 var(--s-2);
-    border-radius: var(--r-2);
-    color: var(--fg-2);
-  }
-  a:hover {
-    background: var(--bg-2);
-    text-decoration: none;
-  }
-  a.on {
-    background: var(--accent-soft);
-    color: var(--fg-1);
-    font-weight: var(--weight-medium);
-  }
-  a.on :global(svg) {
+  a[aria-current] :global(svg) {
     color: var(--accent);
   }
   .n {

@@ -127,19 +127,14 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
     display: grid;
     place-items: center;
     flex: none;
-    width: var(--w-rail);
+    width: 48px;
     color: var(--fg-2);
-  }
-  .left > b {
-    padding-left: var(--s-4);
   }
   .where {
     display: flex;
     align-items: baseline;
     gap: var(--s-2);
     min-width: 0;
-    /* Aligns the cluster name with the navigation labels below. */
-    margin-left: var(--s-2);
     height: var(--h-control);
     padding: 0 var(--s-2);
     border: 0;

@@ -21,7 +21,6 @@ import { OverviewStore } from '../stores/overview.svelte.ts';
 import { isViewName, Router, type RouterHost, type ViewName } from '../stores/router.svelte.ts';
 import { SettingsStore } from '../stores/settings.svelte.ts';
 import { Guard } from './clusters/guard.svelte.ts';
-import { Panes } from './panes.svelte.ts';
 import { viewOf } from './sections.ts';
 import { aboutAppMessages } from './settings/messages.ts';
 import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
@@ -32,8 +31,6 @@ const ROW_PX = { compact: 26, comfortable: 32 } as const;
 /** The parts of `window` that the app uses. */
 export interface AppHost extends RouterHost {
   localStorage: Pick<Storage, 'getItem' | 'setItem'>;
-  /** Storage that other windows do not share. */
-  sessionStorage: Pick<Storage, 'getItem' | 'setItem'>;
   navigator: { platform: string; languages: readonly string[] };
 }
 
@@ -67,7 +64,6 @@ export class AppState implements AppContext {
   readonly injected: FaultsStore;
   readonly connection: ConnectionStore;
   readonly guard = new Guard();
-  readonly panes: Panes;
   readonly snapshotOpener: SnapshotOpener;
   readonly isMac: boolean;
   readonly trouble: TroubleNotifier;
@@ -133,7 +129,6 @@ export class AppState implements AppContext {
     this.overview = new OverviewStore(client);
     this.injected = new FaultsStore(client);
     this.connection = new ConnectionStore(client, () => Date.now());
-    this.panes = new Panes(this, host.sessionStorage);
     this.snapshotOpener = new SnapshotOpener(client, ({ id }) => {
       if (this.dialog === 'snapshot') this.dialog = null;
       this.goTo(id, 'overview');
@@ -277,17 +272,11 @@ export class AppState implements AppContext {
     return this.#kept.get(`${view} ${clusterId}`)?.kept;
   }
 
-  /** Disposes the panes and view state of removed clusters. */
+  /** Disposes the view state of removed clusters. */
   releaseRemoved(): void {
     if (!this.clusters.loaded) return;
-    this.panes.releaseRemoved();
-    this.releaseKept((_, clusterId) => this.clusters.byId(clusterId) === null);
-  }
-
-  /** Disposes the state of the views that match. */
-  releaseKept(isGone: (view: string, clusterId: string) => boolean): void {
     for (const [key, { clusterId, end }] of this.#kept) {
-      if (!isGone(key.slice(0, key.indexOf(' ')), clusterId)) continue;
+      if (this.clusters.byId(clusterId) !== null) continue;
       end();
       const rest = new Map(this.#kept);
       rest.delete(key);
@@ -399,8 +388,7 @@ export class AppState implements AppContext {
 
   /** Focuses the search of the active view. Unlike the browser's search, it also finds rows that are not rendered. */
   find(): void {
-    const { shortcuts } = this.panes.of(document.activeElement) ?? this;
-    if (!shortcuts.run('/')) this.runCommand({ name: 'palette' });
+    if (!this.shortcuts.run('/')) this.runCommand({ name: 'palette' });
   }
 
   /** Runs a command from a native menu or the command line. */
@@ -452,7 +440,6 @@ export class AppState implements AppContext {
 
   dispose(): void {
     this.snapshotOpener.cancel();
-    this.panes.dispose();
     for (const { end } of this.#kept.values()) end();
     this.#kept = new Map();
     this.router.dispose();

@@ -1,7 +1,7 @@
 import { focusPart } from '../lib/lost-focus.ts';
 
 /** The regions that F6 moves the focus through, in layout order. */
-const REGIONS = ['.rail', '.nav', '.main', '[data-pane]', '.status'] as const;
+const REGIONS = ['.cluster-list', '.nav', '.main', '.status'] as const;
 const FOCUSABLE =
   'a[href], button, input, select, textarea, [tabindex="0"]:not([aria-disabled="true"])';
 
@@ -30,11 +30,9 @@ export function stepRegion(root: ParentNode, by: 1 | -1): void {
   }
 }
 
-/** Moves the focus into the main view or a side pane, after navigation by keyboard. */
-export function enterView(root: ParentNode, paneId?: number): void {
-  const place = root.querySelector<HTMLElement>(
-    paneId === undefined ? '.main' : `[data-pane="${paneId}"]`,
-  );
+/** Moves the focus into the view, after navigation by keyboard. */
+export function enterView(root: ParentNode): void {
+  const place = root.querySelector<HTMLElement>('.main');
   const at = document.activeElement;
   if (place !== null && (at === place || !place.contains(at))) focusPart(place, true);
 }

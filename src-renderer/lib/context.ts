@@ -42,7 +42,7 @@ export interface FirstSteps {
 
 /** The services that every component can use without a prop. */
 export interface AppContext {
-  /** The cluster of the pane that the component is in. */
+  /** The selected cluster. */
   readonly cluster: ClusterSummary | null;
   /** The nodes of that cluster that have injected link or disk faults. */
   readonly faults: readonly NodeFaults[];
@@ -68,8 +68,8 @@ export interface AppContext {
    * removed or the window closes.
    */
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
-  /** Opens the dialog that enables TLS and authentication for a local cluster. Side panes do not have it. */
-  secureCluster?(): void;
+  /** Opens the dialog that enables TLS and authentication for a local cluster. */
+  secureCluster(): void;
   /** Opens the settings of a remote connection, with the focus on `field` if it is given. */
   editConnection(clusterId: string, field?: 'metrics'): void;
   /** Shows the dialog that opens a snapshot, and starts opening `file` if it is given. */

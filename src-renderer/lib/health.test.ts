@@ -1,30 +1,10 @@
 import { expect, it } from 'vitest';
 import type { FindingSummary } from '../../src-main/contract/diagnosis/findings.ts';
 import { summary } from '../testing/fake-client.ts';
-import { clusterTone, monograms, quorumOf, statusDetails, statusText } from './health.ts';
+import { clusterTone, quorumOf, statusDetails, statusText } from './health.ts';
 import { I18n } from './i18n/i18n.svelte.ts';
 
-it('abbreviates a cluster name to a monogram of at most two characters', () => {
-  expect(monograms(['dev', 'prod-eu', 'raft lab', 'x', '集群一'])).toEqual([
-    'De',
-    'Pe',
-    'Rl',
-    'X',
-    '集群',
-  ]);
-  expect(monograms(['10.0.0.11', '127.0.0.1-2391', 'localhost-2379'])).toEqual(['11', '91', '79']);
-});
-
-it('gives clusters distinct monograms if their names differ', () => {
-  expect(monograms(['dev', 'demo', 'prod-eu', 'prod-east', 'a', 'a'])).toEqual([
-    ...['De', 'Dm', 'Pe', 'Pa', 'A', 'A'],
-  ]);
-  // The ports that etcd's own examples use.
-  const local = [2379, 22379, 32379].map((port) => `127.0.0.1-${port}`);
-  expect(monograms(local)).toEqual(['79', '22', '32']);
-});
-
-it('computes the quorum as a majority of the voters', () => {
+it('needs a majority', () => {
   expect([1, 2, 3, 4, 5, 7].map(quorumOf)).toEqual([1, 2, 2, 3, 3, 4]);
 });
 

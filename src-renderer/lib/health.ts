@@ -113,35 +113,6 @@ export function startingKey(
   return cluster.upCount > 0 ? 'cluster.checking' : 'cluster.connecting';
 }
 
-/**
- * Returns a two-letter monogram for each cluster: "dev" is De, "prod-eu" is Pe, "raft lab" is Rl. An IP address uses
- * its last digits: "10.0.0.12" is 12. A later name gets other letters if its first choice is taken.
- */
-export function monograms(names: readonly string[]): string[] {
-  const taken = new Set<string>();
-  return names.map((name) => {
-    const found = candidates(name);
-    const chosen = found.find((letters) => !taken.has(letters)) ?? found[0] ?? '?';
-    taken.add(chosen);
-    return chosen;
-  });
-}
-
-function candidates(name: string): string[] {
-  const [number] = /^[\d.:-]*\d$|\d{4,5}$/.exec(name) ?? [];
-  if (number !== undefined) {
-    const digits = number.replace(/\D/g, '');
-    const port = /\d*$/.exec(number)?.[0] ?? '';
-    return [digits.slice(-2), port.slice(0, 2), ...[...port].map((digit) => `${port[0]}${digit}`)];
-  }
-  const [first = '?', second = first.slice(1)] = name
-    .split(/[\s._/-]+/u)
-    .filter((word) => word !== '');
-  const initial = [...first][0]?.toUpperCase() ?? '?';
-  const others = [...second, ...[...first].slice(1)];
-  return others.length === 0 ? [initial] : others.map((letter) => initial + letter.toLowerCase());
-}
-
 /** Returns the size of a majority: 2 of 3 nodes. */
 export function quorumOf(nodes: number): number {
   return Math.floor(nodes / 2) + 1;

@@ -107,7 +107,8 @@ export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
           at.textContent?.trim().slice(0, 40) ??
           '',
         isMarked: marks(at) || marks(at.parentElement) || marks(row),
-        region: at.closest('.title, .rail, .nav, .main, .status')?.className.split(' ')[0] ?? '',
+        region:
+          at.closest('.title, .cluster-list, .nav, .main, .status')?.className.split(' ')[0] ?? '',
       });
     };
     document.addEventListener('focusin', note);

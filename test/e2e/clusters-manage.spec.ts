@@ -32,17 +32,17 @@ test(
     await expectAccessible(page, 'clone-cluster');
     await expect(page.getByTestId('clone-name')).toHaveValue('dev-copy');
     await page.getByTestId('clone-do').click();
-    await expect(page.getByTestId('rail-dev-copy')).toHaveAttribute('aria-current', 'page');
+    await expect(page.getByTestId('sidebar-dev-copy')).toHaveAttribute('aria-current', 'page');
     await healthy(page);
     // An open confirmation does not carry over to the next cluster.
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-remove').click();
     await expect(page.getByTestId('remove-cluster')).toContainText('Remove dev-copy');
     await page.goBack();
-    await expect(page.getByTestId('rail-dev')).toHaveAttribute('aria-current', 'page');
+    await expect(page.getByTestId('sidebar-dev')).toHaveAttribute('aria-current', 'page');
     await expect(page.getByTestId('remove-cluster')).toBeHidden();
     await page.goForward();
-    await expect(page.getByTestId('rail-dev-copy')).toHaveAttribute('aria-current', 'page');
+    await expect(page.getByTestId('sidebar-dev-copy')).toHaveAttribute('aria-current', 'page');
     const twin = (await endpoints(page))[0] as string;
     expect(twin).not.toBe(original);
     const other = new TestClient(`http://${twin}`);
@@ -52,12 +52,12 @@ test(
     other.close();
 
     // The cluster moves past its neighbor, and the order survives a reload.
-    const rail = page.locator('.rail [data-testid^="rail-"]');
-    await expect(rail.first()).toHaveAttribute('data-testid', 'rail-dev');
+    const entries = page.locator('.cluster-list [data-testid^="sidebar-"]');
+    await expect(entries.first()).toHaveAttribute('data-testid', 'sidebar-dev');
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-look').click();
     await page.getByTestId('look-up').click();
-    await expect(rail.first()).toHaveAttribute('data-testid', 'rail-dev-copy');
+    await expect(entries.first()).toHaveAttribute('data-testid', 'sidebar-dev-copy');
     await expect(page.getByTestId('look-up')).toBeDisabled();
     await expectAccessible(page, 'cluster-look');
     await page.getByTestId('cluster-look').getByText('Teal').click();
@@ -66,9 +66,9 @@ test(
     await page.getByTestId('look-save').click();
     await expect(page.getByRole('navigation', { name: 'Clusters' })).toContainText('copies');
     await page.reload();
-    await expect(page.getByTestId('rail-dev-copy')).toHaveAttribute('title', /copies/);
+    await expect(page.getByTestId('sidebar-dev-copy')).toHaveAttribute('title', /copies/);
     await goTo(page, 'overview');
-    await screenshots(page, 'rail-groups');
+    await screenshots(page, 'sidebar-groups');
   },
 );
 

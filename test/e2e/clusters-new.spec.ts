@@ -87,7 +87,7 @@ test(
     await screenshots(page, 'stop-throw-away');
     expect(existsSync(join(dataDir, 'clusters', 'real'))).toBe(true);
     await page.getByTestId('remove-do').click();
-    await expect(page.getByTestId('rail-real')).toBeHidden();
+    await expect(page.getByTestId('sidebar-real')).toBeHidden();
     expect(readdirSync(join(dataDir, 'clusters'))).toEqual(['dev']);
   },
 );
@@ -113,7 +113,7 @@ test(
     await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(4);
     await ask('late', '1');
     await expect(page.getByRole('alert')).toContainText(String(port));
-    await expect(page.getByTestId('rail-late')).toBeHidden();
+    await expect(page.getByTestId('sidebar-late')).toBeHidden();
   },
 );
 
@@ -138,5 +138,5 @@ test('a binary that is not etcd is rejected with the reason', inFull, async ({ p
   await page.getByTestId('local-name').fill('wrong');
   await page.getByTestId('local-start').click();
   await expect(page.getByTestId('add-screen')).toContainText('is not etcd');
-  await expect(page.getByTestId('rail-wrong')).toBeHidden();
+  await expect(page.getByTestId('sidebar-wrong')).toBeHidden();
 });

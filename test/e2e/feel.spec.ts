@@ -188,7 +188,7 @@ test(
       ).toEqual([]);
       const regions = new Set(stops.map((stop) => stop.region));
       // Notes and logs may have no controls, but the surrounding regions always do.
-      for (const region of ['title', 'rail', 'nav']) expect(regions).toContain(region);
+      for (const region of ['title', 'cluster-list', 'nav']) expect(regions).toContain(region);
     }
     await goTo(page, 'watch');
     await page.getByTestId('nav-watch').focus();
@@ -456,25 +456,32 @@ test(
 const KEPT =
   /^(?:etcd|etcdctl|Raft|Raftdeck|PUT|DEL|JSON|TypeScript|Esc|Enter|Ctrl|Space|Shift|Tab|Home|End|PageUp|PageDown|MiB|KiB|GiB|B|ms|n\d|dev|De|zh|English|ID|TTL|API|F6|K|W|endpoints|prefix|prev|kv|watch|put|hello|example|leader|learner|follower|shell|bash|zsh|PowerShell|cmd)$/i;
 
-test(
-  'the language switches between English and Chinese without a reload or untranslated text',
-  inFull,
-  async ({ page }) => {
-    await goTo(page, 'watch');
-    await page.getByTestId('watch-key').fill('/zh/');
-    await page.getByTestId('watch-key').press('Enter');
-    await expect(page.getByTestId('watch-status')).toHaveText('Live');
-    await page.keyboard.press('Control+k');
-    await page.keyboard.type('简体');
-    await page.keyboard.press('Enter');
-    await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
-    // Switching the language did not reopen the stream.
-    await expect(page.getByTestId('watch-status')).toHaveText('实时');
-    await expect(page.getByTestId('nav-watch')).toContainText('监听');
-    const english = () =>
-      page.evaluate(() => {
-        const shown = document.querySelectorAll(
-          '.title, .rail, .nav, .status, .main, dialog[open]',
+test('English and Chinese are switched live, wherever one is', inFull, async ({ page }) => {
+  await goTo(page, 'watch');
+  await page.getByTestId('watch-key').fill('/zh/');
+  await page.getByTestId('watch-key').press('Enter');
+  await expect(page.getByTestId('watch-status')).toHaveText('Live');
+  await page.keyboard.press('Control+k');
+  await page.keyboard.type('简体');
+  await page.keyboard.press('Enter');
+  await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
+  // Switching the language did not reopen the stream.
+  await expect(page.getByTestId('watch-status')).toHaveText('实时');
+  await expect(page.getByTestId('nav-watch')).toContainText('监听');
+  const english = () =>
+    page.evaluate(() => {
+      const shown = document.querySelectorAll(
+        '.title, .cluster-list, .nav, .status, .main, dialog[open]',
+      );
+      const texts = [...shown].flatMap((part) => {
+        const walker = document.createTreeWalker(part, NodeFilter.SHOW_TEXT);
+        const list: string[] = [];
+        while (walker.nextNode()) {
+          const { parentElement: parent, textContent } = walker.currentNode;
+          if (parent?.closest('.mono, code') === null) list.push(textContent ?? '');
+        }
+        const labels = [...part.querySelectorAll('[aria-label], [title], [placeholder]')].filter(
+          (element) => element.closest('.mono, code') === null,
         );
         const texts = [...shown].flatMap((part) => {
           const walker = document.createTreeWalker(part, NodeFilter.SHOW_TEXT);

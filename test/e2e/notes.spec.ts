@@ -227,8 +227,8 @@ test(
   inFull,
   async ({ page }) => {
     await tryOut(page, 'security-rights');
-    await expect(page.getByTestId('rail-dev')).toHaveCount(1);
-    await expect(page.getByTestId('rail-notes-experiment')).toHaveCount(0);
+    await expect(page.getByTestId('sidebar-dev')).toHaveCount(1);
+    await expect(page.getByTestId('sidebar-notes-experiment')).toHaveCount(0);
   },
 );
 

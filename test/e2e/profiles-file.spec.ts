@@ -22,7 +22,7 @@ test(
 
       await page.getByTestId('profiles-file').setInputFiles(path);
       await expect(page.getByTestId('profiles-said')).toContainText('1 connection imported');
-      await page.getByTestId('rail-far-2').click();
+      await page.getByTestId('sidebar-far-2').click();
       await healthy(page);
 
       await page.getByTestId('add-cluster').click();

@@ -54,7 +54,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
     await expect(page).toHaveTitle(`Overview – ${label} – Raftdeck`);
     await expect(page.getByRole('banner').getByTestId('unverified-tls')).toBeVisible();
     await expect(page.getByTestId('overview-unverified')).toBeVisible();
-    await expect(page.getByTestId('rail-open')).toHaveAccessibleName(/TLS not verified/);
+    await expect(page.getByTestId('sidebar-open')).toHaveAccessibleName(/TLS not verified/);
     await healthy(page);
     await screenshots(page, 'overview-unverified');
     await page.getByTestId('open-palette').click();

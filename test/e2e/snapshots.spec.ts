@@ -64,7 +64,7 @@ test('a dropped archive opens frozen and read-only, and can be closed', async ({
   await expect(page.getByTestId('keys-view')).toContainText('checkout-timeouts');
   await goTo(page, 'overview');
   await page.getByTestId('snapshot-close').click();
-  await expect(page.getByTestId('rail-nightly.db.gz')).toHaveCount(0);
+  await expect(page.getByTestId('sidebar-nightly.db.gz')).toHaveCount(0);
 });
 
 test(
@@ -98,6 +98,6 @@ test(
     await screenshots(page, 'snapshot-truncated');
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-close-snapshot').click();
-    await expect(page.getByTestId('rail-etcd-snapshot-nightly.db')).toHaveCount(0);
+    await expect(page.getByTestId('sidebar-etcd-snapshot-nightly.db')).toHaveCount(0);
   },
 );

@@ -303,7 +303,7 @@ test.describe('a remote etcd that is full', inFull, () => {
     await addRemote(page, etcd.address, 'full', 'degraded');
     await expect(page.getByTestId('cluster-health')).toContainText('Database is nearly full');
     await expect(page.getByTestId('nav-storage')).toContainText(/\d+%/);
-    await expect(page.getByTestId('rail-full')).toHaveAccessibleName(/nearly full/);
+    await expect(page.getByTestId('sidebar-full')).toHaveAccessibleName(/nearly full/);
     await expect(page.getByTestId('overview-sentence')).toContainText('Database is nearly full');
     await screenshots(page, 'storage-warning');
     await page.getByTestId('step-openStorage').click();

@@ -30,7 +30,7 @@ test('a test cluster is listed with its clients until its owner is killed', asyn
     method: 'POST', body: JSON.stringify({ create_request: { key: btoa('/watched') } }) }).then((r) => r.text())`;
   const flags = ['--data-dir', dataDir, '--', process.execPath, '-e', watch];
   const run = spawn(process.execPath, [join(ROOT, 'bin', 'raftdeck'), 'run', ...flags]);
-  const entry = page.getByTestId(/^rail-test_/);
+  const entry = page.getByTestId(/^sidebar-test_/);
   try {
     await entry.click();
     await healthy(page);
@@ -43,5 +43,5 @@ test('a test cluster is listed with its clients until its owner is killed', asyn
     run.kill('SIGKILL');
   }
   await expect(entry).toHaveCount(0);
-  await page.getByTestId('rail-dev').click();
+  await page.getByTestId('sidebar-dev').click();
 });

@@ -93,7 +93,7 @@ test('a remote cluster', async () => {
   await page.getByTestId('connect-ca').fill('/home/mia/certs/ca.pem');
   await page.getByTestId('connect-password').fill('a-long-password');
   await take('connection', 920);
-  await page.getByTestId('rail-shop').click();
+  await page.getByTestId('sidebar-shop').click();
 });
 
 test('keys', async () => {

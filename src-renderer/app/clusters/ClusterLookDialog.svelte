@@ -10,8 +10,8 @@ import { MAX_GROUP_CHARS } from '../../lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { nameProblem } from './add-cluster.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
+import { movedOrder } from './cluster-groups.ts';
 import { clusterLookMessages } from './look-messages.ts';
-import { movedOrder } from './rail-groups.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();

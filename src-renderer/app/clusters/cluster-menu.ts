@@ -7,7 +7,6 @@ import { copyText } from '../../lib/clipboard.ts';
 import { clusterLabel } from '../../lib/cluster-label.ts';
 import type { AppState, OpenDialog } from '../app-state.svelte.ts';
 import { connectMessages } from '../connect/messages.ts';
-import { paneMessages } from '../pane-messages.ts';
 import { openSnapshotMessages } from '../snapshots/messages.ts';
 import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
@@ -38,7 +37,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
   if (can(cluster, 'snapshot')) {
     const label = i18n.messages(openSnapshotMessages)('close');
     const run = () => app.closeSnapshot(cluster.id);
-    return [...besideItems(app, cluster), { id: 'close-snapshot', label, icon: 'close', run }];
+    return [{ id: 'close-snapshot', label, icon: 'close', run }];
   }
   const hasProcesses = can(cluster, 'processes');
   const dialog = (name: OpenDialog) => () => {
@@ -85,7 +84,6 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
           },
         ]
       : []),
-    ...besideItems(app, cluster),
     { id: 'look', label: w('look'), icon: 'edit', run: dialog('look') },
     ...(hasProcesses && can(cluster, 'database')
       ? [
@@ -114,19 +112,6 @@ function leaseExpiryItem(app: AppState, cluster: ClusterSummary): MenuItem {
   const label = app.i18n.t(isPaused ? 'leaseExpiry.resume' : 'leaseExpiry.pause');
   const run = () => toggleLeaseExpiry(app, cluster);
   return { id: 'lease-expiry', label, icon: isPaused ? 'play' : 'pause', run };
-}
-
-function besideItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
-  if (app.panes.isFull) return [];
-  const label = app.i18n.messages(paneMessages)('open');
-  const run = () => app.panes.open(besideOf(app, cluster));
-  return [{ id: 'beside', label, icon: 'columns', run }];
-}
-
-/** Returns the first cluster that no pane shows, or the current cluster if there is none. */
-function besideOf(app: AppState, cluster: ClusterSummary): string {
-  const shown = new Set([cluster.id, ...app.panes.list.map((pane) => pane.route.clusterId)]);
-  return app.clusters.list.find((other) => !shown.has(other.id))?.id ?? cluster.id;
 }
 
 function powerItem(app: AppState, { id, health, throwAway }: ClusterSummary): MenuItem {

@@ -6,7 +6,6 @@ import { findingTexts, kindText } from '../../lib/health.ts';
 import type { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
-import { paneMessages } from '../pane-messages.ts';
 import { numberedSections, SECTION_ICONS, sectionName, sectionsOf } from '../sections.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 import type { KeySearch, PaletteItem } from './palette.svelte.ts';
@@ -146,18 +145,6 @@ function clusterItems(app: AppState): PaletteItem[] {
         icon: 'server',
         detail: [kindText(cluster, t), ...findingTexts(cluster, app.i18n).slice(0, 1)].join(', '),
         run: () => app.switchTo(cluster.id),
-      }),
-    ),
-    ...(app.panes.isFull ? [] : others).map(
-      (cluster): PaletteItem => ({
-        id: `beside-${cluster.id}`,
-        group: 'clusters',
-        label: app.i18n.messages(paneMessages)('openNamed', {
-          name: clusterLabel(cluster, app.i18n),
-        }),
-        icon: 'columns',
-        detail: '',
-        run: () => app.panes.open(cluster.id),
       }),
     ),
     {

@@ -49,12 +49,7 @@ const isSame = (a: Chosen, b: Chosen | null) => a.kind === b?.kind && a.name ===
 const hasNoQuorum = $derived(cluster.health === 'noQuorum');
 const hasNoDatabase = $derived(cluster.health === 'noDatabase');
 const mayChange = $derived(table !== null && !table.isPartial && !cluster.readOnly);
-const canSecure = $derived(
-  app.secureCluster !== undefined &&
-    can(cluster, 'processes') &&
-    !cluster.certificates &&
-    !cluster.readOnly,
-);
+const canSecure = $derived(can(cluster, 'processes') && !cluster.certificates && !cluster.readOnly);
 const others = $derived(
   (table?.users ?? []).map(({ name }) => name).filter((name) => name !== table?.me),
 );
@@ -158,7 +153,7 @@ function saved(kind: Chosen['kind'], name: string): void {
     <Notice>
       {w('notSecure')}
       {#snippet action()}
-        <Button size="sm" icon="shield" testid="users-secure" onclick={() => app.secureCluster?.()}>{w('secure')}</Button>
+        <Button size="sm" icon="shield" testid="users-secure" onclick={() => app.secureCluster()}>{w('secure')}</Button>
       {/snippet}
     </Notice>
   {/if}

@@ -45,7 +45,7 @@ export async function measureView(store: Store, route: string, openMs: number): 
     if (app === null) throw new Error('the app has exited');
     const opening = await store.measure(async () => {
       const { id } = await app.call('clusters.addRemote', { name: 'far', endpoints: [store.url] });
-      await page.getByTestId('rail-far').click();
+      await page.getByTestId('sidebar-far').click();
       await page.getByTestId('nav-kubernetes').waitFor();
       if (route === COMPARISON) {
         await page.evaluate(`location.hash = '#/${route}'`);

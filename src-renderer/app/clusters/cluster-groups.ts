@@ -1,13 +1,13 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 
-export interface RailGroup {
+export interface ClusterGroup {
   /** Null for the sections of ungrouped clusters: local, remote, snapshots and test clusters. */
   name: string | null;
   clusters: readonly ClusterSummary[];
 }
 
-/** Groups the clusters for the rail, keeping their order within each group. */
-export function railGroups(list: readonly ClusterSummary[]): RailGroup[] {
+/** Groups the clusters for the sidebar, keeping their order within each group. */
+export function clusterGroups(list: readonly ClusterSummary[]): ClusterGroup[] {
   const free = list.filter((cluster) => cluster.group === null);
   const names = [...new Set(list.flatMap((cluster) => cluster.group ?? []))];
   names.sort((a, b) => a.localeCompare(b));
@@ -21,7 +21,7 @@ export function railGroups(list: readonly ClusterSummary[]): RailGroup[] {
 }
 
 /**
- * Returns the order of all clusters after swapping one with its neighbour in the rail, or null if it has no such
+ * Returns the order of all clusters after swapping one with its neighbour in the sidebar, or null if it has no such
  * neighbour.
  */
 export function movedOrder(
@@ -30,7 +30,9 @@ export function movedOrder(
   by: 1 | -1,
 ): string[] | null {
   const ids = list.map((cluster) => cluster.id);
-  const group = railGroups(list).find(({ clusters }) => clusters.some((c) => c.id === clusterId));
+  const group = clusterGroups(list).find(({ clusters }) =>
+    clusters.some((c) => c.id === clusterId),
+  );
   const neighbours = group?.clusters.map((cluster) => cluster.id) ?? [];
   const neighbour = neighbours[neighbours.indexOf(clusterId) + by];
   if (neighbour === undefined) return null;

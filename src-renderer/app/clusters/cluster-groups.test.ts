@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { summary } from '../../testing/fake-client.ts';
-import { movedOrder, railGroups } from './rail-groups.ts';
+import { clusterGroups, movedOrder } from './cluster-groups.ts';
 
 const cluster = (name: string, kind: 'local' | 'remote', group: string | null = null) =>
   summary({ id: name, name, kind, group });
@@ -13,17 +13,17 @@ it('the rail lists local clusters, then remote clusters, then groups by name', (
     cluster('a', 'remote', 'prod'),
     cluster('x', 'remote', 'lab'),
   ];
-  const said = railGroups(list).map(({ name, clusters }) => [name, clusters.map((c) => c.name)]);
+  const said = clusterGroups(list).map(({ name, clusters }) => [name, clusters.map((c) => c.name)]);
   expect(said).toEqual([
     [null, ['dev']],
     [null, ['far']],
     ['lab', ['x']],
     ['prod', ['b', 'a']],
   ]);
-  expect(railGroups([])).toEqual([]);
+  expect(clusterGroups([])).toEqual([]);
 });
 
-it('a moved cluster swaps with its neighbour in the rail, but never leaves its group', () => {
+it('a cluster moves past its neighbour in the sidebar, and not out of its group', () => {
   const list = [
     cluster('a', 'local'),
     cluster('far', 'remote'),

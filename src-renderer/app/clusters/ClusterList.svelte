@@ -1,0 +1,170 @@
+<script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import ExactText from '../../components/ExactText.svelte';
+import Icon from '../../components/Icon.svelte';
+import IconButton from '../../components/IconButton.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import { clusterTone, kindText, statusDetails } from '../../lib/health.ts';
+import type { AppState } from '../app-state.svelte.ts';
+import { clusterGroups } from './cluster-groups.ts';
+import { guardMessages } from './guard-messages.ts';
+
+const { app }: { app: AppState } = $props();
+const t = useT();
+const guardText = useMessages(guardMessages);
+
+const currentId = $derived(app.cluster?.id ?? null);
+const groups = $derived(clusterGroups(app.clusters.list));
+/** The states are unknown while the main process is disconnected. */
+const isStale = $derived(app.lostSinceMs !== null);
+
+function describe(cluster: ClusterSummary): string {
+  return [
+    `${cluster.name} (${kindText(cluster, t)})`,
+    cluster.skipsTlsVerification && t('cluster.unverified'),
+    cluster.group,
+    ...(isStale ? [] : statusDetails(cluster, app.i18n)),
+    cluster.readOnly ? t('cluster.readOnly') : cluster.guarded && guardText('guarded'),
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+/** Scrolls to a cluster that was selected elsewhere, such as in the palette. */
+function reveal(entry: HTMLElement): void {
+  entry.scrollIntoView({ block: 'nearest' });
+}
+</script>
+
+{#snippet entry(cluster: ClusterSummary)}
+  {@const tone = isStale ? 'plain' : clusterTone(cluster)}
+  {@const isCurrent = cluster.id === currentId}
+  <li {@attach isCurrent ? reveal : undefined}>
+    <button
+      type="button"
+      class="sidebar-item"
+      aria-current={isCurrent ? 'page' : undefined}
+      aria-label={describe(cluster)}
+      title={describe(cluster)}
+      data-testid="sidebar-{cluster.name}"
+      onclick={() => app.switchTo(cluster.id)}
+    >
+      {#if cluster.color !== null}
+        <span class="mark" style:background="var(--mark-{cluster.color})"></span>
+      {/if}
+      <span class={['state', tone]}>
+        {#if tone === 'danger' || tone === 'warn'}<Icon name="alert" size={14} />
+        {:else if can(cluster, 'snapshot')}<Icon name="file" size={14} />
+        {:else}<span class="dot"></span>{/if}
+      </span>
+      <span class="name ell"><ExactText shown={displayText(cluster.name)} /></span>
+      <span class="protections">
+        {#if cluster.skipsTlsVerification}<Icon name="shieldOff" size={13} />{/if}
+        {#if cluster.readOnly && !can(cluster, 'snapshot')}<Icon name="lock" size={13} />
+        {:else if cluster.guarded}<Icon name="shield" size={13} />{/if}
+      </span>
+    </button>
+  </li>
+{/snippet}
+
+<nav class="cluster-list" aria-label={t('app.clusters')}>
+  <div class="head">
+    <span class="ell">{t('app.clusters')}</span>
+    <IconButton
+      icon="plus"
+      size="sm"
+      label={t('app.addCluster')}
+      testid="add-cluster"
+      onclick={() => app.router.go({ kind: 'add' })}
+    />
+  </div>
+  <ul>
+    {#each groups as group, index (group.name ?? index)}
+      {#if group.name !== null}
+        <li class="group ell" title={group.name}>{group.name}</li>
+      {:else if index > 0 && groups[index - 1]?.name !== null}
+        <li class="rule" aria-hidden="true"></li>
+      {/if}
+      {#each group.clusters as cluster (cluster.id)}{@render entry(cluster)}{/each}
+    {/each}
+  </ul>
+</nav>
+
+<style>
+  .cluster-list {
+    display: flex;
+    flex-direction: column;
+    /* The heading and one cluster. */
+    min-height: 68px;
+  }
+  .head,
+  .group {
+    font-size: var(--text-xs);
+    color: var(--fg-3);
+  }
+  .head {
+    display: flex;
+    flex: none;
+    align-items: center;
+    justify-content: space-between;
+    height: 32px;
+    padding: var(--s-1) var(--s-2) 0 var(--s-4);
+  }
+  ul {
+    padding: 0 var(--s-2) var(--s-2);
+    overflow: hidden auto;
+  }
+  li {
+    position: relative;
+  }
+  .group {
+    padding: var(--s-2) var(--s-2) 2px;
+  }
+  .rule {
+    margin: var(--s-1) var(--s-2);
+    border-top: 1px solid var(--line-1);
+  }
+  .mark {
+    position: absolute;
+    inset: 6px auto 6px 0;
+    width: 3px;
+    border-radius: 2px;
+  }
+  .state {
+    display: grid;
+    flex: none;
+    place-items: center;
+    width: 16px;
+    color: var(--fg-3);
+  }
+  /* Hollow unless the cluster is known to be healthy. */
+  .dot {
+    width: 8px;
+    height: 8px;
+    border: 1.5px solid;
+    border-radius: 50%;
+  }
+  .ok .dot {
+    color: var(--ok);
+    background: var(--ok);
+  }
+  .warn {
+    color: var(--warn);
+  }
+  .danger {
+    color: var(--danger);
+  }
+  .name {
+    flex: 1;
+  }
+  .protections {
+    display: flex;
+    gap: 2px;
+    color: var(--warn);
+  }
+  .protections:not(:has(*)) {
+    display: none;
+  }
+</style>

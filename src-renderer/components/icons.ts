@@ -77,7 +77,6 @@ export const ICONS = {
   keyboard: `${box(3, 6.5, 18, 11, 1.5)}M7 10.5h.01M11 10.5h.01M15 10.5h.01M8.5 14h7`,
   bell: 'M6 16.5V11a6 6 0 0 1 12 0v5.5l1.5 1.5h-15zM10 21h4',
   columns: `${box(4, 5, 16, 14, 1.5)}M12 5v14`,
-  rows: `${box(4, 5, 16, 14, 1.5)}M4 12h16`,
 } as const;
 
 export type IconName = keyof typeof ICONS;

@@ -204,52 +204,46 @@ test(
   },
 );
 
-test(
-  'the Watch view can be operated by keyboard alone',
-  inFull,
-  async ({ page, target: { client } }) => {
-    await page.keyboard.press('Control+3');
-    await expect(page.getByTestId('watch-view')).toBeVisible();
-    await page.keyboard.press('w');
-    await page.keyboard.type('/k/');
-    await page.keyboard.press('Enter');
-    const pane = page.locator('[data-testid="watch-pane"][data-active="true"]');
-    await expect(pane.getByTestId('watch-status')).toHaveText('Live');
-    for (let i = 0; i < 60; i++) await client.put(`/k/${i}`, `line ${i}`);
-    await expect(pane.getByTestId('watch-count')).toHaveText('60 events');
-    expect(await stumbles(page)).toEqual([]);
-    await pane.getByTestId('watch-list').focus();
-    await page.keyboard.press('Home');
-    await page.keyboard.press('ArrowDown');
-    await page.keyboard.press('Enter');
-    await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
-    await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
-    await client.put('/k/later', 'x');
-    await expect(pane.getByTestId('watch-held')).toContainText('1 ');
-    expect(await stumbles(page)).toEqual([]);
-    await page.keyboard.press('Escape');
-    await page.keyboard.press('Escape');
-    await expect(pane.getByTestId('watch-count')).toHaveText('61 events');
-    await expect(pane.getByTestId('watch-event').last()).toContainText('/k/later');
-    await page.keyboard.press('w');
-    await page.keyboard.type('/second/');
-    await page.keyboard.press('Enter');
-    await expect(page.getByTestId('watch-pane')).toHaveCount(2);
-    await page.keyboard.press('[');
-    await expect(pane).toHaveAccessibleName(/\/k\//);
-    await page.keyboard.press('Shift+B');
-    await expect(page.getByTestId('watch-pane')).toHaveCount(1);
-    await page.keyboard.press('b');
-    await expect(page.getByTestId('watch-pane')).toHaveCount(2);
-    await page.keyboard.press('Shift+P');
-    await expect(page.getByTestId('watch-pane').getByText('Paused', { exact: true })).toHaveCount(
-      2,
-    );
-    await page.keyboard.press('Shift+X');
-    await expect(page.getByTestId('watch-session')).toHaveCount(1);
-    client.close();
-  },
-);
+test('the watch by keyboard alone', inFull, async ({ page, target: { client } }) => {
+  await page.keyboard.press('Control+3');
+  await expect(page.getByTestId('watch-view')).toBeVisible();
+  await page.keyboard.press('w');
+  await page.keyboard.type('/k/');
+  await page.keyboard.press('Enter');
+  const pane = page.getByTestId('watch-pane');
+  await expect(pane.getByTestId('watch-status')).toHaveText('Live');
+  for (let i = 0; i < 60; i++) await client.put(`/k/${i}`, `line ${i}`);
+  await expect(pane.getByTestId('watch-count')).toHaveText('60 events');
+  expect(await stumbles(page)).toEqual([]);
+  await pane.getByTestId('watch-list').focus();
+  await page.keyboard.press('Home');
+  await page.keyboard.press('ArrowDown');
+  await page.keyboard.press('Enter');
+  await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
+  await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
+  await client.put('/k/later', 'x');
+  await expect(pane.getByTestId('watch-held')).toContainText('1 ');
+  expect(await stumbles(page)).toEqual([]);
+  await page.keyboard.press('Escape');
+  await page.keyboard.press('Escape');
+  await expect(pane.getByTestId('watch-count')).toHaveText('61 events');
+  await expect(pane.getByTestId('watch-event').last()).toContainText('/k/later');
+  await page.keyboard.press('w');
+  await page.keyboard.type('/second/');
+  await page.keyboard.press('Enter');
+  await expect(page.getByTestId('watch-pane')).toHaveCount(2);
+  await page.keyboard.press('[');
+  await expect(pane).toHaveAccessibleName(/\/k\//);
+  await page.keyboard.press('Shift+B');
+  await expect(page.getByTestId('watch-pane')).toHaveCount(1);
+  await page.keyboard.press('b');
+  await expect(page.getByTestId('watch-pane')).toHaveCount(2);
+  await page.keyboard.press('Shift+P');
+  await expect(page.getByTestId('watch-pane').getByText('Paused', { exact: true })).toHaveCount(2);
+  await page.keyboard.press('Shift+X');
+  await expect(page.getByTestId('watch-session')).toHaveCount(1);
+  client.close();
+});
 
 test(
   'no control is out of reach and no header is cut off in a small window or at 200% zoom',

@@ -37,7 +37,7 @@ async function openWatch(
   }
   await form.getByTestId('watch-kinds').selectOption(options.kinds ?? 'both');
   await form.getByTestId('watch-key').press('Enter');
-  const pane = page.locator('[data-testid="watch-pane"][data-active="true"]');
+  const pane = page.getByTestId('watch-pane');
   await expect(pane.getByTestId('watch-status')).toHaveText(/Live|Compacted/);
   return pane;
 }
@@ -55,26 +55,21 @@ test.describe('the Watch view', () => {
     await goTo(page, 'watch');
     await openWatch(page, '/app/');
     await openWatch(page, 'b', { scope: 'range', end: 'd' });
-    const panes = page.getByTestId('watch-pane');
-    await expect(panes).toHaveCount(2);
     await openWatch(page, 'leader', { scope: 'key', kinds: 'delete' });
-    await page
-      .getByTestId('watch-session')
-      .nth(1)
-      .click({ modifiers: ['Shift'] });
-    await expect(panes).toHaveCount(3);
     for (const key of ['/app/a', '/other', 'a', 'b', 'cc', 'd', 'leader', 'leader2']) {
       await client.put(key, `value of ${key}`);
     }
     await client.delete('leader');
     await client.delete('/app/a');
     const of = (name: RegExp) => page.getByRole('region', { name });
-    await expect.poll(() => names(of(/app/))).toEqual(['/app/a', '/app/a']);
-    await expect.poll(() => names(of(/b … d/))).toEqual(['b', 'cc']);
+    const show = (index: number) => page.getByTestId('watch-session').nth(index).click();
     await expect.poll(() => names(of(/leader/))).toEqual(['leader']);
     await expect(of(/leader/).getByTestId('watch-event')).toHaveAttribute('data-type', 'delete');
-    await page.getByRole('radio', { name: 'Side by side' }).click();
-    await screenshots(page, 'watch-panes');
+    await show(1);
+    await expect.poll(() => names(of(/b … d/))).toEqual(['b', 'cc']);
+    await show(0);
+    await expect.poll(() => names(of(/app/))).toEqual(['/app/a', '/app/a']);
+    await screenshots(page, 'watch-several');
 
     // Watches keep running while another view is open, and the navigation shows their count.
     await goTo(page, 'keys');

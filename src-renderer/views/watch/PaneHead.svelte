@@ -14,14 +14,13 @@ import { targetText } from './watch-target.ts';
 
 interface Props {
   session: WatchSession;
-  isActive: boolean;
   menu: readonly MenuItem[];
   ontoggle: () => void;
   /** Moves the focus from the search field back to the list. */
   onlist: () => void;
 }
 
-const { session, isActive, menu, ontoggle, onlist }: Props = $props();
+const { session, menu, ontoggle, onlist }: Props = $props();
 const w = useMessages(watchMessages);
 const events = $derived(session.events);
 
@@ -49,7 +48,7 @@ function onkeydown(event: KeyboardEvent): void {
 }
 </script>
 
-<header class="head" class:active={isActive}>
+<header class="head">
   <div class="who">
     <h2 class="name mono ell" title={name}><ExactText shown={name} /></h2>
     <Badge
@@ -68,7 +67,7 @@ function onkeydown(event: KeyboardEvent): void {
         hideLabel
         size="sm"
         icon="filter"
-        kbd={isActive ? '/' : undefined}
+        kbd="/"
         placeholder={w('searchPlaceholder')}
         testid="watch-search"
         {onkeydown}
@@ -141,9 +140,6 @@ function onkeydown(event: KeyboardEvent): void {
   .name {
     flex: 0 1 auto;
     min-width: 24px;
-    color: var(--fg-2);
-  }
-  .active .name {
     color: var(--fg-1);
     font-weight: var(--weight-strong);
   }

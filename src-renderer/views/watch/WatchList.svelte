@@ -1,24 +1,16 @@
 <script lang="ts">
-import CommandLine from '../../components/CommandLine.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import IconButton from '../../components/IconButton.svelte';
-import type { ShellText } from '../../lib/code/command.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { formatDuration, formatInteger } from '../../lib/format.ts';
 import { watchMessages } from './messages.ts';
 import { barPath } from './rate-history.svelte.ts';
 import { describe, statusOf } from './status.ts';
-import { MAX_SHOWN, type WatchBoard } from './watch-board.svelte.ts';
+import type { WatchBoard } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { targetText } from './watch-target.ts';
 
-interface Props {
-  board: WatchBoard;
-  /** The etcdctl command of the active watch, or null if there is none. */
-  command: ShellText | null;
-}
-
-const { board, command }: Props = $props();
+const { board }: { board: WatchBoard } = $props();
 const app = useApp();
 const w = useMessages(watchMessages);
 
@@ -41,31 +33,20 @@ function detail(session: WatchSession): string {
   const ago = formatDuration(sinceMs, app.i18n.language);
   return w('lastEvent', { ago });
 }
-
-function choose(event: MouseEvent, session: WatchSession): void {
-  if (event.ctrlKey || event.metaKey || event.shiftKey) toggle(session);
-  else board.showAlone(session.id);
-}
-
-function toggle(session: WatchSession): void {
-  if (!board.shownIds.includes(session.id)) board.showBeside(session.id);
-  else board.hide(session.id);
-}
 </script>
 
 <nav class="watches" aria-label={w('tabsLabel')} data-testid="watch-sessions">
   <ul>
     {#each board.sessions as session (session.id)}
       {@const now = statusOf(session, w)}
-      {@const isShown = board.shownIds.includes(session.id)}
       {@const name = targetText(session.target, w('everyKey'))}
-      <li class:on={session.id === board.activeId} class:shown={isShown}>
+      <li class:on={session.id === board.activeId}>
         <button
           type="button"
           class="pick"
           aria-current={session.id === board.activeId ? 'true' : undefined}
           data-testid="watch-session"
-          onclick={(event) => choose(event, session)}
+          onclick={() => (board.activeId = session.id)}
         >
           <span class="line">
             <span class="name mono ell" title={name}><ExactText shown={name} /></span>
@@ -87,16 +68,6 @@ function toggle(session: WatchSession): void {
           </span>
         </button>
         <span class="acts">
-          {#if board.sessions.length > 1}
-            <IconButton
-              icon={isShown ? 'minus' : 'columns'}
-              size="sm"
-              label={isShown ? w('hideBeside') : w('showBeside')}
-              disabled={isShown ? board.shownIds.length === 1 : board.shownIds.length >= MAX_SHOWN}
-              testid="watch-beside"
-              onclick={() => toggle(session)}
-            />
-          {/if}
           <IconButton
             icon="close"
             size="sm"
@@ -108,12 +79,6 @@ function toggle(session: WatchSession): void {
       </li>
     {/each}
   </ul>
-  {#if command !== null}
-    <div class="command">
-      <p class="xs faint">{w('asCommand')}</p>
-      <CommandLine {command} label={w('copyCommand')} />
-    </div>
-  {/if}
 </nav>
 
 <style>
@@ -132,9 +97,6 @@ function toggle(session: WatchSession): void {
   li {
     position: relative;
     border-bottom: 1px solid var(--line-1);
-  }
-  li.shown {
-    box-shadow: inset 2px 0 0 var(--line-3);
   }
   li.on {
     background: var(--accent-soft);
@@ -176,8 +138,8 @@ function toggle(session: WatchSession): void {
     color: var(--fg-2);
   }
   .low {
-    /* Leaves space for the buttons on the right. */
-    padding-right: 52px;
+    /* Leaves space for the button on the right. */
+    padding-right: 28px;
     font-size: var(--text-xs);
     line-height: 20px;
     color: var(--fg-3);
@@ -200,12 +162,5 @@ function toggle(session: WatchSession): void {
     right: var(--s-2);
     bottom: 5px;
     display: flex;
-  }
-  .command {
-    flex: none;
-    padding: var(--s-2) var(--s-3) var(--s-3) var(--gutter);
-  }
-  .command p {
-    margin-bottom: var(--s-1);
   }
 </style>

@@ -31,17 +31,14 @@ interface Props {
   session: WatchSession;
   client: ContractClient;
   clusterId: string;
-  isActive: boolean;
   reach: Reach;
   /** Lists the ranges that this user has permission to watch. */
   readable: Snippet;
   menu: readonly MenuItem[];
-  onactivate: () => void;
   ontoggle: () => void;
 }
 
-const { session, client, clusterId, isActive, reach, readable, menu, onactivate, ontoggle }: Props =
-  $props();
+const { session, client, clusterId, reach, readable, menu, ontoggle }: Props = $props();
 const w = useMessages(watchMessages);
 const events = $derived(session.events);
 
@@ -131,12 +128,10 @@ function resume(): void {
   tabindex="-1"
   aria-label={w('paneLabel', { target: name })}
   data-testid="watch-pane"
-  data-active={isActive}
-  onfocusin={onactivate}
 >
-  <PaneHead bind:this={head} {session} {isActive} {menu} {ontoggle} onlist={focus} />
+  <PaneHead bind:this={head} {session} {menu} {ontoggle} onlist={focus} />
   <PaneNotices {session} onresume={resume} />
-  {#if isActive}<WatchAnnouncer {session} />{/if}
+  <WatchAnnouncer {session} />
   <div class="rate" class:spare={detail !== undefined}><RatePlot seconds={session.rate.seconds} now={session.rate.perSecond} /></div>
   <StreamList
     bind:this={list}
@@ -214,7 +209,7 @@ function resume(): void {
     min-height: 120px;
     overflow: hidden;
   }
-  /* Keeps an open event visible when several panes share a short window. */
+  /* Keeps an open event visible in a short window. */
   .pane.open {
     min-height: 300px;
   }

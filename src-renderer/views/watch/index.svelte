@@ -8,7 +8,6 @@ import IconButton from '../../components/IconButton.svelte';
 import type { MenuItem } from '../../components/Menu.svelte';
 import Notice from '../../components/Notice.svelte';
 import ReadableRanges from '../../components/ReadableRanges.svelte';
-import Segments from '../../components/Segments.svelte';
 import { decoderOf } from '../../components/values/decoder-client.svelte.ts';
 import { typedBytes } from '../../lib/bytes.ts';
 import { copyText } from '../../lib/clipboard.ts';
@@ -26,7 +25,7 @@ import WatchFormBar from './WatchFormBar.svelte';
 import WatchList from './WatchList.svelte';
 import WatchPane from './WatchPane.svelte';
 import { offeredActions, watchShortcuts } from './watch-actions.ts';
-import { MAX_SESSIONS, MAX_SHOWN } from './watch-board.svelte.ts';
+import { MAX_SESSIONS } from './watch-board.svelte.ts';
 import { WatchForm } from './watch-form.svelte.ts';
 import { keepWatchHost } from './watch-host.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
@@ -41,12 +40,10 @@ const host = untrack(() => keepWatchHost(app, client, cluster.id));
 const { board } = host;
 const form = new WatchForm();
 
-type Layout = 'rows' | 'columns';
-let layout = $state<Layout>('rows');
 let isFormOpen = $state(false);
 let areRulesOpen = $state(false);
 let field: HTMLInputElement | undefined = $state();
-const panes: Record<number, WatchPane | undefined> = $state({});
+let pane: WatchPane | undefined = $state();
 
 const isStopped = $derived(cluster.health === 'stopped');
 const active = $derived(board.active);
@@ -86,20 +83,12 @@ $effect(() => {
 
 const actions = {
   newWatch: openForm,
-  search: () => (active === null ? openForm() : panes[active.id]?.focusSearch()),
+  search: () => (active === null ? openForm() : pane?.focusSearch()),
   togglePause: () => active !== null && togglePause(active),
   toggleAll: () => (board.isAnyRunning ? board.pauseAll() : board.resumeAll()),
   step: (by: 1 | -1) => {
     board.step(by);
     focusPane();
-  },
-  beside: () => {
-    const other = board.sessions.find(({ id }) => !board.shownIds.includes(id));
-    if (other !== undefined && board.shownIds.length < MAX_SHOWN) board.showBeside(other.id);
-  },
-  hide: () => active !== null && board.hide(active.id),
-  layout: () => {
-    layout = layout === 'rows' ? 'columns' : 'rows';
   },
   rules: () => {
     areRulesOpen = true;
@@ -125,9 +114,7 @@ function openForm(): void {
 }
 
 function focusPane(): void {
-  void tick().then(() => {
-    if (active !== null) panes[active.id]?.focus();
-  });
+  void tick().then(() => pane?.focus());
 }
 
 function closeForm(): void {
@@ -215,14 +202,6 @@ function menuOf(session: WatchSession): MenuItem[] {
       run: () => void copy(typeScriptCode(session)),
     },
     { id: 'clear', label: w('clear'), icon: 'trash', refusal: nothing, run: () => session.clear() },
-    {
-      id: 'hide',
-      label: w('hideBeside'),
-      icon: 'minus',
-      separated: true,
-      refusal: board.shownIds.length > 1 ? null : w('onlyOneShown'),
-      run: () => board.hide(session.id),
-    },
     { id: 'close', label: w('close'), icon: 'close', run: () => board.close(session.id) },
   ];
 }
@@ -240,18 +219,6 @@ function menuOf(session: WatchSession): MenuItem[] {
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="watch-say">{sentence}</p>
     <div class="acts">
-      {#if !isEmpty}
-        <Segments
-          value={layout}
-          label={w('layoutLabel')}
-          options={[
-            { value: 'rows' as Layout, label: w('layoutRows'), icon: 'rows', iconOnly: true },
-            { value: 'columns' as Layout, label: w('layoutColumns'), icon: 'columns', iconOnly: true },
-          ]}
-          testid="watch-layout"
-          onchange={(next) => (layout = next)}
-        />
-      {/if}
       <IconButton
         icon="bell"
         outlined
@@ -293,23 +260,18 @@ function menuOf(session: WatchSession): MenuItem[] {
   {/if}
   {#if !isEmpty}
     <div class="desk" class:single={board.sessions.length === 1}>
-      <WatchList {board} command={active === null ? null : command(active)} />
-      <div
-        class={['panes', layout]}
-        class:four={board.shown.length > 2 && layout === 'columns'}
-        data-testid="watch-panes"
-      >
-        {#each board.shown as session (session.id)}
+      <WatchList {board} />
+      <div class="shown">
+        <!-- A keyed block, so that a pane that is being removed still refers to its own session. -->
+        {#each active === null ? [] : [active] as session (session.id)}
           <WatchPane
-            bind:this={panes[session.id]}
+            bind:this={pane}
             {session}
             {client}
             clusterId={cluster.id}
             reach={cluster}
             {readable}
-            isActive={session.id === board.activeId}
             menu={menuOf(session)}
-            onactivate={() => (board.activeId = session.id)}
             ontoggle={() => togglePause(session)}
           />
         {/each}
@@ -341,34 +303,12 @@ function menuOf(session: WatchSession): MenuItem[] {
     flex: 1;
     min-height: 0;
   }
-  .panes {
+  .shown {
     display: grid;
     grid-auto-rows: minmax(auto, 1fr);
     min-width: 0;
     min-height: 0;
     overflow-y: auto;
-  }
-  .panes.columns {
-    grid-auto-columns: minmax(0, 1fr);
-    grid-auto-flow: column;
-  }
-  /* Three or four columns would be too narrow to show keys. */
-  .panes.columns.four {
-    grid-template-columns: repeat(2, minmax(0, 1fr));
-    grid-auto-flow: row;
-  }
-  .panes.columns.four > :global(:nth-child(3):last-child) {
-    grid-column: 1 / -1;
-  }
-  .panes.rows > :global(* + *) {
-    border-top: 1px solid var(--line-2);
-  }
-  .panes.columns > :global(*) {
-    border-bottom: 1px solid var(--line-2);
-    margin-bottom: -1px;
-  }
-  .panes.columns > :global(* + *) {
-    border-left: 1px solid var(--line-2);
   }
   .same {
     margin-bottom: var(--s-1);
@@ -378,7 +318,7 @@ function menuOf(session: WatchSession): MenuItem[] {
       grid-template-columns: 228px minmax(0, 1fr);
     }
   }
-  /* The watch list moves above the panes, as a single row. */
+  /* The watch list moves above the events, as a single row. */
   @container pane (max-width: 620px) {
     .desk {
       grid-template-columns: minmax(0, 1fr);
@@ -387,8 +327,7 @@ function menuOf(session: WatchSession): MenuItem[] {
     .desk.single {
       grid-template-rows: minmax(0, 1fr);
     }
-    .desk.single > :global(.watches),
-    .desk > :global(.watches .command) {
+    .desk.single > :global(.watches) {
       display: none;
     }
   }

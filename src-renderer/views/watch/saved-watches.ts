@@ -18,15 +18,14 @@ export interface SavedWatch extends WatchTarget {
  */
 export interface SavedWatches {
   targets: SavedWatch[];
-  /** The indexes of the visible watches. */
-  shown: number[];
+  /** The index of the watch that is shown. */
   active: number;
 }
 
 /** The subset of the Web Storage API that this module uses. */
 export type Store = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
 
-export const NO_WATCHES: SavedWatches = { targets: [], shown: [], active: -1 };
+export const NO_WATCHES: SavedWatches = { targets: [], active: -1 };
 
 /**
  * Returns the saved watches of this tab, or else those of a tab that lost its connection, because a restarted app often
@@ -55,10 +54,8 @@ export function saveWatches(store: Store, clusterId: string, saved: SavedWatches
 export function loadWatches(store: Store, clusterId: string, max: number): SavedWatches {
   const raw = read(store, watchesSlot(clusterId));
   if (!isRecord(raw) || !Array.isArray(raw.targets)) return NO_WATCHES;
-  const shown = Array.isArray(raw.shown) ? raw.shown.filter(Number.isSafeInteger) : [];
   return {
     targets: raw.targets.flatMap(toTarget).slice(0, max),
-    shown: [...new Set<number>(shown)],
     active: typeof raw.active === 'number' ? raw.active : -1,
   };
 }

@@ -1,7 +1,7 @@
 import type { PaletteAction } from '../../lib/context.ts';
 import type { Shortcut } from '../../lib/keyboard.ts';
 import type { WatchMessages } from './status.ts';
-import { MAX_SHOWN, type WatchBoard } from './watch-board.svelte.ts';
+import type { WatchBoard } from './watch-board.svelte.ts';
 
 /** The actions of the view, shared by its buttons, shortcuts and palette entries. */
 export interface WatchActions {
@@ -10,9 +10,6 @@ export interface WatchActions {
   togglePause(): void;
   toggleAll(): void;
   step(by: 1 | -1): void;
-  beside(): void;
-  hide(): void;
-  layout(): void;
   rules(): void;
   exportEvents(): void;
   stop(): void;
@@ -49,21 +46,6 @@ export function watchShortcuts(
     { keys: '[', label: () => w('previousWatch'), group, when: many, run: () => actions.step(-1) },
     { keys: ']', label: () => w('nextWatch'), group, when: many, run: () => actions.step(1) },
     {
-      keys: 'b',
-      label: () => w('showNextBeside'),
-      group,
-      when: () => canShowMore(board),
-      run: actions.beside,
-    },
-    {
-      keys: 'shift+b',
-      label: () => w('hideBeside'),
-      group,
-      when: () => board.shownIds.length > 1,
-      run: actions.hide,
-    },
-    { keys: 'l', label: () => w('layoutToggle'), group, when: many, run: actions.layout },
-    {
       keys: 'e',
       label: () => w('exportShort'),
       group,
@@ -74,10 +56,6 @@ export function watchShortcuts(
     { keys: 's', label: () => w('stopOrContinue'), group, when: has, run: actions.stop },
     { keys: 'shift+x', label: () => w('close'), group, when: has, run: actions.close },
   ];
-}
-
-function canShowMore(board: WatchBoard): boolean {
-  return board.shownIds.length < Math.min(MAX_SHOWN, board.sessions.length);
 }
 
 export function offeredActions(
@@ -131,10 +109,5 @@ export function offeredActions(
   add('stop', active.isOpen ? w('stop') : w('restart'), 'stop', actions.stop, 's');
   add('clear', w('clear'), 'trash', actions.clear);
   add('close', w('close'), 'close', actions.close, 'shift+x');
-  if (canShowMore(board)) add('beside', w('showNextBeside'), 'columns', actions.beside, 'b');
-  if (board.shownIds.length > 1) {
-    add('hide', w('hideBeside'), 'minus', actions.hide, 'shift+b');
-    add('layout', w('layoutToggle'), 'rows', actions.layout, 'l');
-  }
   return list;
 }

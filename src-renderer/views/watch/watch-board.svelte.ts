@@ -9,10 +9,6 @@ import { covers, sameTarget, type WatchTarget } from './watch-target.ts';
 
 /** The maximum number of open watches. Each has its own stream and event log. */
 export const MAX_SESSIONS = 8;
-/** The maximum number of visible watches. More would leave too little space for their rows. */
-export const MAX_SHOWN = 4;
-/** Until this many watches are visible, a new watch opens in its own pane. After that it replaces the active one. */
-const AUTO_SPLIT_PANES = 2;
 /** The number of events per watch that are replayed after a reload. */
 export const MAX_REPLAYED_EVENTS = 1_000;
 
@@ -24,11 +20,9 @@ export interface BoardOptions {
   notifier?: Notifier | undefined;
 }
 
-/** The open watches of a cluster, and which of them are visible. */
+/** The open watches of a cluster, and which of them is shown. */
 export class WatchBoard {
   sessions = $state.raw<readonly WatchSession[]>([]);
-  /** The IDs of the visible watches, in display order. */
-  shownIds = $state.raw<readonly number[]>([]);
   activeId = $state<number | null>(null);
   readonly rules: NoticeRules;
   /** The store's recent revisions, which the view feeds from the overview. */
@@ -43,9 +37,6 @@ export class WatchBoard {
   }
 
   readonly active = $derived(this.sessions.find((session) => session.id === this.activeId) ?? null);
-  readonly shown = $derived(
-    this.shownIds.flatMap((id) => this.sessions.filter((session) => session.id === id)),
-  );
   readonly isFull = $derived(this.sessions.length >= MAX_SESSIONS);
   /** The total rate, or null if the rate of any live watch is unknown. */
   readonly eventsPerSecond = $derived(
@@ -72,8 +63,7 @@ export class WatchBoard {
       observe: (from, arrival) => this.#observe(from, arrival),
     });
     this.sessions = [...this.sessions, session];
-    if (this.shownIds.length < AUTO_SPLIT_PANES) this.showBeside(session.id);
-    else this.showAlone(session.id);
+    this.activeId = session.id;
     return session;
   }
 
@@ -81,56 +71,26 @@ export class WatchBoard {
   show(target: WatchTarget): WatchSession | null {
     const open = this.sessions.find((session) => sameTarget(session.target, target));
     if (open === undefined) return this.start(target);
-    this.showAlone(open.id);
+    this.activeId = open.id;
     return open;
-  }
-
-  /** Activates a watch. If it is not visible yet, it replaces the active one. */
-  showAlone(id: number): void {
-    if (!this.shownIds.includes(id)) {
-      const index = this.shownIds.indexOf(this.activeId ?? -1);
-      if (index < 0) this.shownIds = [...this.shownIds.slice(0, MAX_SHOWN - 1), id];
-      else this.shownIds = this.shownIds.with(index, id);
-    }
-    this.activeId = id;
-  }
-
-  /** Shows a watch in an additional pane. Returns false if the maximum number of panes is visible. */
-  showBeside(id: number): boolean {
-    if (!this.shownIds.includes(id)) {
-      if (this.shownIds.length >= MAX_SHOWN) return false;
-      this.shownIds = [...this.shownIds, id];
-    }
-    this.activeId = id;
-    return true;
-  }
-
-  /** Hides a watch without stopping it, unless it is the only visible one. */
-  hide(id: number): void {
-    if (this.shownIds.length <= 1) return;
-    const index = this.shownIds.indexOf(id);
-    this.shownIds = this.shownIds.filter((other) => other !== id);
-    if (this.activeId === id) this.activeId = this.shownIds[Math.max(0, index - 1)] ?? null;
   }
 
   /** Activates the next or previous watch in the list. */
   step(by: 1 | -1): void {
     const at = this.sessions.findIndex((session) => session.id === this.activeId);
     const next = this.sessions.at((at + by) % this.sessions.length);
-    if (next !== undefined) this.showAlone(next.id);
+    if (next !== undefined) this.activeId = next.id;
   }
 
-  /** Closes a watch and discards its events. Shows its neighbour if no other watch is visible. */
+  /** Closes a watch and discards its events. If it was shown, its neighbour replaces it. */
   close(id: number): void {
     const index = this.sessions.findIndex((session) => session.id === id);
     if (index < 0) return;
     this.sessions[index]?.dispose();
     this.sessions = this.sessions.filter((session) => session.id !== id);
-    this.shownIds = this.shownIds.filter((other) => other !== id);
     if (this.activeId !== id) return;
     const neighbour = this.sessions[index] ?? this.sessions[index - 1];
-    this.activeId = this.shownIds.at(-1) ?? null;
-    if (this.activeId === null && neighbour !== undefined) this.showAlone(neighbour.id);
+    this.activeId = neighbour?.id ?? null;
   }
 
   pauseAll(): void {
@@ -153,23 +113,13 @@ export class WatchBoard {
     );
     return {
       targets: running.map((session) => session.saved(MAX_REPLAYED_EVENTS)),
-      shown: this.shownIds
-        .map((id) => running.findIndex((session) => session.id === id))
-        .filter((index) => index >= 0),
       active: running.findIndex((session) => session.id === this.activeId),
     };
   }
 
-  restore({ targets, shown, active }: SavedWatches): void {
+  restore({ targets, active }: SavedWatches): void {
     for (const { dropped, ...target } of targets) this.start(target, dropped);
-    const idAt = (index: number) => this.sessions[index]?.id;
-    const ids = shown.flatMap((index) => idAt(index) ?? []).slice(0, MAX_SHOWN);
-    if (ids.length > 0) this.shownIds = ids;
-    const activeId = idAt(active);
-    this.activeId =
-      activeId !== undefined && this.shownIds.includes(activeId)
-        ? activeId
-        : (this.shownIds[0] ?? null);
+    this.activeId = (this.sessions[active] ?? this.sessions[0])?.id ?? null;
   }
 
   tick(): void {
@@ -180,7 +130,6 @@ export class WatchBoard {
   dispose(): void {
     for (const session of this.sessions) session.dispose();
     this.sessions = [];
-    this.shownIds = [];
     this.activeId = null;
   }
 

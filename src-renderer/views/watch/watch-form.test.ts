@@ -89,7 +89,7 @@ describe('watch persistence', () => {
     before.start(target('/a'));
     before.start(target('/b', { scope: 'key' }));
     before.start(target('/c', { scope: 'range', rangeEnd: utf8('/d'), only: 'put' }));
-    before.showAlone(1);
+    before.activeId = 1;
     bench.opened[0]?.push({ kind: 'opened', revision: 40, node: 'n1' });
     const store = new Memory();
     saveWatches(store, 'dev', before.saved());
@@ -100,7 +100,6 @@ describe('watch persistence', () => {
       target('/b', { scope: 'key' }),
       target('/c', { scope: 'range', rangeEnd: utf8('/d'), only: 'put' }),
     ]);
-    expect(after.shown.map((session) => session.target.key)).toEqual([utf8('/a'), utf8('/c')]);
     expect(after.active?.target.key).toEqual(utf8('/a'));
     // Requesting the same target reuses the existing session.
     after.show(target('/b', { scope: 'key' }));
@@ -125,7 +124,7 @@ describe('watch persistence', () => {
 
   test('ignores malformed stored watches', () => {
     const store = new Memory();
-    const none = { targets: [], shown: [], active: -1 };
+    const none = { targets: [], active: -1 };
     expect(loadWatches(store, 'dev', 8)).toEqual(none);
     for (const text of ['{', '1', '{"targets":[{"key":1}]}', '{"targets":[{"key":"zz"}]}']) {
       store.values.set('raftdeck.watches.dev', text);

@@ -36,7 +36,7 @@ function createWatchHost(app: AppContext, client: ContractClient, clusterId: str
   };
   const notifier = new DesktopNotifier(messages, ({ sessionId }) => {
     void client.call('app.showWindow', {}).catch(() => {});
-    board.showAlone(sessionId);
+    if (board.sessions.some(({ id }) => id === sessionId)) board.activeId = sessionId;
     app.goTo(clusterId, 'watch');
   });
   const board = new WatchBoard({

@@ -7,7 +7,7 @@ import { EventLog, type LogEvent } from './event-log.ts';
 import { gapOf } from './gap.ts';
 import { MAX_HELD_EVENTS } from './hold.svelte.ts';
 import { Bench, batch, event, events, opened, target, utf8 } from './testing/bench.ts';
-import { MAX_SESSIONS, MAX_SHOWN } from './watch-board.svelte.ts';
+import { MAX_SESSIONS } from './watch-board.svelte.ts';
 import { MAX_WAITING_EVENTS, type WatchSession } from './watch-session.svelte.ts';
 import type { WatchTarget } from './watch-target.ts';
 
@@ -330,33 +330,17 @@ describe('a watch', () => {
   });
 });
 
-describe('the watch board', () => {
-  test('shows two watches side by side, and more on request up to the limit', () => {
+describe('the board', () => {
+  test('shows the newest watch, steps through the others, and keeps all of them running', () => {
     const bench = new Bench();
     const board = bench.board();
-    for (const name of ['a', 'b', 'c', 'd', 'e']) board.start(target(name));
-    // The third and later watches each replaced the active one.
-    expect([board.shownIds, board.activeId]).toEqual([[1, 5], 5]);
-    expect([board.showBeside(2), board.showBeside(3), board.showBeside(4)]).toEqual([
-      true,
-      true,
-      false,
-    ]);
-    expect(board.shownIds).toHaveLength(MAX_SHOWN);
-    board.hide(3);
-    expect([board.shownIds, board.activeId]).toEqual([[1, 5, 2], 2]);
-    board.showAlone(4);
-    expect([board.shownIds, board.activeId]).toEqual([[1, 5, 4], 4]);
-    board.step(1);
-    expect([board.shownIds, board.activeId]).toEqual([[1, 5, 4], 5]);
+    for (const name of ['a', 'b', 'c']) board.start(target(name));
+    expect(board.activeId).toBe(3);
     board.step(1);
     expect(board.activeId).toBe(1);
-    // Hidden watches keep running.
-    expect(bench.opened.every((stream) => !stream.closed)).toBe(true);
-    board.hide(1);
-    board.hide(4);
-    board.hide(5);
-    expect(board.shownIds).toEqual([5]);
+    board.step(-1);
+    expect(board.activeId).toBe(3);
+    expect(bench.opened.map((stream) => stream.closed)).toEqual([false, false, false]);
   });
 
   test('pauses and resumes all watches together', () => {
@@ -395,11 +379,11 @@ describe('the watch board', () => {
     const every = target('');
     for (let i = 0; i < MAX_SESSIONS; i++) board.start(every);
     expect(board.start(every)).toBeNull();
-    board.showAlone(3);
+    board.activeId = 3;
     board.close(3);
-    expect(board.activeId).toBe(1);
+    expect(board.activeId).toBe(4);
     board.close(1);
-    expect([board.shownIds, board.activeId]).toEqual([[2], 2]);
+    expect(board.activeId).toBe(4);
     expect(bench.opened[2]?.closed).toBe(true);
     expect(board.start(every)).not.toBeNull();
   });

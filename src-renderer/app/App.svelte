@@ -12,6 +12,7 @@ import { registerAll, setAppContext } from '../lib/context.ts';
 import { acceptFiles, refuseFiles } from '../lib/file-drop.ts';
 import { leaveToInputMethod, type Shortcut } from '../lib/keyboard.ts';
 import { keepFocus } from '../lib/lost-focus.ts';
+import { resumeWatches } from '../views/watch/watch-host.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import ConnectionNotice from './ConnectionNotice.svelte';
 import AddCluster from './clusters/AddCluster.svelte';
@@ -92,6 +93,16 @@ $effect(() => app.trouble.update(app.clusters.list, app.settings.current.notifyT
 $effect(() => {
   void app.clusters.list;
   untrack(() => app.releaseRemoved());
+});
+// Saved watches run whichever view is open, as soon as their cluster serves.
+$effect(() => {
+  if (!app.workspace.isLoaded) return;
+  const serving = app.clusters.list.filter(
+    (one) => can(one, 'watch') && (one.health === 'healthy' || one.health === 'degraded'),
+  );
+  untrack(() => {
+    for (const one of serving) resumeWatches(app, app.client, one);
+  });
 });
 // Reloads after every connection, because the main process may have been restarted.
 $effect(() => {
@@ -252,15 +263,18 @@ onMount(() => {
           <EmptyState title={app.i18n.t('app.viewFailed')} text={errorText(error)} />
         {/await}
       {:else if view !== null && (cluster !== null || route.kind === 'notes')}
-        {#key `${cluster?.id ?? ''}/${view}/${cluster?.databaseUrl ?? ''}`}
-          <ViewHost
-            {app}
-            {cluster}
-            {view}
-            overview={app.overview.current}
-            params={route.kind === 'cluster' ? route.params : {}}
-          />
-        {/key}
+        <!-- Views read the workspace when they are created. -->
+        {#if app.workspace.isLoaded}
+          {#key `${cluster?.id ?? ''}/${view}/${cluster?.databaseUrl ?? ''}`}
+            <ViewHost
+              {app}
+              {cluster}
+              {view}
+              overview={app.overview.current}
+              params={route.kind === 'cluster' ? route.params : {}}
+            />
+          {/key}
+        {/if}
       {:else if route.kind === 'cluster' && app.clusters.loaded}
         <ClusterGone {app} />
       {:else if app.connection.state === 'connecting' && !app.clusters.loaded}

@@ -12,6 +12,7 @@ import type { AppContext, FirstSteps, PaletteAction, RetainedState } from '../li
 import { findingTexts, quorumOf } from '../lib/health.ts';
 import { I18n, resolveLanguage } from '../lib/i18n/i18n.svelte.ts';
 import { Shortcuts } from '../lib/keyboard.ts';
+import type { TextStorage } from '../lib/text-storage.ts';
 import { Toasts } from '../lib/toasts.svelte.ts';
 import type { ViewParams } from '../lib/view.ts';
 import { ClustersStore } from '../stores/clusters.svelte.ts';
@@ -20,6 +21,7 @@ import { FaultsStore } from '../stores/faults.svelte.ts';
 import { OverviewStore } from '../stores/overview.svelte.ts';
 import { isViewName, Router, type RouterHost, type ViewName } from '../stores/router.svelte.ts';
 import { SettingsStore } from '../stores/settings.svelte.ts';
+import { WorkspaceStore } from '../stores/workspace.svelte.ts';
 import { Guard } from './clusters/guard.svelte.ts';
 import { viewOf } from './sections.ts';
 import { aboutAppMessages } from './settings/messages.ts';
@@ -30,7 +32,7 @@ const ROW_PX = { compact: 26, comfortable: 32 } as const;
 
 /** The parts of `window` that the app uses. */
 export interface AppHost extends RouterHost {
-  localStorage: Pick<Storage, 'getItem' | 'setItem'>;
+  localStorage: TextStorage;
   navigator: { platform: string; languages: readonly string[] };
 }
 
@@ -59,6 +61,7 @@ export class AppState implements AppContext {
   readonly shortcuts: Shortcuts;
   readonly router: Router;
   readonly settings: SettingsStore;
+  readonly workspace: WorkspaceStore;
   readonly clusters: ClustersStore;
   readonly overview: OverviewStore;
   readonly injected: FaultsStore;
@@ -125,6 +128,9 @@ export class AppState implements AppContext {
     this.shortcuts = new Shortcuts(this.isMac, () => this.settings.current.singleKeys);
     this.router = new Router(host, host.localStorage);
     this.settings = new SettingsStore(client, host.localStorage);
+    this.workspace = new WorkspaceStore(client, host.localStorage, (error) =>
+      this.toasts.failed(errorText(error)),
+    );
     this.clusters = new ClustersStore(client);
     this.overview = new OverviewStore(client);
     this.injected = new FaultsStore(client);
@@ -443,6 +449,7 @@ export class AppState implements AppContext {
     for (const { end } of this.#kept.values()) end();
     this.#kept = new Map();
     this.router.dispose();
+    this.workspace.dispose();
     this.clusters.dispose();
     this.overview.dispose();
     this.injected.dispose();

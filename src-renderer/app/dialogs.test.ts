@@ -10,7 +10,7 @@ test('a dialog stays bound to the cluster that it was opened for after navigatio
     addEventListener: () => {},
     removeEventListener: () => {},
     localStorage: storage,
-    sessionStorage: storage,
+    history: { replaceState: () => {} },
     navigator: { platform: 'Linux', languages: ['en'] },
   };
   const app = new AppState(fake.client, host, null);

@@ -7,6 +7,7 @@ import type { Messages, ParamsOf } from './i18n/catalogue.ts';
 import type { en } from './i18n/en.ts';
 import type { AppKey, I18n, MessageLookup } from './i18n/i18n.svelte.ts';
 import type { Shortcut, Shortcuts } from './keyboard.ts';
+import type { TextStorage } from './text-storage.ts';
 import type { Toasts } from './toasts.svelte.ts';
 
 /** An action that a view offers in the command palette while it is shown. */
@@ -48,6 +49,8 @@ export interface AppContext {
   readonly faults: readonly NodeFaults[];
   /** Null until the main process has responded. */
   readonly info: AppInfo | null;
+  /** State that survives a restart, per cluster. Never store a value of the cluster in it. */
+  readonly workspace: { of(cluster: ClusterSummary): TextStorage };
   readonly i18n: I18n;
   readonly toasts: Toasts;
   readonly shortcuts: Shortcuts;

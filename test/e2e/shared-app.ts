@@ -108,6 +108,10 @@ export class SharedApp {
         if (clusterId === dev.clusterId) continue;
         await app.call('clusters.remove', { clusterId, deleteData: true });
       }
+      await app.follow('workspace.follow', {}, async (entries) => {
+        for (const entry of entries) await app.call('workspace.set', { ...entry, value: null });
+        return true;
+      });
       app.confirm = 'dev';
       await app.call('clusters.unguard', dev);
       await app.call('clusters.start', dev);

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { none } from '../fields.ts';
+import { inCluster, none } from '../fields.ts';
 import { SHELLS, type Shell } from '../shell/command.ts';
 
 /** All settings. Omitted ones keep their value. */
@@ -23,6 +23,8 @@ export const settingsInput = z
   })
   .partial()
   .strict();
+
+const MAX_ENTRY_CHARS = 1_000_000;
 
 export const APP_CALLS = {
   'app.info': {
@@ -88,6 +90,15 @@ export const APP_CALLS = {
     output: gives<Settings>(),
     effect: 'app',
   },
+  /** Stores an entry of a cluster's workspace, or deletes it if the value is null. */
+  'workspace.set': {
+    input: inCluster({
+      name: z.string().min(1).max(200),
+      value: z.string().max(MAX_ENTRY_CHARS).nullable(),
+    }),
+    output: gives<Record<string, never>>(),
+    effect: 'app',
+  },
 } as const satisfies Calls;
 
 export const APP_STREAMS = {
@@ -97,7 +108,20 @@ export const APP_STREAMS = {
     output: gives<AppCommand>(),
     effect: 'app',
   },
+  /** The entries of all clusters, immediately and after every change. */
+  'workspace.follow': {
+    input: none,
+    output: gives<readonly WorkspaceEntry[]>(),
+    effect: 'app',
+  },
 } as const satisfies Calls;
+
+/** State of the UI that belongs to a cluster, such as its starred keys. Only the renderer interprets the value. */
+export interface WorkspaceEntry {
+  clusterId: string;
+  name: string;
+  value: string;
+}
 
 export interface Settings {
   theme: 'system' | 'light' | 'dark';

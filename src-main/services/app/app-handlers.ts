@@ -20,8 +20,9 @@ export interface AppServices {
 
 export function appHandlers(
   services: AppServices,
-): FeatureHandlers<`app.${string}` | `settings.${string}`> {
+): FeatureHandlers<`${'app' | 'settings' | 'workspace'}.${string}`> {
   const { info, settings, clusters, commands } = services;
+  const { workspace } = clusters.preferences;
   return {
     calls: {
       'app.info': () => info,
@@ -51,9 +52,17 @@ export function appHandlers(
         }),
       'settings.get': () => settings.get(),
       'settings.set': (input) => settings.set(input),
+      'workspace.set': async ({ clusterId, name, value }) => {
+        await workspace.set(clusters.connection(clusterId).id, name, value);
+        return {};
+      },
     },
     streams: {
       'app.commands': { mode: 'queue', open: (_, sink) => commands.follow(sink) },
+      'workspace.follow': {
+        mode: 'latest',
+        open: (_, sink) => workspace.follow((entries) => sink.push(entries)),
+      },
     },
   };
 }

@@ -18,6 +18,7 @@ import { ClustersService } from '../clusters/clusters.ts';
 import { protectedWithSameId } from '../clusters/protected-clusters.ts';
 import { passphraseFromFile } from '../clusters/secrets/passphrase-file.ts';
 import type { SecretsOptions } from '../clusters/secrets/profile-secrets.ts';
+import { Workspace } from '../clusters/workspace.ts';
 import { sweepLeftovers } from '../keys/bulk/leftovers.ts';
 import { NotesExperiments } from '../notes/experiments/service.ts';
 import { loadNotes } from '../notes/notes.ts';
@@ -100,6 +101,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       registry,
       marks: { readOnly, guarded, distinct },
       looks: await ClusterAppearances.open(dataDir, logger),
+      workspace: await Workspace.open(dataDir, logger),
       logger,
       times,
       ...(launcher === undefined ? {} : { launcher }),

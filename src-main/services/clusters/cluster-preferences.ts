@@ -2,6 +2,7 @@ import type { ClusterSummary, ClusterTraits } from '../../contract/clusters/summ
 import type { ClusterMarks } from '../session/protection.ts';
 import type { ClusterAppearance, ClusterAppearances } from './cluster-appearances.ts';
 import type { ClusterSet } from './cluster-set.ts';
+import type { Workspace } from './workspace.ts';
 
 export interface Marks {
   readOnly: ClusterMarks;
@@ -11,13 +12,15 @@ export interface Marks {
 
 type Protections = Pick<ClusterTraits, 'readOnly' | 'guarded' | 'isDistinct' | 'sharesProtectedId'>;
 
-/** The user's settings that apply to local and remote clusters alike: protection, colour, group and order. */
+/** The user's settings that apply to local and remote clusters alike: protection, colour, group, order and workspace. */
 export class ClusterPreferences {
+  readonly workspace: Workspace;
   readonly #clusters: ClusterSet;
   readonly #marks: Marks;
   readonly #looks: ClusterAppearances;
 
-  constructor(clusters: ClusterSet, marks: Marks, looks: ClusterAppearances) {
+  constructor(clusters: ClusterSet, marks: Marks, looks: ClusterAppearances, workspace: Workspace) {
+    this.workspace = workspace;
     this.#clusters = clusters;
     this.#marks = marks;
     this.#looks = looks;
@@ -64,5 +67,6 @@ export class ClusterPreferences {
     await this.#marks.guarded.set(id, false);
     await this.#marks.distinct.set(id, false);
     await this.#looks.set(id, { color: null, group: null });
+    await this.workspace.forget(id);
   }
 }

@@ -24,10 +24,12 @@ import { RunState } from './run-state.ts';
 import type { ProfileSecrets, SecretsOptions } from './secrets/profile-secrets.ts';
 import { StoreConnection } from './store-connection.ts';
 import { TestClusters } from './test-clusters.ts';
+import type { Workspace } from './workspace.ts';
 
 export interface ClustersOptions extends ClusterEnvironment, SecretsOptions {
   marks: Marks;
   looks: ClusterAppearances;
+  workspace: Workspace;
 }
 
 /** The entry point to all clusters of the app. It assembles the parts that do the work, and shuts them down in order. */
@@ -51,7 +53,12 @@ export class ClustersService {
     runState: RunState,
   ) {
     const clusters = new ClusterSet(options.looks);
-    const preferences = new ClusterPreferences(clusters, options.marks, options.looks);
+    const preferences = new ClusterPreferences(
+      clusters,
+      options.marks,
+      options.looks,
+      options.workspace,
+    );
     const logins = new ClusterLogins(profiles, (id) => clusters.get(id));
     const idLock = new Sequencer();
     const context: ClusterContext = { ...options, clusters, preferences, profiles, logins, idLock };

@@ -13,7 +13,7 @@ function openPalette(language: Language) {
     addEventListener: () => {},
     removeEventListener: () => {},
     localStorage: storage,
-    sessionStorage: storage,
+    history: { replaceState: () => {} },
     navigator: { platform: 'Linux', languages: [language] },
   };
   const app = new AppState(fake.client, host, null);

@@ -14,7 +14,8 @@ function openWindow(): AppState {
   const storage = { getItem: () => null, setItem: () => {} };
   const host = {
     ...{ location: { hash: '' }, addEventListener: () => {}, removeEventListener: () => {} },
-    ...{ localStorage: storage, sessionStorage: storage },
+    localStorage: storage,
+    history: { replaceState: () => {} },
     navigator: { platform: 'Linux', languages: ['en'] },
   };
   return new AppState(new FakeClient().client, host, null);

@@ -38,7 +38,7 @@ const access = useAccess();
 
 const model = untrack(() => {
   const store = `${cluster.id}.${cluster.etcdClusterId ?? ''}`;
-  const visits = app.keep(cluster.id, 'diff', () => new Visits(localStorage, store));
+  const visits = app.keep(cluster.id, 'diff', () => new Visits(app.workspace.of(cluster), store));
   return new DiffModel(client, (now) => visits.record(now), Date.now);
 });
 $effect(() => () => model.dispose());

@@ -41,7 +41,9 @@ const storeMessages = useMessages(keysStoreMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
 
-const model = untrack(() => new KeysModel(client, () => cluster, access));
+const model = untrack(
+  () => new KeysModel(client, () => cluster, access, app.workspace.of(cluster)),
+);
 const { browser, mode } = model;
 const { pages, opened } = browser;
 const { place, outage } = $derived(model);

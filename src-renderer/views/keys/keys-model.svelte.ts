@@ -15,7 +15,7 @@ import { KeyBrowser } from './key-browser.svelte.ts';
 import { KeyBookmarks } from './list/key-bookmarks.svelte.ts';
 import { KeyPreviews } from './list/key-previews.svelte.ts';
 import { KeyTree } from './list/key-tree.svelte.ts';
-import { type ListKind, ListMode } from './list/list-mode.svelte.ts';
+import { type ListKind, ListMode, type TextStore } from './list/list-mode.svelte.ts';
 import { END_OF_KEYS, type Listed, listedText } from './list/listed.ts';
 import { OperationsModel } from './operations/operations-model.svelte.ts';
 import { PastModel } from './past/past-model.svelte.ts';
@@ -80,12 +80,13 @@ export class KeysModel {
     client: ContractClient,
     cluster: () => ViewProps['cluster'],
     access = new UserAccess(),
+    workspace: TextStore | null = null,
   ) {
     const { id } = cluster();
     this.#source = [client, id];
     this.#cluster = cluster;
     this.access = access;
-    this.bookmarks = new KeyBookmarks(browserStorage(), id);
+    this.bookmarks = new KeyBookmarks(workspace, id);
     this.previews = new KeyPreviews(client, id);
     this.browser = new KeyBrowser(client, id, {
       readable: () => this.#readableRanges(),
@@ -94,13 +95,14 @@ export class KeysModel {
       onchosen: (key) => this.bookmarks.visit(key),
     });
     this.tree = new KeyTree(client, id);
-    this.mode = new ListMode(browserStorage(), id, can(cluster(), 'etcd') ? 'flat' : 'tree');
+    this.mode = new ListMode(workspace, id, can(cluster(), 'etcd') ? 'flat' : 'tree');
     this.operations = new OperationsModel(
       client,
       id,
       () => void this.reload(),
       can(cluster(), 'etcd'),
     );
+    // Transactions contain values, which do not belong in the data folder.
     this.recentTxns = new RecentTxns(browserStorage(), id);
   }
 

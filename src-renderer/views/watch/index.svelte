@@ -27,7 +27,7 @@ import WatchPane from './WatchPane.svelte';
 import { offeredActions, watchShortcuts } from './watch-actions.ts';
 import { MAX_SESSIONS } from './watch-board.svelte.ts';
 import { WatchForm } from './watch-form.svelte.ts';
-import { keepWatchHost } from './watch-host.ts';
+import { keepWatchHost } from './watch-host.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { type Scope, targetEnd, targetText } from './watch-target.ts';
 
@@ -36,7 +36,7 @@ const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
 // The view is remounted when the cluster changes.
-const host = untrack(() => keepWatchHost(app, client, cluster.id));
+const host = untrack(() => keepWatchHost(app, client, cluster));
 const { board } = host;
 const form = new WatchForm();
 

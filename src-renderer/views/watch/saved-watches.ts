@@ -1,11 +1,12 @@
 import { fromHex, toHex } from '../../lib/bytes.ts';
+import type { TextStorage } from '../../lib/text-storage.ts';
 import {
   MAX_RULES,
   MAX_THRESHOLD,
   MAX_WINDOW_SECONDS,
   type NoticeRule,
 } from './notice-rules.svelte.ts';
-import type { WatchTarget } from './watch-target.ts';
+import { sameTarget, type WatchTarget } from './watch-target.ts';
 
 export interface SavedWatch extends WatchTarget {
   /** The number of events that are not replayed. */
@@ -22,37 +23,75 @@ export interface SavedWatches {
   active: number;
 }
 
-/** The subset of the Web Storage API that this module uses. */
-export type Store = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
-
 export const NO_WATCHES: SavedWatches = { targets: [], active: -1 };
 
 /**
  * Returns the saved watches of this tab, or else those of a tab that lost its connection, because a restarted app often
  * opens in a new tab.
  */
-export function takeWatches(tab: Store, all: Store, clusterId: string, max: number): SavedWatches {
+export function takeWatches(
+  tab: TextStorage,
+  all: TextStorage,
+  clusterId: string,
+  max: number,
+): SavedWatches {
   const own = loadWatches(tab, clusterId, max);
   const lost = loadWatches(all, clusterId, max);
   write(all, watchesSlot(clusterId), null);
   return own.targets.length > 0 ? own : lost;
 }
 
+/** Adds the listed watches that have no saved position, such as those that had failed before a reload. */
+export function withListed(interrupted: SavedWatches, listed: SavedWatches): SavedWatches {
+  const hasPosition = (target: SavedWatch) =>
+    interrupted.targets.some((other) => sameTarget({ ...other, startRevision: 0 }, target));
+  const others = listed.targets.filter((target) => !hasPosition(target));
+  return { targets: [...interrupted.targets, ...others], active: interrupted.active };
+}
+
 const watchesSlot = (clusterId: string) => `raftdeck.watches.${clusterId}`;
 const rulesSlot = (clusterId: string) => `raftdeck.watch-rules.${clusterId}`;
 
-export function saveWatches(store: Store, clusterId: string, saved: SavedWatches): void {
+/** The list that survives a restart, in the workspace. It has no positions, so its watches start at the current revision. */
+const listSlot = (clusterId: string) => `raftdeck.watch-list.${clusterId}`;
+
+export function saveWatchList(
+  workspace: TextStorage,
+  clusterId: string,
+  targets: readonly WatchTarget[],
+): void {
+  const fromNow = targets.map((target) => ({ ...target, startRevision: 0, dropped: 0 }));
+  writeWatches(workspace, listSlot(clusterId), { targets: fromNow, active: 0 });
+}
+
+export function loadWatchList(
+  workspace: TextStorage,
+  clusterId: string,
+  max: number,
+): SavedWatches {
+  return readWatches(workspace, listSlot(clusterId), max);
+}
+
+export function saveWatches(store: TextStorage, clusterId: string, saved: SavedWatches): void {
+  writeWatches(store, watchesSlot(clusterId), saved);
+}
+
+function writeWatches(store: TextStorage, slot: string, saved: SavedWatches): void {
   const targets = saved.targets.map((target) => ({
     ...target,
     key: toHex(target.key),
     rangeEnd: toHex(target.rangeEnd),
   }));
-  write(store, watchesSlot(clusterId), targets.length === 0 ? null : { ...saved, targets });
+  write(store, slot, targets.length === 0 ? null : { ...saved, targets });
 }
 
 /** Returns the saved watches, or none if the entry is missing or invalid. */
-export function loadWatches(store: Store, clusterId: string, max: number): SavedWatches {
-  const raw = read(store, watchesSlot(clusterId));
+export function loadWatches(store: TextStorage, clusterId: string, max: number): SavedWatches {
+  return readWatches(store, watchesSlot(clusterId), max);
+}
+
+function readWatches(store: TextStorage, slot: string, max: number): SavedWatches {
+  const raw = read(store, slot);
   if (!isRecord(raw) || !Array.isArray(raw.targets)) return NO_WATCHES;
   return {
     targets: raw.targets.flatMap(toTarget).slice(0, max),
@@ -60,17 +99,21 @@ export function loadWatches(store: Store, clusterId: string, max: number): Saved
   };
 }
 
-export function saveRules(store: Store, clusterId: string, rules: readonly NoticeRule[]): void {
+export function saveRules(
+  store: TextStorage,
+  clusterId: string,
+  rules: readonly NoticeRule[],
+): void {
   const list = rules.map((rule) => ({ ...rule, prefix: toHex(rule.prefix) }));
   write(store, rulesSlot(clusterId), list.length === 0 ? null : list);
 }
 
-export function loadRules(store: Store, clusterId: string): NoticeRule[] {
+export function loadRules(store: TextStorage, clusterId: string): NoticeRule[] {
   const raw = read(store, rulesSlot(clusterId));
   return Array.isArray(raw) ? raw.flatMap(toRule).slice(0, MAX_RULES) : [];
 }
 
-function write(store: Store, slot: string, value: unknown): void {
+function write(store: TextStorage, slot: string, value: unknown): void {
   try {
     if (value === null) store.removeItem(slot);
     else store.setItem(slot, JSON.stringify(value));
@@ -79,7 +122,7 @@ function write(store: Store, slot: string, value: unknown): void {
   }
 }
 
-function read(store: Store, slot: string): unknown {
+function read(store: TextStorage, slot: string): unknown {
   try {
     return JSON.parse(store.getItem(slot) ?? 'null');
   } catch {

@@ -49,7 +49,7 @@ export class KeyBookmarks {
     this.#save();
   }
 
-  /** Runs before each change too, because another tab or pane may have changed the lists. */
+  /** Runs before each change too, because another window may have changed the lists. */
   #load(): void {
     const texts = (list: unknown) =>
       Array.isArray(list) ? [...new Set(list.filter((item) => typeof item === 'string'))] : [];

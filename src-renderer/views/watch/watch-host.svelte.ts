@@ -1,3 +1,4 @@
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { ContractClient } from '../../api/client.ts';
 import type { AppContext, RetainedState } from '../../lib/context.ts';
 import { formatInteger } from '../../lib/format.ts';
@@ -5,7 +6,16 @@ import { DesktopNotifier } from './desktop-notifier.ts';
 import { frameSchedule } from './frame-schedule.ts';
 import { watchMessages } from './messages.ts';
 import type { Notice } from './notice-rules.svelte.ts';
-import { loadRules, NO_WATCHES, saveRules, saveWatches, takeWatches } from './saved-watches.ts';
+import {
+  loadRules,
+  loadWatchList,
+  NO_WATCHES,
+  saveRules,
+  saveWatches,
+  saveWatchList,
+  takeWatches,
+  withListed,
+} from './saved-watches.ts';
 import { MAX_SESSIONS, WatchBoard } from './watch-board.svelte.ts';
 
 /** The update interval of the rates. */
@@ -15,17 +25,35 @@ const TICK_MS = 1_000;
 export interface WatchHost extends RetainedState {
   readonly board: WatchBoard;
   saveRules(): void;
+  /** Retries, once, the watches that were restored before the cluster could serve them. */
+  onServing(): void;
 }
 
 export function keepWatchHost(
   app: AppContext,
   client: ContractClient,
-  clusterId: string,
+  cluster: ClusterSummary,
 ): WatchHost {
-  return app.keep(clusterId, 'watch', () => createWatchHost(app, client, clusterId));
+  return app.keep(cluster.id, 'watch', () => createWatchHost(app, client, cluster));
 }
 
-function createWatchHost(app: AppContext, client: ContractClient, clusterId: string): WatchHost {
+/** Starts a cluster's saved watches and their rules, unless they have been started. */
+export function resumeWatches(
+  app: AppContext,
+  client: ContractClient,
+  cluster: ClusterSummary,
+): void {
+  const { targets } = loadWatchList(app.workspace.of(cluster), cluster.id, MAX_SESSIONS);
+  if (targets.length > 0) keepWatchHost(app, client, cluster).onServing();
+}
+
+function createWatchHost(
+  app: AppContext,
+  client: ContractClient,
+  cluster: ClusterSummary,
+): WatchHost {
+  const clusterId = cluster.id;
+  const workspace = app.workspace.of(cluster);
   const w = app.i18n.messages(watchMessages);
   const messages = {
     title: ({ rule, count }: Notice) =>
@@ -46,8 +74,20 @@ function createWatchHost(app: AppContext, client: ContractClient, clusterId: str
     nowMs: Date.now,
     notifier,
   });
-  for (const rule of loadRules(localStorage, clusterId)) board.rules.add(rule);
-  board.restore(takeWatches(sessionStorage, localStorage, clusterId, MAX_SESSIONS));
+  for (const rule of loadRules(workspace, clusterId)) board.rules.add(rule);
+  const interrupted = takeWatches(sessionStorage, localStorage, clusterId, MAX_SESSIONS);
+  const listed = loadWatchList(workspace, clusterId, MAX_SESSIONS);
+  board.restore(withListed(interrupted, listed));
+  let restored = board.sessions;
+  // A failed watch stays in the list, because its cluster may only be stopped.
+  $effect(() => {
+    const wanted = board.sessions.filter(({ status }) => status !== 'stopped');
+    saveWatchList(
+      workspace,
+      clusterId,
+      wanted.map(({ target }) => target),
+    );
+  });
 
   const unlisten = client.onState((connection) => {
     const isOpen = connection === 'open';
@@ -64,10 +104,14 @@ function createWatchHost(app: AppContext, client: ContractClient, clusterId: str
     },
     saveRules: () =>
       saveRules(
-        localStorage,
+        workspace,
         clusterId,
         board.rules.list.map(({ rule }) => rule),
       ),
+    onServing() {
+      for (const session of restored) if (session.status === 'failed') session.restart();
+      restored = [];
+    },
     dispose() {
       clearInterval(timer);
       unlisten();

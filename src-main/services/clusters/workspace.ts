@@ -1,0 +1,63 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { Disposable } from '../../base/disposable.ts';
+import type { Logger } from '../../base/logger.ts';
+import { Sequencer } from '../../base/sequencer.ts';
+import type { WorkspaceEntry } from '../../contract/app/app.ts';
+import { JsonFile } from '../shared/json-file.ts';
+import { Signal } from '../shared/signal.ts';
+
+const FILE = 'workspace.json';
+
+const schema = z.object({
+  schemaVersion: z.literal(1),
+  entries: z.array(z.object({ clusterId: z.string(), name: z.string(), value: z.string() })),
+});
+
+type Entries = z.infer<typeof schema>['entries'];
+
+/** Stores the UI's state per cluster in the data folder, so that it does not depend on a browser profile or a port. */
+export class Workspace {
+  readonly #file: JsonFile<z.infer<typeof schema>>;
+  readonly #changes = new Signal<Entries>();
+  /** Each change starts from the result of the previous one. */
+  readonly #queue = new Sequencer();
+  #entries: Entries;
+
+  private constructor(file: JsonFile<z.infer<typeof schema>>, entries: Entries) {
+    this.#file = file;
+    this.#entries = entries;
+  }
+
+  static async open(dataDir: string, logger: Logger): Promise<Workspace> {
+    const file = new JsonFile(join(dataDir, FILE), schema, logger);
+    return new Workspace(file, (await file.read())?.entries ?? []);
+  }
+
+  /** Sends all entries immediately and after every change. */
+  follow(listener: (entries: readonly WorkspaceEntry[]) => void): Disposable {
+    listener(this.#entries);
+    return this.#changes.on(listener);
+  }
+
+  /** A null value deletes the entry. Throws DataDir, in which case nothing has changed. */
+  set(clusterId: string, name: string, value: string | null): Promise<void> {
+    const added = value === null ? [] : [{ clusterId, name, value }];
+    return this.#replace((entry) => entry.clusterId === clusterId && entry.name === name, added);
+  }
+
+  /** Deletes the entries of a removed cluster, because a new cluster may get its id. */
+  forget(clusterId: string): Promise<void> {
+    return this.#replace((entry) => entry.clusterId === clusterId, []);
+  }
+
+  #replace(isReplaced: (entry: WorkspaceEntry) => boolean, added: Entries): Promise<void> {
+    return this.#queue.take(async () => {
+      if (added.length === 0 && !this.#entries.some(isReplaced)) return;
+      const entries = [...this.#entries.filter((entry) => !isReplaced(entry)), ...added];
+      await this.#file.write({ schemaVersion: 1, entries });
+      this.#entries = entries;
+      this.#changes.emit(entries);
+    });
+  }
+}

@@ -1,0 +1,106 @@
+import type { WorkspaceEntry } from '../../src-main/contract/app/app.ts';
+import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import { asCallError, type ContractClient, type StreamHandle } from '../api/client.ts';
+import { followNewest } from '../api/follow.ts';
+import type { TextStorage } from '../lib/text-storage.ts';
+
+interface Change {
+  clusterId: string;
+  name: string;
+  value: string | null;
+}
+
+const idOf = ({ clusterId, name }: Omit<Change, 'value'>): string => `${clusterId} ${name}`;
+
+/** A copy of the workspace in the data folder, so that views can read and write it synchronously. */
+export class WorkspaceStore {
+  isLoaded = $state(false);
+  readonly #client: ContractClient;
+  readonly #browser: TextStorage;
+  readonly #onError: (error: unknown) => void;
+  readonly #stream: StreamHandle;
+  #stored = new Map<string, string>();
+  /** Changes that the main process has not confirmed. They are sent again after a lost connection. */
+  readonly #unsaved = new Map<string, Change>();
+  #isInterrupted = false;
+  #hasFailed = false;
+
+  /** `browser` is the local storage, in which earlier releases kept the entries. */
+  constructor(client: ContractClient, browser: TextStorage, onError: (error: unknown) => void) {
+    this.#client = client;
+    this.#browser = browser;
+    this.#onError = onError;
+    this.#stream = followNewest(
+      client,
+      'workspace.follow',
+      {},
+      {
+        onState: (entries) => this.#take(entries),
+        onEnd: () => {
+          this.#isInterrupted = true;
+        },
+      },
+    );
+  }
+
+  /** Returns a cluster's entries. A snapshot or test cluster is not saved, so its entries stay in the browser. */
+  of({ id: clusterId, kind }: Pick<ClusterSummary, 'id' | 'kind'>): TextStorage {
+    if (kind === 'snapshot' || kind === 'test') return this.#browser;
+    return {
+      getItem: (name) => this.#get(clusterId, name),
+      setItem: (name, value) => this.#set({ clusterId, name, value }),
+      removeItem: (name) => this.#set({ clusterId, name, value: null }),
+    };
+  }
+
+  dispose(): void {
+    this.#stream.close();
+  }
+
+  #take(entries: readonly WorkspaceEntry[]): void {
+    this.#stored = new Map(entries.map((entry) => [idOf(entry), entry.value]));
+    this.isLoaded = true;
+    if (this.#isInterrupted) for (const change of this.#unsaved.values()) void this.#save(change);
+    this.#isInterrupted = false;
+  }
+
+  #peek(id: string): string | null {
+    const change = this.#unsaved.get(id);
+    return change === undefined ? (this.#stored.get(id) ?? null) : change.value;
+  }
+
+  /** Moves an entry of an earlier release to the data folder when it is first read. */
+  #get(clusterId: string, name: string): string | null {
+    const id = idOf({ clusterId, name });
+    if (this.#unsaved.has(id) || this.#stored.has(id)) return this.#peek(id);
+    const value = this.#browser.getItem(name);
+    this.#set({ clusterId, name, value });
+    return value;
+  }
+
+  #set(change: Change): void {
+    if (change.value === this.#peek(idOf(change))) return;
+    this.#unsaved.set(idOf(change), change);
+    void this.#save(change);
+  }
+
+  async #save(change: Change): Promise<void> {
+    const id = idOf(change);
+    try {
+      await this.#client.call('workspace.set', change);
+    } catch (error) {
+      const { code } = asCallError(error);
+      if (code === 'NotFound') this.#unsaved.delete(id);
+      if (code === 'NotFound' || code === 'Unavailable') return;
+      // Opening a key is a change too, so a full disk is reported only once.
+      if (!this.#hasFailed) this.#onError(error);
+      this.#hasFailed = true;
+      return;
+    }
+    this.#hasFailed = false;
+    this.#browser.removeItem(change.name);
+    if (change.value === null) this.#stored.delete(id);
+    else this.#stored.set(id, change.value);
+    if (this.#unsaved.get(id) === change) this.#unsaved.delete(id);
+  }
+}

@@ -63,7 +63,7 @@ function count(section: ViewName): string {
   {@const findings = findingsOf(section)}
   <li>
     <a
-      href={formatRoute({ kind: 'cluster', clusterId: cluster.id, view: section, params: {} })}
+      href={formatRoute(app.router.routeTo(cluster.id, section))}
       class="sidebar-item"
       aria-current={section === current ? 'page' : undefined}
       title={isNarrow.current ? name : undefined}

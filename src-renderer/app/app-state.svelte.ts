@@ -241,15 +241,19 @@ export class AppState implements AppContext {
     this.navigate(view);
   }
 
-  navigate(view: string, params: ViewParams = {}): void {
+  navigate(view: string, params?: ViewParams): void {
     if (!isViewName(view)) return;
     const { route } = this.router;
     if (route.kind === 'cluster') this.router.toView(route.clusterId, view, params);
     else if (view === 'notes') this.router.go({ kind: 'notes' });
   }
 
-  goTo(clusterId: string, view: string, params: ViewParams = {}): void {
+  goTo(clusterId: string, view: string, params?: ViewParams): void {
     if (isViewName(view)) this.router.toView(clusterId, view, params);
+  }
+
+  setPlace(clusterId: string, view: string, params: ViewParams, isStep: boolean): void {
+    if (isViewName(view)) this.router.setPlace(clusterId, view, params, isStep);
   }
 
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T {

@@ -55,6 +55,8 @@ interface Props {
   follow?: boolean | undefined;
   /** Called when the user moves away from the end of the list, or back to it. Only streams use it. */
   onatend?: ((atEnd: boolean) => void) | undefined;
+  /** The list starts at this position and records its position there, so that its owner can keep it. */
+  scroll?: { topPx: number } | undefined;
   testid?: string | undefined;
 }
 
@@ -81,6 +83,7 @@ let {
   onrange,
   follow = false,
   onatend,
+  scroll,
   testid,
 }: Props = $props();
 
@@ -109,6 +112,12 @@ const headRows = $derived(heads === undefined ? 0 : 1);
 /** Incremented when the model changes, because the model is not reactive. */
 let version = $state(0);
 
+const position = untrack(() => scroll);
+untrack(() => {
+  model.resize(count, height, 0);
+  model.scrollTo(position?.topPx ?? 0);
+});
+
 const layout = $derived.by(() => {
   void version;
   model.resize(count, height, viewportPx);
@@ -136,6 +145,7 @@ $effect(() => {
 // Reports the rendered range, so that the owner can load missing rows.
 $effect(() => {
   const { from, to } = layout;
+  if (position !== undefined) position.topPx = model.virtualTop;
   untrack(() => onrange?.(from, to));
 });
 

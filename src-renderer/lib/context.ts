@@ -66,6 +66,13 @@ export interface AppContext {
   navigate(view: string, params?: Readonly<Record<string, string>>): void;
   /** Goes to a view of any cluster. */
   goTo(clusterId: string, view: string, params?: Readonly<Record<string, string>>): void;
+  /** Puts the place within a view into the route, where it is kept for the next visit. `isStep` adds a history entry. */
+  setPlace(
+    clusterId: string,
+    view: string,
+    params: Readonly<Record<string, string>>,
+    isStep: boolean,
+  ): void;
   /**
    * Returns a view's retained state for a cluster, and creates it on first use. It is disposed when the cluster is
    * removed or the window closes.

@@ -93,6 +93,10 @@ export class VirtualWindow {
     return this.#scrollTop;
   }
 
+  scrollTo(virtualTop: number): void {
+    this.#place(virtualTop);
+  }
+
   /** Scrolls a row fully into view by the shortest distance. Returns the real position to set. */
   reveal(index: number): number {
     const top = index * this.#rowPx;

@@ -1,3 +1,4 @@
+import { SvelteMap } from 'svelte/reactivity';
 import type { ViewParams } from '../lib/view.ts';
 
 export const VIEWS = [
@@ -58,6 +59,7 @@ export function formatRoute(route: Route): string {
 /** The parts of `window` that the router uses. */
 export interface RouterHost {
   location: Pick<Location, 'hash'>;
+  history: Pick<History, 'replaceState'>;
   addEventListener(type: 'hashchange', listener: () => void): void;
   removeEventListener(type: 'hashchange', listener: () => void): void;
 }
@@ -65,6 +67,8 @@ export interface RouterHost {
 /** Keeps the route in the URL's hash, and stores the last cluster and view for the next start. */
 export class Router {
   route = $state.raw<Route>({ kind: 'home' });
+  /** The parameters that each view last reported, by cluster and view. They may hold a search, so they are not stored. */
+  readonly #places = new SvelteMap<string, ViewParams>();
   readonly #host: RouterHost;
   readonly #storage: Pick<Storage, 'getItem' | 'setItem'>;
   readonly #onHashChange = () => this.#read();
@@ -88,8 +92,28 @@ export class Router {
     this.#read();
   }
 
-  toView(clusterId: string, view: ViewName, params: ViewParams = {}): void {
-    this.go({ kind: 'cluster', clusterId, view, params });
+  /** Without parameters, the view opens where the user left it. */
+  toView(clusterId: string, view: ViewName, params?: ViewParams): void {
+    this.go(this.routeTo(clusterId, view, params));
+  }
+
+  routeTo(clusterId: string, view: ViewName, params?: ViewParams): Route {
+    const place = params ?? this.#places.get(`${clusterId}/${view}`) ?? {};
+    return { kind: 'cluster', clusterId, view, params: place };
+  }
+
+  /** Records the place within a view. With `isStep`, Back returns to the previous place. */
+  setPlace(clusterId: string, view: ViewName, params: ViewParams, isStep: boolean): void {
+    this.#places.set(`${clusterId}/${view}`, params);
+    const { route } = this;
+    if (route.kind !== 'cluster' || route.clusterId !== clusterId) return;
+    // The user may have navigated away, even if hashchange has not fired yet.
+    const isShown = formatRoute(parseRoute(this.#host.location.hash)) === formatRoute(route);
+    if (route.view !== view || !isShown) return;
+    const next = this.routeTo(clusterId, view);
+    if (isStep) this.#host.location.hash = formatRoute(next);
+    else this.#host.history.replaceState(null, '', formatRoute(next));
+    this.#read();
   }
 
   dispose(): void {

@@ -3,6 +3,13 @@ import { formatRoute, parseRoute, Router } from './router.svelte.ts';
 
 class Host {
   location = { hash: '' };
+  readonly replaced: string[] = [];
+  history = {
+    replaceState: (_: unknown, __: string, hash: string) => {
+      this.replaced.push(hash);
+      this.location.hash = hash;
+    },
+  };
   listener: () => void = () => {};
   addEventListener(_: string, listener: () => void): void {
     this.listener = listener;
@@ -62,5 +69,27 @@ describe('Router', () => {
     const next = new Router(new Host(), memory);
     expect(next.route).toEqual({ kind: 'home' });
     expect(next.last).toEqual({ clusterId: 'dev', view: 'keys' });
+  });
+
+  it('reopens a view at its reported place, per cluster, and adds a history entry only for a step', () => {
+    const host = new Host();
+    const router = new Router(host, new Memory());
+    router.toView('dev', 'keys');
+    router.setPlace('dev', 'keys', { search: 'a' }, false);
+    router.setPlace('dev', 'keys', { search: 'a', key: 'ab' }, true);
+    expect(host.replaced).toEqual(['#/c/dev/keys?search=a']);
+    router.toView('prod', 'keys');
+    expect(host.location.hash).toBe('#/c/prod/keys');
+    router.toView('dev', 'keys');
+    expect(host.location.hash).toBe('#/c/dev/keys?search=a&key=ab');
+  });
+
+  it('does not overwrite an address that has changed before hashchange fires', () => {
+    const host = new Host();
+    const router = new Router(host, new Memory());
+    router.toView('dev', 'keys');
+    host.location.hash = '#/c/dev/watch';
+    router.setPlace('dev', 'keys', { search: 'late' }, false);
+    expect(host.location.hash).toBe('#/c/dev/watch');
   });
 });

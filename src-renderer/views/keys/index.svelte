@@ -14,8 +14,9 @@ import type { ViewProps } from '../../lib/view.ts';
 import KeyPane from './detail/KeyPane.svelte';
 import KeysDialogs from './KeysDialogs.svelte';
 import KeysHead from './KeysHead.svelte';
+import { keepKeys } from './kept-keys.svelte.ts';
 import { type KeysActions, useKeysActions, WRITE_ACTIONS } from './keys-actions.ts';
-import { KeysModel, type Refusal } from './keys-model.svelte.ts';
+import type { Refusal } from './keys-model.svelte.ts';
 import ListPane from './ListPane.svelte';
 import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
@@ -41,9 +42,12 @@ const storeMessages = useMessages(keysStoreMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
 
-const model = untrack(
-  () => new KeysModel(client, () => cluster, access, app.workspace.of(cluster)),
-);
+const clusterId = untrack(() => cluster.id);
+const kept = untrack(() => keepKeys(app, client, cluster));
+const { model } = kept;
+$effect.pre(() => {
+  if (cluster.id === clusterId) kept.update(cluster, access);
+});
 const { browser, mode } = model;
 const { pages, opened } = browser;
 const { place, outage } = $derived(model);
@@ -65,11 +69,15 @@ function textOf(why: Refusal | null): string | null {
 
 // Request the keys now, so that the cluster works while the view is being mounted.
 let shown = untrack(() => params);
-void model.go(shown);
+void untrack(() => model.enter(shown));
 // The route can change while the view is mounted.
 $effect(() => {
   if (params !== shown) untrack(() => void model.go(params));
   shown = params;
+});
+$effect(() => {
+  const now = model.params;
+  untrack(() => app.setPlace(clusterId, 'keys', now, model.isStepFrom(params)));
 });
 $effect(() => {
   const now = outage;
@@ -83,7 +91,7 @@ $effect(() => {
   if (detail !== null) untrack(() => browser.results.scan.renew(detail));
 });
 $effect(() => model.retryLater());
-onDestroy(() => model.dispose());
+onDestroy(() => model.exit());
 
 const actions: KeysActions = {
   focusSearch: () => {

@@ -52,6 +52,9 @@ export class KeyBrowser {
   /** The revision of the last write made from this view. */
   savedRevision = $state(0);
 
+  /** The scroll positions, which outlast the list components until the next search. */
+  readonly scroll = { flat: { topPx: 0 }, tree: { topPx: 0 } };
+
   readonly #host: BrowserHost;
   #searchTimer: ReturnType<typeof setTimeout> | undefined;
   /** Undefined when no key is waiting to be opened. */
@@ -198,11 +201,14 @@ export class KeyBrowser {
   async refresh(isRequested = false): Promise<void> {
     const reading = this.opened.reload();
     await this.results.refresh(isRequested);
-    const { key } = this.opened;
-    if (key !== null) {
-      this.cursor = this.#indexOf(key);
-    }
+    this.locate();
     await reading;
+  }
+
+  /** Puts the cursor on the open key. */
+  locate(): void {
+    const { key } = this.opened;
+    if (key !== null) this.cursor = this.#indexOf(key);
   }
 
   /** Shows the list and the open key at a past revision, or at the latest if it is null. */
@@ -350,6 +356,8 @@ export class KeyBrowser {
     }
     this.#wantsOpen = false;
     this.cursor = -1;
+    this.scroll.flat.topPx = 0;
+    this.scroll.tree.topPx = 0;
     // Clear the selection, so that the user cannot delete keys that are no longer visible.
     this.clearMarks();
     const query = parseQuery(

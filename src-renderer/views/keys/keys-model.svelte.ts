@@ -73,6 +73,9 @@ export class KeysModel {
   readonly #source: readonly [client: ContractClient, clusterId: string];
   readonly #cluster: () => ViewProps['cluster'];
   #newKey: CreateForm | null = null;
+  /** The key that the user chose last, in display form. */
+  #chosen: string | undefined;
+  #hasListed = false;
   /** The value from the previous call to `follow`. */
   #outage: KeysModel['outage'] | undefined;
 
@@ -92,7 +95,10 @@ export class KeysModel {
       readable: () => this.#readableRanges(),
       separator: () => this.mode.separator,
       readsLevels: () => this.readsLevels,
-      onchosen: (key) => this.bookmarks.visit(key),
+      onchosen: (key) => {
+        this.#chosen = displayBytes(key);
+        this.bookmarks.visit(key);
+      },
     });
     this.tree = new KeyTree(client, id);
     this.mode = new ListMode(workspace, id, can(cluster(), 'etcd') ? 'flat' : 'tree');
@@ -172,20 +178,78 @@ export class KeysModel {
     );
   }
 
-  /** Applies route parameters: lists a prefix, opens a key, creates a key on a lease, or starts a search. */
-  async go({ prefix, key, lease, find }: ViewParams): Promise<void> {
+  /** The route parameters that lead to the current search, key and panel. */
+  get params(): ViewParams {
+    const { results, opened } = this.browser;
+    const { text, isRegex, inValues } = results.query;
+    const params: Record<string, string> = {};
+    if (text !== '') params.search = text;
+    if (text !== '' && isRegex) params.regex = '1';
+    if (text !== '' && inValues) params.values = '1';
+    if (opened.key !== null) params.key = displayBytes(opened.key);
+    if (this.place !== 'list') params.panel = this.place;
+    return params;
+  }
+
+  /** Returns whether the user has chosen another key than that of the route, as opposed to passing it with the cursor. */
+  isStepFrom(route: ViewParams): boolean {
+    const { key } = this.params;
+    return key !== undefined && key !== route.key && key === this.#chosen;
+  }
+
+  /** Shows the view. Rows from an earlier visit stay until they have been read again. */
+  async enter(params: ViewParams): Promise<void> {
+    const refreshed = this.#hasListed ? this.browser.refresh() : undefined;
+    await Promise.all([refreshed, this.go(params)]);
+  }
+
+  /** Stops what must not outlast the view. The search, the selection and unfinished forms stay. */
+  exit(): void {
+    this.browser.flushSearch();
+    this.#leavePast();
+    this.browser.results.scan.cancel();
+    this.previews.dispose();
+    this.dialog = null;
+    this.trash = null;
+    this.#outage = undefined;
+    // The key pane stores the drafts, and restores them unless another window has taken them over.
+    this.browser.editor.drafts = [];
+  }
+
+  /**
+   * Moves to the place of a route, and changes only what differs. Besides `params`, a link may list a `prefix`, `find` a
+   * text even in a large cluster, or create a key on a `lease`.
+   */
+  async go(params: ViewParams): Promise<void> {
     const { browser } = this;
-    const text = find ?? prefix;
-    if (text !== undefined || key !== undefined) this.place = 'list';
-    if (text !== undefined) {
-      browser.options = { isRegex: false, inValues: false };
+    const { search, prefix, find, key, panel = 'list', lease } = params;
+    const now = this.params;
+    const isLink = find !== undefined || prefix !== undefined;
+    const isSame = ['search', 'regex', 'values'].every((name) => params[name] === now[name]);
+    let listing: Promise<void> | undefined;
+    if (isLink || !isSame || !this.#hasListed) {
+      this.#hasListed = true;
+      browser.options = { isRegex: params.regex === '1', inValues: params.values === '1' };
       browser.results.order = null;
+      listing = browser.start(search ?? find ?? prefix ?? this.#landing, find !== undefined);
     }
-    if (text !== undefined || !browser.pages.loaded) {
-      await browser.start(text ?? this.#landing, find !== undefined);
+    if (key === undefined && now.key !== undefined) browser.closeKey();
+    else if (key !== undefined && key !== now.key) {
+      browser.openKey(typedBytes(key));
+      this.#chosen = undefined;
     }
-    if (key !== undefined) browser.openKey(typedBytes(key));
+    this.#openPanel(panel);
+    await listing;
+    if (listing !== undefined) browser.locate();
     if (lease !== undefined) this.create(lease);
+  }
+
+  #openPanel(panel: string): void {
+    if (panel === this.place && (panel !== 'trash' || this.trash !== null)) return;
+    if (panel === 'txn') this.openTxn();
+    else if (panel === 'trash') this.openTrash();
+    else if (panel === 'operations') this.openOperations();
+    else if (this.place !== 'list') this.leave();
   }
 
   /** Shows a restricted user the keys that they can read, once their permissions are known. */

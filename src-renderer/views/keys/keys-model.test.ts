@@ -143,3 +143,32 @@ test('an open key that failed to load is retried', async () => {
   await expect.poll(() => model.browser.opened.state.kind).toBe('gone');
   stop?.();
 });
+
+test('the route parameters lead back to the search, the key and the panel', async () => {
+  const place = { search: 'a.*', regex: '1', values: '1', key: '/a/\\x00', panel: 'txn' };
+  const { model } = setup();
+  await model.go(place);
+  expect(model.params).toEqual(place);
+  await model.go({});
+  expect(model.params).toEqual({});
+});
+
+test('a chosen key is a step in the history, but a key from the route or the cursor is not', async () => {
+  const { model } = setup();
+  await model.go({ key: '/a/2' });
+  expect(model.isStepFrom({})).toBe(false);
+  model.browser.moveTo(0);
+  await vi.runAllTimersAsync();
+  expect([model.params.key, model.isStepFrom({ key: '/a/2' })]).toEqual(['/a/1', false]);
+  model.browser.moveTo(1, true);
+  expect(model.isStepFrom({ key: '/a/1' })).toBe(true);
+});
+
+test('returning to the view reads the keys again, and keeps the selection', async () => {
+  const { model, listed } = setup();
+  await model.enter({ prefix: '/a/' });
+  model.browser.toggleMark(1);
+  model.exit();
+  await model.enter(model.params);
+  expect([listed().length, model.browser.markedCount]).toEqual([2, 1]);
+});

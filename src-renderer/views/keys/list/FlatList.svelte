@@ -139,6 +139,7 @@ function onkey(event: KeyboardEvent, index: number): void {
     return item !== undefined && browser.isMarked(item);
   }}
   recycle
+  scroll={browser.scroll.flat}
   testid="keys-list"
   onactive={(index) => {
     click.note();

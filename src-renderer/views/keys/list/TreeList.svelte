@@ -155,6 +155,7 @@ function depthOf(row: TreeRow): number {
   bind:this={list}
   {heads}
   kind="treegrid"
+  scroll={browser.scroll.tree}
   active={tree.cursor}
   count={tree.rows.length}
   label={viewMessages('listLabel')}

@@ -1,0 +1,38 @@
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import type { ContractClient } from '../../api/client.ts';
+import { UserAccess } from '../../lib/access.svelte.ts';
+import type { AppContext, RetainedState } from '../../lib/context.ts';
+import type { TextStorage } from '../../lib/text-storage.ts';
+import { KeysModel } from './keys-model.svelte.ts';
+
+/** Owns the model of the Keys view while other views are shown, with the inputs that the view last gave it. */
+class KeptKeys implements RetainedState {
+  readonly model: KeysModel;
+  readonly #access = new UserAccess();
+  #cluster: ClusterSummary;
+
+  constructor(client: ContractClient, cluster: ClusterSummary, workspace: TextStorage) {
+    this.#cluster = $state.raw(cluster);
+    this.model = new KeysModel(client, () => this.#cluster, this.#access, workspace);
+  }
+
+  update(cluster: ClusterSummary, { user, isLoaded }: UserAccess): void {
+    this.#cluster = cluster;
+    this.#access.user = user;
+    this.#access.isLoaded = isLoaded;
+  }
+
+  dispose(): void {
+    this.model.dispose();
+  }
+}
+
+export function keepKeys(
+  app: AppContext,
+  client: ContractClient,
+  cluster: ClusterSummary,
+): KeptKeys {
+  // A connection that switches to another store must not show the keys of the previous one.
+  const name = `keys of ${cluster.etcdClusterId ?? ''} ${cluster.databaseUrl ?? ''}`;
+  return app.keep(cluster.id, name, () => new KeptKeys(client, cluster, app.workspace.of(cluster)));
+}

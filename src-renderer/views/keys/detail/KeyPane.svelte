@@ -8,6 +8,7 @@ import Button from '../../../components/Button.svelte';
 import CopyButton from '../../../components/CopyButton.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
 import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
+import Notice from '../../../components/Notice.svelte';
 import Select from '../../../components/Select.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import Tabs from '../../../components/Tabs.svelte';
@@ -34,6 +35,7 @@ import HistoryPane from './HistoryPane.svelte';
 import KeyClients from './KeyClients.svelte';
 import KeyHeader from './KeyHeader.svelte';
 import { kindLabel } from './kind-label.ts';
+import { LiveKey } from './live-key.svelte.ts';
 import MergePane from './MergePane.svelte';
 import { keyDetailMessages } from './messages.ts';
 import DecoderDialogs from './schemas/DecoderDialogs.svelte';
@@ -90,6 +92,16 @@ let begun = $state.raw<Draft | null>(null);
 let dialog = $state<'schemas' | 'encryption' | null>(null);
 const editRefusal = $derived(model.editObstacle && decoderText(model.editObstacle));
 const isBinary = $derived(content?.text === null && kind !== 'kubernetes');
+
+const live = untrack(() => new LiveKey(client, clusterId));
+/** The History tab would start again at every change. */
+const isFollowed = $derived(
+  tab === 'value' && browser.past === null && app.cluster !== null && can(app.cluster, 'watch'),
+);
+$effect(() => {
+  const followed = isFollowed ? key : null;
+  if (followed !== null) return untrack(() => live.follow(followed, () => opened.update()));
+});
 
 $effect(() => void decoding.load());
 $effect(() => {
@@ -284,6 +296,9 @@ function choose(next: ViewKind | 'auto'): void {
       }}
       onexpired={() => void opened.reload()}
     />
+    {#if live.isOutdated && detail !== null}
+      <Notice tone="warn" testid="key-outdated">{w('outdated')}</Notice>
+    {/if}
     {#if detail !== null && browser.past === null && app.cluster !== null && can(app.cluster, 'clients')}
       <KeyClients {client} {clusterId} {text} modRevision={detail.modRevision} />
     {/if}
@@ -304,6 +319,9 @@ function choose(next: ViewKind | 'auto'): void {
       />
     {/if}
     <div class="panel" id="key-tabpanel" role={detail === null ? undefined : 'tabpanel'} {@attach showEdit}>
+      {#key opened.changes}
+        {#if opened.changes > 0 && draft === null && tab === 'value'}<div class="changed" data-testid="key-changed"></div>{/if}
+      {/key}
       {#if tab === 'history'}
         {#key `${text} ${detail?.modRevision ?? 0}`}
           <HistoryPane
@@ -432,7 +450,28 @@ function choose(next: ViewKind | 'auto'): void {
     container: key / inline-size;
   }
   .panel {
+    position: relative;
     flex: 1;
+  }
+  /* Only a border fades, so that a busy key does not flash. */
+  .changed {
+    position: absolute;
+    inset: 0;
+    z-index: 1;
+    border: 2px solid var(--accent);
+    opacity: 0;
+    pointer-events: none;
+    animation: changed 1.5s ease-in;
+  }
+  @keyframes changed {
+    from {
+      opacity: 1;
+    }
+  }
+  @media (prefers-reduced-motion: reduce) {
+    .changed {
+      animation-timing-function: step-end;
+    }
   }
   .note {
     flex: none;

@@ -3,6 +3,7 @@ import type { Catalogue, Messages, Translation } from '../../../lib/i18n/catalog
 /** Messages for the detail pane: viewers, editor, merge and history. */
 const en = {
   tabs: 'Key details',
+  outdated: 'This value may be outdated, because the key cannot be watched now.',
   tabValue: 'Value',
   tabHistory: 'History',
   leaseOf: '{left} of {granted} left',
@@ -182,6 +183,7 @@ const en = {
 
 const zh: Translation<typeof en> = {
   tabs: '键详情',
+  outdated: '目前无法监听这个键，它的值可能已过时。',
   tabValue: '值',
   tabHistory: '历史',
   leaseOf: '剩余 {left}，共 {granted}',

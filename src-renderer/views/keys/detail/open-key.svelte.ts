@@ -15,11 +15,15 @@ export class OpenKey {
   state = $state.raw<OpenState>({ kind: 'none' });
   /** Whether a read is in progress. The previous data may still be shown. */
   reloading = $state(false);
+  /** Counts the changes that `update` has found since the key was opened. */
+  changes = $state(0);
   /** The revision to read at, or null for the latest. */
   pinned: number | null = null;
   readonly #client: ContractClient;
   readonly #clusterId: string;
   #abort: AbortController | null = null;
+  /** The first read of the key, which an update must not cancel. */
+  #reading = Promise.resolve();
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -31,12 +35,20 @@ export class OpenKey {
   open(key: Uint8Array): Promise<void> {
     this.key = key;
     this.state = { kind: 'loading' };
-    return this.#read(key);
+    this.changes = 0;
+    this.#reading = this.#read(key);
+    return this.#reading;
   }
 
   /** Reads the key again, and keeps showing the old data until the response arrives. */
   reload(): Promise<void> {
     return this.key === null ? Promise.resolve() : this.#read(this.key);
+  }
+
+  /** Reads the key again, and changes nothing if it is the same, so that a revealed value stays revealed. */
+  async update(): Promise<void> {
+    await this.#reading;
+    if (this.key !== null) await this.#read(this.key, true);
   }
 
   close(): void {
@@ -46,7 +58,7 @@ export class OpenKey {
     this.reloading = false;
   }
 
-  async #read(key: Uint8Array): Promise<void> {
+  async #read(key: Uint8Array, isUpdate = false): Promise<void> {
     this.#abort?.abort();
     const abort = new AbortController();
     this.#abort = abort;
@@ -55,7 +67,12 @@ export class OpenKey {
       const input = { clusterId: this.#clusterId, key, revision: this.pinned ?? undefined };
       const detail = await this.#client.call('keys.get', input, { signal: abort.signal });
       if (abort.signal.aborted) return;
-      this.state = detail === null ? { kind: 'gone' } : { kind: 'ready', detail };
+      const wasRead = this.state.kind === 'ready' || this.state.kind === 'gone';
+      const isSame = wasRead && detail?.modRevision === this.detail?.modRevision;
+      if (isUpdate && wasRead && !isSame) this.changes++;
+      if (!isUpdate || !isSame) {
+        this.state = detail === null ? { kind: 'gone' } : { kind: 'ready', detail };
+      }
     } catch (error) {
       if (abort.signal.aborted) return;
       this.state = { kind: 'failed', error };

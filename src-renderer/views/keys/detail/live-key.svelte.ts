@@ -1,0 +1,60 @@
+import type { ContractClient, StreamHandle } from '../../../api/client.ts';
+import { REOPEN_MS } from '../../../api/follow.ts';
+
+/** The shortest time between two reads of a key that keeps changing. */
+export const REREAD_MS = 250;
+
+/**
+ * Watches one key, and has it read again after every change. The watch is closed at its first event and reopened after a
+ * pause, so that a busy key costs a few reads per second. Each read follows an opening, so no change is missed.
+ */
+export class LiveKey {
+  /** The watch has failed or is interrupted, so the value that is shown may be outdated. */
+  isOutdated = $state(false);
+  readonly #client: ContractClient;
+  readonly #clusterId: string;
+
+  constructor(client: ContractClient, clusterId: string) {
+    this.#client = client;
+    this.#clusterId = clusterId;
+  }
+
+  /** Follows the key until the returned function is called. */
+  follow(key: Uint8Array, reread: () => Promise<void>): () => void {
+    let stream: StreamHandle | undefined;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let reading = Promise.resolve();
+    let isStopped = false;
+    const reopenAfter = (delayMs: number): void => {
+      stream?.close();
+      clearTimeout(timer);
+      // A slow read must finish, or the next one would cancel it.
+      timer = setTimeout(() => void reading.then(() => isStopped || open()), delayMs);
+    };
+    const onFailure = (): void => {
+      this.isOutdated = true;
+      reopenAfter(REOPEN_MS);
+    };
+    const open = (): void => {
+      const input = { clusterId: this.#clusterId, key, prevValue: false };
+      stream = this.#client.open('watch.open', input, {
+        onItems: (items) => {
+          if (items[0]?.kind === 'opened') {
+            this.isOutdated = false;
+            reading = reread();
+          }
+          if (items.some(({ kind }) => kind !== 'opened' && kind !== 'events')) onFailure();
+          else if (items.some(({ kind }) => kind === 'events')) reopenAfter(REREAD_MS);
+        },
+        onEnd: onFailure,
+      });
+    };
+    open();
+    return () => {
+      isStopped = true;
+      this.isOutdated = false;
+      clearTimeout(timer);
+      stream?.close();
+    };
+  }
+}

@@ -1,0 +1,57 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ContractCallError } from '../../../api/client.ts';
+import { REOPEN_MS } from '../../../api/follow.ts';
+import { FakeClient } from '../../../testing/fake-client.ts';
+import { LiveKey, REREAD_MS } from './live-key.svelte.ts';
+
+const OPENED = { kind: 'opened', revision: 1, node: 'n1' };
+const CHANGED = { kind: 'events', events: [] };
+
+function setup(read = () => Promise.resolve()) {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const fake = new FakeClient();
+  const live = new LiveKey(fake.client, 'dev');
+  const reread = vi.fn(read);
+  const stop = live.follow(new Uint8Array([1]), reread);
+  const watch = () => fake.lastStream('watch.open');
+  watch().push(OPENED);
+  return { fake, live, reread, stop, watch };
+}
+
+it('reads the key once for a burst of changes, after the watch is open again', async () => {
+  const { reread, watch } = setup();
+  for (let i = 0; i < 100; i++) watch().push(CHANGED);
+  await vi.advanceTimersByTimeAsync(REREAD_MS);
+  expect(reread).toHaveBeenCalledTimes(1);
+  watch().push(OPENED);
+  expect(reread).toHaveBeenCalledTimes(2);
+});
+
+it('waits for a slow read before it watches again', async () => {
+  const { fake, watch } = setup(() => new Promise(() => {}));
+  watch().push(CHANGED);
+  await vi.advanceTimersByTimeAsync(10 * REREAD_MS);
+  expect(fake.streams).toHaveLength(1);
+});
+
+it.each(['reconnecting', 'failed', 'ended'])(
+  'is outdated from "%s" until a watch opens',
+  async (kind) => {
+    const { live, watch } = setup();
+    if (kind === 'ended') watch().end(new ContractCallError('Unavailable', 'lost'));
+    else watch().push({ kind });
+    await vi.advanceTimersByTimeAsync(REOPEN_MS);
+    expect(live.isOutdated).toBe(true);
+    watch().push(OPENED);
+    expect(live.isOutdated).toBe(false);
+  },
+);
+
+it('opens no further watch after it is stopped', async () => {
+  const { fake, stop, watch } = setup();
+  watch().push(CHANGED);
+  stop();
+  await vi.runAllTimersAsync();
+  expect(fake.streams.map(({ closed }) => closed)).toEqual([true]);
+});

@@ -4,7 +4,7 @@ import { AppState } from './app-state.svelte.ts';
 
 test('a dialog stays bound to the cluster that it was opened for after navigation', () => {
   const fake = new FakeClient();
-  const storage = { getItem: () => null, setItem: () => {} };
+  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
   const host = {
     location: { hash: '#/c/copy/overview' },
     addEventListener: () => {},

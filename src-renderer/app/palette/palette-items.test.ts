@@ -7,7 +7,7 @@ import { paletteItems } from './palette-items.ts';
 
 function openPalette(language: Language) {
   const fake = new FakeClient();
-  const storage = { getItem: () => null, setItem: () => {} };
+  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
   const host = {
     location: { hash: '#/c/c1/overview' },
     addEventListener: () => {},

@@ -11,7 +11,7 @@ const locked: SecretsState = {
 };
 
 function openWindow(): AppState {
-  const storage = { getItem: () => null, setItem: () => {} };
+  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
   const host = {
     ...{ location: { hash: '' }, addEventListener: () => {}, removeEventListener: () => {} },
     localStorage: storage,

@@ -44,7 +44,7 @@ export function takeWatches(
 /** Adds the listed watches that have no saved position, such as those that had failed before a reload. */
 export function withListed(interrupted: SavedWatches, listed: SavedWatches): SavedWatches {
   const hasPosition = (target: SavedWatch) =>
-    interrupted.targets.some((other) => sameTarget({ ...other, startRevision: 0 }, target));
+    interrupted.targets.some((other) => sameTarget(other, target));
   const others = listed.targets.filter((target) => !hasPosition(target));
   return { targets: [...interrupted.targets, ...others], active: interrupted.active };
 }

@@ -1,13 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import type { TextStorage } from '../../lib/text-storage.ts';
 import { RuleForm } from './rule-form.svelte.ts';
 import {
   loadRules,
   loadWatches,
+  loadWatchList,
   NO_WATCHES,
-  type Store,
   saveRules,
   saveWatches,
+  saveWatchList,
   takeWatches,
+  withListed,
 } from './saved-watches.ts';
 import { Bench, target, utf8 } from './testing/bench.ts';
 import { WatchForm } from './watch-form.svelte.ts';
@@ -56,7 +59,7 @@ describe('WatchForm', () => {
   });
 });
 
-class Memory implements Store {
+class Memory implements TextStorage {
   readonly values = new Map<string, string>();
   getItem = (key: string) => this.values.get(key) ?? null;
   setItem = (key: string, value: string) => void this.values.set(key, value);
@@ -143,4 +146,18 @@ describe('watch persistence', () => {
     store.values.set('raftdeck.watch-rules.dev', '[{"prefix":"","type":"any","threshold":0}]');
     expect(loadRules(store, 'dev')).toEqual([]);
   });
+});
+
+test('a listed watch starts at the current revision, unless the window has saved its position', () => {
+  const workspace = new Memory();
+  saveWatchList(workspace, 'dev', [
+    target('/a', { startRevision: 7 }),
+    target('/b', { startRevision: 8 }),
+  ]);
+  const interrupted = {
+    targets: [{ ...target('/a', { startRevision: 41 }), dropped: 0 }],
+    active: 0,
+  };
+  const { targets } = withListed(interrupted, loadWatchList(workspace, 'dev', 8));
+  expect(targets).toMatchObject([target('/a', { startRevision: 41 }), target('/b')]);
 });

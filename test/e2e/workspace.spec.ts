@@ -1,0 +1,133 @@
+/** The workspace keeps the user's place, and the open key follows the cluster. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { connectToApp } from '../../src-main/hosts/control/client.ts';
+import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
+import { expect, goTo, putMany, screenshots, test } from './fixtures.ts';
+
+test('Keys keeps its place across views, Back, Forward and a reload', async ({
+  page,
+  target: { client },
+}) => {
+  await putMany(client, 300, (i) => [`/app/${String(i).padStart(3, '0')}`, `value ${i}`]);
+  await client.put('/other', 'x');
+  const search = page.getByTestId('keys-search');
+  const list = page.getByTestId('keys-list');
+  const name = page.getByTestId('key-name');
+  const row = (text: string) => page.getByTestId('key-row').filter({ hasText: text });
+  await goTo(page, 'keys');
+  await search.fill('/app/');
+  await expect(page.getByTestId('keys-say')).toContainText('300');
+  await list.evaluate((element) => element.scrollTo(0, 26 * 200));
+  await row('205').click();
+  await expect(name).toHaveText('/app/205');
+  await row('210').click();
+  await expect(name).toHaveText('/app/210');
+  await row('212').click({ modifiers: ['Control'] });
+
+  await goTo(page, 'leases');
+  await client.put('/app/210', 'changed meanwhile');
+  await goTo(page, 'keys');
+  await expect(search).toHaveValue('/app/');
+  await expect(page.getByTestId('key-pane')).toContainText('changed meanwhile');
+  await expect(row('205')).toBeInViewport();
+  await expect(list.locator('[aria-selected=true]')).toContainText('212');
+
+  await page.goBack();
+  await expect(page.locator('.view h1')).toHaveText('Leases');
+  await page.goBack();
+  await expect(name).toHaveText('/app/210');
+  await page.goBack();
+  await expect(name).toHaveText('/app/205');
+  await page.goForward();
+  await expect(name).toHaveText('/app/210');
+  await page.reload();
+  await expect(search).toHaveValue('/app/');
+  await expect(name).toHaveText('/app/210');
+});
+
+test('the open key shows a change and a deletion, and a draft is not overwritten', async ({
+  page,
+  target: { client },
+}) => {
+  await client.put('/flag', 'first');
+  const pane = page.getByTestId('key-pane');
+  await goTo(page, 'keys');
+  await page.getByTestId('key-row').click();
+  await expect(pane).toContainText('first');
+  await client.put('/flag', 'second');
+  await expect(pane).toContainText('second');
+  await expect(page.getByTestId('key-changed')).toHaveCount(1);
+  await screenshots(page, 'key-changed');
+  await client.delete('/flag');
+  await expect(page.getByTestId('key-gone')).toBeVisible();
+  await client.put('/flag', 'third');
+  await expect(pane).toContainText('third');
+
+  await page.getByTestId('key-edit').click();
+  const editor = pane.getByRole('textbox');
+  await editor.fill('my draft');
+  await client.delete('/flag');
+  await expect(pane).toContainText('This key has been deleted.');
+  await expect(editor).toHaveText('my draft');
+});
+
+test('a window without browser storage resumes the watches in any view, and has the stars', async ({
+  page,
+  dataDir,
+  target: { client },
+}) => {
+  await client.put('/demo/a', '1');
+  await page.evaluate(() => {
+    const earlier = JSON.stringify({ starred: ['/demo/a'], recent: [] });
+    localStorage.setItem('raftdeck.keys-bookmarks.dev', earlier);
+  });
+  await goTo(page, 'keys');
+  await page.evaluate("location.hash = '#/c/dev/watch?key=/demo/&prefix=1'");
+  await expect(page.getByTestId('watch-status')).toHaveText('Live');
+  await goTo(page, 'overview');
+  await expect
+    .poll(() => page.evaluate("localStorage.getItem('raftdeck.keys-bookmarks.dev')"))
+    .toBeNull();
+
+  const saved = () => readFile(join(dataDir, 'workspace.json'), 'utf8');
+  await expect.poll(saved).toContain('watch-list');
+
+  await page.addInitScript('localStorage.clear(); sessionStorage.clear()');
+  await page.reload();
+  await expect(page.getByTestId('nav-watch')).toContainText('1');
+  await goTo(page, 'keys');
+  await page.getByTestId('keys-bookmarks').click();
+  await expect(page.getByTestId('keys-bookmarks-list')).toContainText('/demo/a');
+});
+
+test(
+  'the sidebar keeps its buttons and the views visible with 50 clusters',
+  inFull,
+  async ({ page, dataDir, target: { nodes } }) => {
+    const app = await connectToApp(dataDir);
+    if (app === null) throw new Error('the app is not running');
+    const regions = ['eu-west', 'eu-central', 'us-east', 'us-west', 'ap-southeast-payments-ledger'];
+    for (let i = 0; i < 49; i++) {
+      const name = `prod-${regions[i % regions.length]}-${Math.floor(i / regions.length) + 1}`;
+      const { id: clusterId } = await app.call('clusters.addRemote', {
+        name,
+        endpoints: nodes.slice(0, 1),
+      });
+      if (i < 5)
+        await app.call('clusters.setLook', { clusterId, color: 'red', group: 'Production' });
+    }
+    app.close();
+    await page.getByTestId('sidebar-prod-us-west-1').click();
+    await expect(page.getByTestId('sidebar-prod-us-west-1')).toHaveText('prod-us-west-1');
+    for (const id of ['add-cluster', 'nav-overview', 'nav-notes', 'open-settings']) {
+      await expect(page.getByTestId(id)).toBeInViewport({ ratio: 1 });
+    }
+    await expectAccessible(page, 'sidebar');
+    await screenshots(page, 'sidebar-many');
+    // A cluster that is selected by its route scrolls into view.
+    await page.evaluate("location.hash = '#/c/dev/keys'");
+    await expect(page.getByTestId('sidebar-dev')).toBeInViewport();
+  },
+);

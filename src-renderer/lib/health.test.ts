@@ -4,7 +4,7 @@ import { summary } from '../testing/fake-client.ts';
 import { clusterTone, quorumOf, statusDetails, statusText } from './health.ts';
 import { I18n } from './i18n/i18n.svelte.ts';
 
-it('needs a majority', () => {
+it('computes the quorum as a majority of the voters', () => {
   expect([1, 2, 3, 4, 5, 7].map(quorumOf)).toEqual([1, 2, 2, 3, 3, 4]);
 });
 

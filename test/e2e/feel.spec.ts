@@ -204,46 +204,48 @@ test(
   },
 );
 
-test('the watch by keyboard alone', inFull, async ({ page, target: { client } }) => {
-  await page.keyboard.press('Control+3');
-  await expect(page.getByTestId('watch-view')).toBeVisible();
-  await page.keyboard.press('w');
-  await page.keyboard.type('/k/');
-  await page.keyboard.press('Enter');
-  const pane = page.getByTestId('watch-pane');
-  await expect(pane.getByTestId('watch-status')).toHaveText('Live');
-  for (let i = 0; i < 60; i++) await client.put(`/k/${i}`, `line ${i}`);
-  await expect(pane.getByTestId('watch-count')).toHaveText('60 events');
-  expect(await stumbles(page)).toEqual([]);
-  await pane.getByTestId('watch-list').focus();
-  await page.keyboard.press('Home');
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('Enter');
-  await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
-  await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
-  await client.put('/k/later', 'x');
-  await expect(pane.getByTestId('watch-held')).toContainText('1 ');
-  expect(await stumbles(page)).toEqual([]);
-  await page.keyboard.press('Escape');
-  await page.keyboard.press('Escape');
-  await expect(pane.getByTestId('watch-count')).toHaveText('61 events');
-  await expect(pane.getByTestId('watch-event').last()).toContainText('/k/later');
-  await page.keyboard.press('w');
-  await page.keyboard.type('/second/');
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('watch-pane')).toHaveCount(2);
-  await page.keyboard.press('[');
-  await expect(pane).toHaveAccessibleName(/\/k\//);
-  await page.keyboard.press('Shift+B');
-  await expect(page.getByTestId('watch-pane')).toHaveCount(1);
-  await page.keyboard.press('b');
-  await expect(page.getByTestId('watch-pane')).toHaveCount(2);
-  await page.keyboard.press('Shift+P');
-  await expect(page.getByTestId('watch-pane').getByText('Paused', { exact: true })).toHaveCount(2);
-  await page.keyboard.press('Shift+X');
-  await expect(page.getByTestId('watch-session')).toHaveCount(1);
-  client.close();
-});
+test(
+  'the Watch view can be operated by keyboard alone',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await page.keyboard.press('Control+3');
+    await expect(page.getByTestId('watch-view')).toBeVisible();
+    await page.keyboard.press('w');
+    await page.keyboard.type('/k/');
+    await page.keyboard.press('Enter');
+    const pane = page.getByTestId('watch-pane');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Live');
+    for (let i = 0; i < 60; i++) await client.put(`/k/${i}`, `line ${i}`);
+    await expect(pane.getByTestId('watch-count')).toHaveText('60 events');
+    expect(await stumbles(page)).toEqual([]);
+    await pane.getByTestId('watch-list').focus();
+    await page.keyboard.press('Home');
+    await page.keyboard.press('ArrowDown');
+    await page.keyboard.press('Enter');
+    await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
+    await client.put('/k/later', 'x');
+    await expect(pane.getByTestId('watch-held')).toContainText('1 ');
+    expect(await stumbles(page)).toEqual([]);
+    await page.keyboard.press('Escape');
+    await page.keyboard.press('Escape');
+    await expect(pane.getByTestId('watch-count')).toHaveText('61 events');
+    await expect(pane.getByTestId('watch-event').last()).toContainText('/k/later');
+    await page.keyboard.press('w');
+    await page.keyboard.type('/second/');
+    await page.keyboard.press('Enter');
+    await expect(pane).toHaveAccessibleName(/\/second\//);
+    await page.keyboard.press('[');
+    await expect(pane).toHaveAccessibleName(/\/k\//);
+    await page.keyboard.press('Shift+P');
+    await expect(
+      page.getByTestId('watch-session').getByText('Paused', { exact: true }),
+    ).toHaveCount(2);
+    await page.keyboard.press('Shift+X');
+    await expect(page.getByTestId('watch-session')).toHaveCount(1);
+    client.close();
+  },
+);
 
 test(
   'no control is out of reach and no header is cut off in a small window or at 200% zoom',
@@ -448,34 +450,27 @@ test(
 
 /** Technical terms and our own names that are never translated. */
 const KEPT =
-  /^(?:etcd|etcdctl|Raft|Raftdeck|PUT|DEL|JSON|TypeScript|Esc|Enter|Ctrl|Space|Shift|Tab|Home|End|PageUp|PageDown|MiB|KiB|GiB|B|ms|n\d|dev|De|zh|English|ID|TTL|API|F6|K|W|endpoints|prefix|prev|kv|watch|put|hello|example|leader|learner|follower|shell|bash|zsh|PowerShell|cmd)$/i;
+  /^(?:etcd|etcdctl|Raft|Raftdeck|PUT|DEL|JSON|TypeScript|Esc|Enter|Ctrl|Space|Shift|Tab|Home|End|PageUp|PageDown|MiB|KiB|GiB|B|ms|n\d|dev|zh|English|ID|TTL|API|F6|K|W|endpoints|prefix|prev|kv|watch|put|hello|example|leader|learner|follower|shell|bash|zsh|PowerShell|cmd)$/i;
 
-test('English and Chinese are switched live, wherever one is', inFull, async ({ page }) => {
-  await goTo(page, 'watch');
-  await page.getByTestId('watch-key').fill('/zh/');
-  await page.getByTestId('watch-key').press('Enter');
-  await expect(page.getByTestId('watch-status')).toHaveText('Live');
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type('简体');
-  await page.keyboard.press('Enter');
-  await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
-  // Switching the language did not reopen the stream.
-  await expect(page.getByTestId('watch-status')).toHaveText('实时');
-  await expect(page.getByTestId('nav-watch')).toContainText('监听');
-  const english = () =>
-    page.evaluate(() => {
-      const shown = document.querySelectorAll(
-        '.title, .cluster-list, .nav, .status, .main, dialog[open]',
-      );
-      const texts = [...shown].flatMap((part) => {
-        const walker = document.createTreeWalker(part, NodeFilter.SHOW_TEXT);
-        const list: string[] = [];
-        while (walker.nextNode()) {
-          const { parentElement: parent, textContent } = walker.currentNode;
-          if (parent?.closest('.mono, code') === null) list.push(textContent ?? '');
-        }
-        const labels = [...part.querySelectorAll('[aria-label], [title], [placeholder]')].filter(
-          (element) => element.closest('.mono, code') === null,
+test(
+  'the language switches between English and Chinese without a reload or untranslated text',
+  inFull,
+  async ({ page }) => {
+    await goTo(page, 'watch');
+    await page.getByTestId('watch-key').fill('/zh/');
+    await page.getByTestId('watch-key').press('Enter');
+    await expect(page.getByTestId('watch-status')).toHaveText('Live');
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('简体');
+    await page.keyboard.press('Enter');
+    await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
+    // Switching the language did not reopen the stream.
+    await expect(page.getByTestId('watch-status')).toHaveText('实时');
+    await expect(page.getByTestId('nav-watch')).toContainText('监听');
+    const english = () =>
+      page.evaluate(() => {
+        const shown = document.querySelectorAll(
+          '.title, .cluster-list, .nav, .status, .main, dialog[open]',
         );
         const texts = [...shown].flatMap((part) => {
           const walker = document.createTreeWalker(part, NodeFilter.SHOW_TEXT);

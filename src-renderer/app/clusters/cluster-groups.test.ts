@@ -5,7 +5,7 @@ import { clusterGroups, movedOrder } from './cluster-groups.ts';
 const cluster = (name: string, kind: 'local' | 'remote', group: string | null = null) =>
   summary({ id: name, name, kind, group });
 
-it('the rail lists local clusters, then remote clusters, then groups by name', () => {
+it('the sidebar lists local clusters, then remote clusters, then groups by name', () => {
   const list = [
     cluster('dev', 'local'),
     cluster('b', 'local', 'prod'),

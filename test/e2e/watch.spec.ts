@@ -48,7 +48,7 @@ const names = (pane: Locator) =>
     .evaluateAll((rows) => rows.map((row) => row.children[3]?.textContent));
 
 test.describe('the Watch view', () => {
-  test('shows prefix, range and key watches side by side, each with its own events', async ({
+  test('shows prefix, range and key watches, each with its own events', async ({
     page,
     target: { client },
   }) => {

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectToApp } from '../../src-main/hosts/control/client.ts';
 import { inFull } from '../support/full.ts';
-import { expectAccessible } from './a11y.ts';
+import { stumbles } from './a11y.ts';
 import { expect, goTo, putMany, screenshots, test } from './fixtures.ts';
 
 test('Keys keeps its place across views, Back, Forward and a reload', async ({
@@ -124,7 +124,7 @@ test(
     for (const id of ['add-cluster', 'nav-overview', 'nav-notes', 'open-settings']) {
       await expect(page.getByTestId(id)).toBeInViewport({ ratio: 1 });
     }
-    await expectAccessible(page, 'sidebar');
+    expect(await stumbles(page, '.sidebar')).toEqual([]);
     await screenshots(page, 'sidebar-many');
     // A cluster that is selected by its route scrolls into view.
     await page.evaluate("location.hash = '#/c/dev/keys'");

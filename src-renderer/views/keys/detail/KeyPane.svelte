@@ -100,7 +100,8 @@ const isFollowed = $derived(
 );
 $effect(() => {
   const followed = isFollowed ? key : null;
-  if (followed !== null) return untrack(() => live.follow(followed, () => opened.update()));
+  if (followed === null) return undefined;
+  return untrack(() => live.follow(followed, () => opened.update()));
 });
 
 $effect(() => void decoding.load());

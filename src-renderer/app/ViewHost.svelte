@@ -76,16 +76,18 @@ $effect(() => {
 /** A snapshot has no nodes, so its overview describes the file. */
 const folder = $derived(view === 'overview' && cluster?.snapshot !== undefined ? 'snapshot' : view);
 let attempt = $state(0);
+/** Svelte reruns an await block when an effect changes the route. With a promise, that would remount the view. */
+let loaded = $state.raw<{ default: ViewComponent }>();
 const load = $derived.by(() => {
   void attempt;
-  return modules[`../views/${folder}/index.svelte`]?.();
+  return modules[`../views/${folder}/index.svelte`]?.().then((module) => (loaded = module));
 });
 </script>
 
 {#if load === undefined}
   <EmptyState title={t('app.viewMissing')} />
 {:else}
-  {#await load}
+  {#await loaded ?? load}
     <div class="view" aria-busy="true">
       <div class="view-head"></div>
       <Skeleton label={t('app.loadingView')} />

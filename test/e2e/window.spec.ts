@@ -46,7 +46,7 @@ async function copyAndPaste(page: Page): Promise<void> {
   await expect(page.getByTestId('keys-search')).toBeFocused();
   await page.keyboard.press('ControlOrMeta+v');
   await expect(page.getByTestId('keys-search')).toHaveValue(/127\.0\.0\.1:\d+/);
-  await page.getByTestId('keys-search').fill('');
+  await goTo(page, 'overview');
 }
 
 async function followLinks(electron: ElectronApplication, page: Page): Promise<void> {

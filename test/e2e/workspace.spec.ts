@@ -19,6 +19,8 @@ test('Keys keeps its place across views, Back, Forward and a reload', async ({
   await goTo(page, 'keys');
   await search.fill('/app/');
   await expect(page.getByTestId('keys-say')).toContainText('300');
+  await expect(page).toHaveURL(/search=%2Fapp%2F$/);
+  await expect(search).toBeFocused();
   await list.evaluate((element) => element.scrollTo(0, 26 * 200));
   await row('205').click();
   await expect(name).toHaveText('/app/205');

@@ -57,8 +57,6 @@ test.describe('transactions', () => {
     await expect(page.getByTestId('txn-run')).toBeDisabled();
     await page.reload();
     await healthy(page);
-    await goTo(page, 'keys');
-    await page.getByTestId('keys-txn').click();
     await page.getByTestId('txn-recent').getByRole('button').first().click();
     await expect(page.getByTestId('txn-compare-key')).toHaveValue('/lock');
     await page.keyboard.press('Escape');

@@ -276,19 +276,20 @@ test(
     await page.getByTestId('lease-row').first().click();
     await expect(page.getByTestId('lease-drawer')).toBeVisible();
     await check('a lease');
-    // Open two stacked watches and an event in one of them.
+    // Open two watches and an event in one of them.
     await goTo(page, 'watch');
     await page.getByTestId('watch-key').press('Enter');
     await page.getByTestId('watch-new').click();
     await page.getByTestId('watch-key').fill('/reach/');
     await page.getByTestId('watch-key').press('Enter');
-    await expect(page.getByTestId('watch-pane')).toHaveCount(2);
+    await expect(page.getByTestId('watch-session')).toHaveCount(2);
+    await expect(page.getByTestId('watch-status')).toHaveText('Live');
     await client.put('/reach/a', 'written now');
     await expect(page.getByTestId('watch-event').last().getByText('written now')).toBeVisible();
     await page.getByTestId('watch-event').last().click();
     const detail = page.getByTestId('watch-detail');
     await expect(detail).toBeVisible();
-    await check('an event below two watches');
+    await check('an event of a watch');
     expect((await detail.boundingBox())?.height).toBeGreaterThan(100);
     for (const [key, testid] of [
       ['x', 'txn-view'],

@@ -1,8 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { ContractCallError } from '../../../api/client.ts';
 import { REOPEN_MS } from '../../../api/follow.ts';
 import { FakeClient } from '../../../testing/fake-client.ts';
 import { LiveKey, REREAD_MS } from './live-key.svelte.ts';
+import { OpenKey } from './open-key.svelte.ts';
 
 const OPENED = { kind: 'opened', revision: 1, node: 'n1' };
 const CHANGED = { kind: 'events', events: [] };
@@ -54,4 +56,18 @@ it('opens no further watch after it is stopped', async () => {
   stop();
   await vi.runAllTimersAsync();
   expect(fake.streams.map(({ closed }) => closed)).toEqual([true]);
+});
+
+it('an update keeps an unchanged key, and takes another value at the same revision', async () => {
+  const fake = new FakeClient();
+  let byte = 1;
+  fake.answer('keys.get', () => ({ modRevision: 5, value: new Uint8Array([byte]) }) as KeyDetail);
+  const opened = new OpenKey(fake.client, 'dev');
+  await opened.open(new Uint8Array([1]));
+  const { state } = opened;
+  await opened.update();
+  expect(opened.state).toBe(state);
+  byte = 2;
+  await opened.update();
+  expect([opened.detail?.value[0], opened.changes]).toEqual([2, 1]);
 });

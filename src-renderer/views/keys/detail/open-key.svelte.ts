@@ -1,5 +1,6 @@
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import type { ContractClient } from '../../../api/client.ts';
+import { equalBytes } from '../../../lib/bytes.ts';
 
 export type OpenState =
   | { kind: 'none' }
@@ -68,7 +69,7 @@ export class OpenKey {
       const detail = await this.#client.call('keys.get', input, { signal: abort.signal });
       if (abort.signal.aborted) return;
       const wasRead = this.state.kind === 'ready' || this.state.kind === 'gone';
-      const isSame = wasRead && detail?.modRevision === this.detail?.modRevision;
+      const isSame = wasRead && isSameVersion(detail, this.detail);
       if (isUpdate && wasRead && !isSame) this.changes++;
       if (!isUpdate || !isSame) {
         this.state = detail === null ? { kind: 'gone' } : { kind: 'ready', detail };
@@ -79,4 +80,10 @@ export class OpenKey {
     }
     this.reloading = false;
   }
+}
+
+/** Compares the values too, because a restored cluster repeats revisions. */
+function isSameVersion(a: KeyDetail | null, b: KeyDetail | null): boolean {
+  if (a === null || b === null) return a === b;
+  return a.modRevision === b.modRevision && equalBytes(a.value, b.value);
 }

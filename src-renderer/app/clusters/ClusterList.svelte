@@ -32,6 +32,12 @@ function describe(cluster: ClusterSummary): string {
     .join(', ');
 }
 
+/** Separates the end of a name, which stays visible because similar names usually differ there. */
+function splitName(name: string): [start: string, end: string] {
+  const [, start = name, end = ''] = /^(.+\S)([\w.-]{6})$/.exec(name) ?? [];
+  return [start, end];
+}
+
 /** Scrolls to a cluster that was selected elsewhere, such as in the palette. */
 function reveal(entry: HTMLElement): void {
   entry.scrollIntoView({ block: 'nearest' });
@@ -41,6 +47,7 @@ function reveal(entry: HTMLElement): void {
 {#snippet entry(cluster: ClusterSummary)}
   {@const tone = isStale ? 'plain' : clusterTone(cluster)}
   {@const isCurrent = cluster.id === currentId}
+  {@const [start, end] = splitName(cluster.name)}
   <li {@attach isCurrent ? reveal : undefined}>
     <button
       type="button"
@@ -59,7 +66,7 @@ function reveal(entry: HTMLElement): void {
         {:else if can(cluster, 'snapshot')}<Icon name="file" size={14} />
         {:else}<span class="dot"></span>{/if}
       </span>
-      <span class="name ell"><ExactText shown={displayText(cluster.name)} /></span>
+      <span class="name"><span class="ell"><ExactText shown={displayText(start)} /></span><span>{end}</span></span>
       <span class="protections">
         {#if cluster.skipsTlsVerification}<Icon name="shieldOff" size={13} />{/if}
         {#if cluster.readOnly && !can(cluster, 'snapshot')}<Icon name="lock" size={13} />
@@ -157,7 +164,17 @@ function reveal(entry: HTMLElement): void {
     color: var(--danger);
   }
   .name {
+    display: flex;
     flex: 1;
+    min-width: 0;
+    white-space: nowrap;
+  }
+  @media (max-width: 800px) {
+    .name {
+      display: block;
+      overflow: hidden;
+      text-overflow: ellipsis;
+    }
   }
   .protections {
     display: flex;

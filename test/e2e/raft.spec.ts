@@ -120,9 +120,10 @@ test('stopping the leader is listed before the election, and both views report t
     .poll(async () => (await kinds()).indexOf('stopped') - (await kinds()).indexOf('leader'))
     .toBeGreaterThan(0);
   // The polled duration is replaced when the winner reports its own times.
+  let gap = '';
   await expect(async () => {
     await goTo(page, 'overview');
-    const [gap = 'no duration'] = /after .* without a leader/.exec(await won.innerText()) ?? [];
+    [gap = 'no duration'] = /after .* without a leader/.exec(await won.innerText()) ?? [];
     await goTo(page, 'raft');
     await expect(page.getByTestId('raft-events')).toContainText(gap, { timeout: 5_000 });
   }).toPass({ timeout: 30_000 });

@@ -149,6 +149,22 @@ describe('diagnose with conditions that only resemble an incident', () => {
     expect(causes(seen)).toEqual([]);
   });
 
+  it.each([0, 1])(
+    'blames end %i of a slow link between followers if its reads are slow too',
+    (end) => {
+      const seen = changed('sound and idle');
+      const ends = seen.members.filter(({ name }) => name !== seen.leader);
+      for (const [i, member] of ends.entries()) {
+        const peer = ends[1 - i]?.id as string;
+        for (const [at, scrape] of member.scrapes.entries()) {
+          scrape.roundTrips = { [peer]: { count: at + 1, totalMs: 200 * (at + 1) } };
+        }
+      }
+      for (const probe of ends[end]?.probes ?? []) probe.readMs += 400;
+      expect(causes(seen)).toEqual([`slow-peer ${ends[end]?.name}`]);
+    },
+  );
+
   it('ignores an old round trip once reads through that link are fast', () => {
     const seen = changed('sound and idle', (now) =>
       changeScrapes(now, () => ({

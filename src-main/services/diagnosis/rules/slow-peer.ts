@@ -90,7 +90,10 @@ function roundTripMs(from: Member, to: Member): number | null {
 function ofLinks(seen: Observations, links: readonly SlowLink[]): Verdict {
   const ends = [...new Set([...links.map(({ to }) => to), ...links.map(({ from }) => from)])];
   const common = ends.filter((end) => links.every(({ from, to }) => from === end || to === end));
-  const member = common.find((end) => end !== leaderOf(seen)) ?? common[0];
+  const followers = common.filter((end) => end !== leaderOf(seen));
+  // A single slow link has two ends. Slow reads show whose link to the leader is slow too, even if no round trip does.
+  const hasSlowReads = (end: Member) => reachedBy(0.5, readDelaysMs(end)) > LIMIT_MS;
+  const member = followers.find(hasSlowReads) ?? followers[0] ?? common[0];
   const peers = ends.filter((end) => end !== member);
   const measured = Math.max(...links.map(({ ms }) => ms));
   const params = { names: namesOf(peers), ms: formatCount(measured), threshold: LIMIT_MS };

@@ -227,7 +227,7 @@ export default {
   forbidden: [
     forbid('no-cycles', {}, { circular: true }),
     // No other rule would see an import that cannot be resolved.
-    forbid('unresolved', {}, { path: '^\\.', couldNotResolve: true }),
+    forbid('unresolved', {}, { path: '^[.#]', couldNotResolve: true }),
     ...FOLDERS.flatMap(folderRules),
     ...Object.entries(LAYERS).flatMap(layerRules),
     // Every node loads the codecs, and must not load gRPC with them.

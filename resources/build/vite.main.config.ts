@@ -31,7 +31,7 @@ const builtNode: Plugin = {
   name: 'built-node',
   enforce: 'pre',
   resolveId: (id) =>
-    id.endsWith('/node/main.ts') ? { id: '../node/node.js', external: true } : undefined,
+    id === '#node/main.ts' ? { id: '../node/node.js', external: true } : undefined,
 };
 
 /** The declarations of `raftdeck/testing` are written by hand, and the implementation is checked against them. */

@@ -101,8 +101,12 @@ export async function listenForClients(
   const v2 =
     member !== undefined && config.v2Api
       ? new V2Api({
-          ...{ backend: member, figures: member, traffic: counters.peers },
-          ...{ passwords: secrets.passwords, logger, stopping: stopping.signal },
+          backend: member,
+          figures: member,
+          traffic: counters.peers,
+          passwords: secrets.passwords,
+          logger,
+          stopping: stopping.signal,
         })
       : undefined;
   const servers = [

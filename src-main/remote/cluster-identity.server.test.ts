@@ -49,7 +49,9 @@ function open(urls: string[], clusterId?: bigint, settings: AccessSettings = {})
   const access = new Access({ ...SLOW, ...settings });
   const changes: [bigint, bigint | undefined][] = [];
   access.identity = new ClusterIdentity({
-    ...{ clusterId, addresses: () => urls, survey: (all) => surveyAddresses(all, access) },
+    clusterId,
+    addresses: () => urls,
+    survey: (all) => surveyAddresses(all, access),
     onChange: (...change) => changes.push(change),
   });
   const connection = new EtcdConnection(urls, { access });

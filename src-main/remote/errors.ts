@@ -365,8 +365,11 @@ export function toRemoteError(error: unknown, context: CallContext): RemoteError
   const message = rule.message?.(context, details) ?? plain(details);
   return new RemoteError(
     {
-      ...{ code: rule.code, outcome, elsewhere: rule.elsewhere ?? false },
-      ...{ endpoint: context.endpoint, aftermath: rule.aftermath },
+      code: rule.code,
+      outcome,
+      elsewhere: rule.elsewhere ?? false,
+      endpoint: context.endpoint,
+      aftermath: rule.aftermath,
     },
     message,
     { cause: error, ...(rule.hint === undefined ? {} : { hint: rule.hint }) },

@@ -13,7 +13,10 @@ const PROBE_TIMEOUT_MS = 600;
 /** Every member responds to this request immediately, with a result or an error, even without a leader. */
 const PROBE: RangeRequest = {
   ...RangeRequest.create(),
-  ...{ key: Buffer.from([0]), limit: 1, countOnly: true, serializable: true },
+  key: Buffer.from([0]),
+  limit: 1,
+  countOnly: true,
+  serializable: true,
 };
 
 /** Sends calls, and detects a dead connection with probes long before a timeout or a keepalive would. */

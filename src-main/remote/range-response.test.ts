@@ -6,8 +6,13 @@ import { RANGE } from './range-response.ts';
 const decode = RANGE.responseDeserialize;
 const header = { clusterId: 2n ** 64n - 1n, memberId: 7n, revision: 2 ** 40, raftTerm: 3 };
 const kv = (key: string, more: Partial<KeyValue> = {}): KeyValue => ({
-  ...{ key: Buffer.from(key), value: Buffer.from(`value of ${key}`), lease: 0n },
-  ...{ createRevision: 1, modRevision: 2, version: 3, ...more },
+  key: Buffer.from(key),
+  value: Buffer.from(`value of ${key}`),
+  lease: 0n,
+  createRevision: 1,
+  modRevision: 2,
+  version: 3,
+  ...more,
 });
 
 describe('the RangeResponse decoder', () => {

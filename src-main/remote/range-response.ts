@@ -68,7 +68,12 @@ class Decoder {
 
   #keyValue(end: number): KeyValue {
     const kv: KeyValue = {
-      ...{ key: EMPTY, createRevision: 0, modRevision: 0, version: 0, value: EMPTY, lease: 0n },
+      key: EMPTY,
+      createRevision: 0,
+      modRevision: 0,
+      version: 0,
+      value: EMPTY,
+      lease: 0n,
     };
     while (this.#at < end) {
       const tag = this.#number();

@@ -147,9 +147,11 @@ class Requests {
   #range(): RangeRequest {
     return {
       ...RangeRequest.create(),
-      ...{ key: bytes(this.#one('a', 'b', 'c', 'd', 'x')), revision: this.#one(0, 0, 4) },
+      key: bytes(this.#one('a', 'b', 'c', 'd', 'x')),
+      revision: this.#one(0, 0, 4),
       rangeEnd: this.#one(bytes(''), bytes('c'), bytes('z'), Buffer.from([0])),
-      ...{ limit: this.#one(0, 1), keysOnly: this.#one(true, false) },
+      limit: this.#one(0, 1),
+      keysOnly: this.#one(true, false),
       countOnly: this.#one(true, false),
       sortOrder: this.#one(0, 1, 2),
       sortTarget: this.#one(0, 1, 2, 3, 4),

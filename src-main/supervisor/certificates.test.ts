@@ -10,7 +10,11 @@ import { nodeArgs } from './node-args.ts';
 import { tempDir } from './testing/fixtures.ts';
 
 const definition = composeDefinition({
-  ...{ id: 'safe', name: 'safe', nodes: 1, basePort: 24_000, secure: true },
+  id: 'safe',
+  name: 'safe',
+  nodes: 1,
+  basePort: 24_000,
+  secure: true,
 });
 
 it('a secure cluster gets a CA and certificates, which are renewed shortly before they expire', async () => {

@@ -69,7 +69,9 @@ export async function issueCertificates(id: string, clusterDir: string): Promise
     const commonName = `Raftdeck ${id}`;
     const { makeCertificate } = await loadX509();
     const made = makeCertificate({
-      ...{ commonName, isAuthority: true, days: AUTHORITY_YEARS * DAYS_PER_YEAR },
+      commonName,
+      isAuthority: true,
+      days: AUTHORITY_YEARS * DAYS_PER_YEAR,
     });
     authority = made.certPem + made.keyPem;
     await writeFileAtomic(files.authority, authority);

@@ -43,7 +43,10 @@ export async function nextNode(
   const last = Math.max(APP_BASE_PORT, ...nodes.map((n) => Math.max(n.clientPort, n.peerPort)));
   const clientPort = await findFreeBlock(1, last + 1, await portsOfSiblings(clusterDir));
   return {
-    ...{ name, clientPort, peerPort: clientPort + 1, dataDir: `nodes/${name}/data` },
+    name,
+    clientPort,
+    peerPort: clientPort + 1,
+    dataDir: `nodes/${name}/data`,
     ...(isSecure(definition) ? { secure: true } : {}),
   };
 }

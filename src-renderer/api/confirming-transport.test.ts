@@ -29,7 +29,9 @@ function guarded(ask: PromptForName | null) {
     frame({ t: t === 'open' ? 'end' : 'error', id, error: refusal });
   };
   return {
-    ...{ sent, client, refuse },
+    sent,
+    client,
+    refuse,
     answer: (output: unknown) => frame({ t: 'result', id: sent.at(-1)?.id ?? 0, output }),
     frame: (out: ServerFrame) => frame(out),
     lose: () => state('closed'),

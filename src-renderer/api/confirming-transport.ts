@@ -109,7 +109,8 @@ export class ConfirmingTransport implements Transport {
     const sameIdAs = error?.messageRef?.params?.saved?.toString();
     const confirmation: Confirmation = {
       name: this.#prompt({ name, input, sameIdAs }),
-      ...{ open: 0, endedAtMs: Number.POSITIVE_INFINITY },
+      open: 0,
+      endedAtMs: Number.POSITIVE_INFINITY,
     };
     this.#confirmations.set(key, confirmation);
     // A cancellation applies only to the requests that are waiting for this prompt.

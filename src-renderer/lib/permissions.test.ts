@@ -19,7 +19,9 @@ const one = (right: Right, reach: RangeKind, key = '', end = ''): Permission =>
   permissionFor(reach, utf8Encode(key), utf8Encode(end), right);
 
 const table: UserTable = {
-  ...{ enabled: true, me: 'root', isPartial: false },
+  enabled: true,
+  me: 'root',
+  isPartial: false,
   users: [
     { name: 'billing', roles: ['invoices', 'reader'] },
     { name: 'ops', roles: ['operator'] },

@@ -172,8 +172,10 @@ describe('OverviewStore', () => {
 describe('SettingsStore', () => {
   const dark = {
     ...DEFAULT_SETTINGS,
-    ...({ theme: 'dark', language: 'zh', density: 'comfortable' } as const),
-  };
+    theme: 'dark',
+    language: 'zh',
+    density: 'comfortable',
+  } as const;
 
   it('starts with the cached settings, or with the defaults if they are malformed', () => {
     const memory = new Memory();

@@ -36,7 +36,10 @@ afterEach(async () => {
 
 async function open(): Promise<void> {
   app = await createApp({
-    ...{ dataDir: dir, hostKind: 'browser', logger: silentLogger, launcher: builtNodes },
+    dataDir: dir,
+    hostKind: 'browser',
+    logger: silentLogger,
+    launcher: builtNodes,
   });
   client = new TestClient(app);
 }
@@ -168,7 +171,10 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     const first = await client.overviewWhere(id, ({ nodes }) => nodes.length === 2, 'two nodes');
     const memberId = first.nodes[0]?.memberId ?? '';
     await client.call('members.remove', {
-      ...{ clusterId: id, id: memberId, deleteData: false, insist: false },
+      clusterId: id,
+      id: memberId,
+      deleteData: false,
+      insist: false,
     });
     expect(await readValue(id)).toBe('one');
     const last = { clusterId: id, id: added.id, deleteData: false, insist: false };

@@ -265,7 +265,9 @@ describe.skipIf(!hasEtcd)('an app', () => {
       const first = await open(dataDir);
       const engine = seed % 4 === 3 ? ({ kind: 'bundled' } as const) : ENGINE;
       const { id: clusterId } = await first.client.call('clusters.createLocal', {
-        ...{ name: 'dev', nodes: seed % 3 === 0 ? 3 : 1, engine },
+        name: 'dev',
+        nodes: seed % 3 === 0 ? 3 : 1,
+        engine,
       });
       await first.client.follow('cluster.overview', { clusterId }, isHealthy);
       const [key, value] = [Buffer.from('k'), Buffer.from('v')];

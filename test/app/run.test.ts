@@ -164,7 +164,8 @@ describe('raftdeck run', () => {
     const TMPDIR = await tempDir();
     const fails = async (args: string[], code: number, text: string) =>
       expect(await raftdeck(['run', ...args], { TMPDIR }).exit).toMatchObject({
-        ...{ code, stdout: '' },
+        code,
+        stdout: '',
         stderr: expect.stringContaining(text),
       });
     await fails([], 2, 'missing required argument');

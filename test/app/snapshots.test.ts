@@ -43,7 +43,9 @@ describe.skipIf(!hasEtcd)('a snapshot file', () => {
     const { data, tmp, file, run } = await sandbox();
     const packed = file('backup', gzipSync(saved));
     expect(await run('keys', 'get', '/app/a', '--rev', '2', '--snapshot', packed)).toMatchObject({
-      ...{ code: 0, stdout: 'old\n', stderr: '' },
+      code: 0,
+      stdout: 'old\n',
+      stderr: '',
     });
     const flipped = file('flipped', Buffer.concat([saved.subarray(0, -32), Buffer.alloc(32)]));
     expect(await run('keys', 'list', '--deleted', '--json', '--snapshot', flipped)).toMatchObject({

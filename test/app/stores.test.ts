@@ -54,7 +54,11 @@ async function deleteExtraKeys(source: AccessInput, etcdAddress: string, prefix:
   const { id, counts } = await until('the comparison', () => items.find((one) => one.isDone));
   expect(counts.right).toBe(1);
   const { ends } = client.open('diff.apply', {
-    ...{ clusterId: right.clusterId, id, to: 'right', kinds: ['right'], skipsLeased: true },
+    clusterId: right.clusterId,
+    id,
+    to: 'right',
+    kinds: ['right'],
+    skipsLeased: true,
     selection: { filter: { kinds: ['right'], text: '' }, isAll: true, folders: [], indexes: [] },
   });
   await until('the end of the operation', () => ends.length > 0);
@@ -145,8 +149,10 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     const dir = await tempDir();
     const first = await startApp(dir);
     const { id: clusterId } = await first.client.call('clusters.addRemote', {
-      ...{ name: 'zk', endpoints: ['zookeeper://zk.invalid/shop'] },
-      ...{ user: { name: 'ann', password: 'word' }, via: { kind: 'proxy', url: proxy.url } },
+      name: 'zk',
+      endpoints: ['zookeeper://zk.invalid/shop'],
+      user: { name: 'ann', password: 'word' },
+      via: { kind: 'proxy', url: proxy.url },
     });
     const secret = await first.client.call('keys.get', { clusterId, key: bytes('/secret') });
     expect(secret?.metadata).toMatchObject({ acl: [{ scheme: 'digest', id: 'ann' }] });

@@ -89,7 +89,9 @@ const WINDOW: WindowScale = { rounds: 3, restMs: 10_000, durationMs: 20_000 };
 const QUICK_WINDOW: WindowScale = { rounds: 1, restMs: 5_000, durationMs: 10_000 };
 
 const FULL_GROWTH = {
-  ...{ rounds: 3, keys: [10_000, 100_000, 1_000_000], revisions: 1_000_000 },
+  rounds: 3,
+  keys: [10_000, 100_000, 1_000_000],
+  revisions: 1_000_000,
   appKeys: [100_000, 2_000_000],
 };
 const ABUSE: AbuseScale = { warmupMs: 1_000, durationMs: 3_000 };
@@ -97,7 +99,9 @@ const QUICK_ABUSE: AbuseScale = { warmupMs: 300, durationMs: 1_000 };
 const IDLE: IdleScale = { restMs: 20_000, durationMs: 60_000, tries: 20 };
 const QUICK_IDLE: IdleScale = { restMs: 5_000, durationMs: 10_000, tries: 3 };
 const QUICK_GROWTH = {
-  ...{ rounds: 1, keys: [10_000, 30_000, 100_000], revisions: 100_000 },
+  rounds: 1,
+  keys: [10_000, 30_000, 100_000],
+  revisions: 100_000,
   appKeys: [10_000, 100_000],
 };
 

@@ -30,14 +30,23 @@ const NODES = 3;
 const IDLE = '3 idle nodes';
 const lower = { higherIsBetter: false } as const;
 const CPU: Measurement = {
-  ...{ id: 'idle-cpu', title: `${IDLE}, processor time`, unit: '% of a core' },
-  ...{ ...lower, goal: { absolute: 1 } },
+  id: 'idle-cpu',
+  title: `${IDLE}, processor time`,
+  unit: '% of a core',
+  ...lower,
+  goal: { absolute: 1 },
 };
 const WAKE_UPS: Measurement = {
-  ...{ id: 'idle-wake-ups', title: `${IDLE}, wake-ups`, unit: '/s', ...lower },
+  id: 'idle-wake-ups',
+  title: `${IDLE}, wake-ups`,
+  unit: '/s',
+  ...lower,
 };
 const MEMORY: Measurement = {
-  ...{ id: 'idle-memory', title: `${IDLE}, memory`, unit: 'MiB', ...lower },
+  id: 'idle-memory',
+  title: `${IDLE}, memory`,
+  unit: 'MiB',
+  ...lower,
 };
 
 /** A kind of leader failure, and how to repair it. */
@@ -58,18 +67,29 @@ const TIMING = [
 
 const LOSSES: readonly Loss[] = [
   {
-    ...{ id: 'loss-kill', title: 'no leader after kill -9', unit: 'ms', ...lower, ofAll: true },
+    id: 'loss-kill',
+    title: 'no leader after kill -9',
+    unit: 'ms',
+    ...lower,
+    ofAll: true,
     lose: (cluster, leader) => cluster.signal(leader, 'SIGKILL'),
     mend: async (cluster) => cluster.launch(),
   },
   {
-    ...{ id: 'loss-stop', title: 'no leader after SIGSTOP', unit: 'ms', ...lower, ofAll: true },
+    id: 'loss-stop',
+    title: 'no leader after SIGSTOP',
+    unit: 'ms',
+    ...lower,
+    ofAll: true,
     lose: (cluster, leader) => cluster.signal(leader, 'SIGSTOP'),
     mend: (cluster, leader) => cluster.signal(leader, 'SIGCONT'),
   },
   {
-    ...{ id: 'loss-cut', title: 'no leader after its links are cut', unit: 'ms' },
-    ...{ ...lower, ofAll: false },
+    id: 'loss-cut',
+    title: 'no leader after its links are cut',
+    unit: 'ms',
+    ...lower,
+    ofAll: false,
     lose: async (cluster, leader) => {
       const ids = await Promise.all(cluster.addresses.map(async (a) => (await statusOf(a)).id));
       const links = ids.map((peer) => ({ peer, cutOutgoing: true, cutIncoming: true }));

@@ -70,8 +70,14 @@ function pauses(id: string, title: string, logins: number): Workload {
       const names = Array.from({ length: logins }, (_, i) => `user-${round}-${i}`);
       await addUsers(address, names);
       const load = {
-        ...({ kind: 'closedLoop', operation: 'put', clients: 1, connections: 1 } as const),
-        ...{ addresses: [address], keys, spanKeys: 1, seed: round },
+        kind: 'closedLoop',
+        operation: 'put',
+        clients: 1,
+        connections: 1,
+        addresses: [address],
+        keys,
+        spanKeys: 1,
+        seed: round,
       };
       await generator.run({ ...load, warmupMs, durationMs: 1 });
       const others = Promise.all(names.map((name) => tokenOf(address, name)));

@@ -157,7 +157,10 @@ async function timeToKeys(client: TestClient, access: AccessInput): Promise<numb
   const startedMs = performance.now();
   const { id: clusterId } = await client.call('clusters.addRemote', { name: 'far', ...access });
   const { entries } = await client.call('keys.level', {
-    ...{ clusterId, prefix: new Uint8Array(), separator: Buffer.from('/'), limit: LEVEL_ENTRIES },
+    clusterId,
+    prefix: new Uint8Array(),
+    separator: Buffer.from('/'),
+    limit: LEVEL_ENTRIES,
   });
   const tookMs = performance.now() - startedMs;
   if (entries.length === 0) throw new Error('the app shows no keys');

@@ -120,7 +120,8 @@ test(
         members.map((member) =>
           until(`revision ${at}`, async () => {
             const { hash, compactRevision } = await member.hashKv(at).catch(() => ({
-              ...{ hash: 0, compactRevision: 0 },
+              hash: 0,
+              compactRevision: 0,
             }));
             // A lagging member has not applied the compaction yet.
             return compactRevision === revision - 10 ? hash : undefined;

@@ -60,12 +60,19 @@ function certificateKinds(dir: string): JsonObject[] {
   const signerName = 'example.com/signer';
   const specs = {
     'v1 CertificateSigningRequest': {
-      ...{ signerName, request: request().toString('base64'), usages: ['client auth'] },
+      signerName,
+      request: request().toString('base64'),
+      usages: ['client auth'],
     },
     'v1beta1 ClusterTrustBundle': { trustBundle: request('-x509').toString() },
     'v1alpha1 PodCertificateRequest': {
-      ...{ signerName, podName: 'web', podUID: 'uid', nodeName: 'control-1', nodeUID: 'uid' },
-      ...{ serviceAccountName: 'app', serviceAccountUID: 'uid' },
+      signerName,
+      podName: 'web',
+      podUID: 'uid',
+      nodeName: 'control-1',
+      nodeUID: 'uid',
+      serviceAccountName: 'app',
+      serviceAccountUID: 'uid',
       pkixPublicKey: publicKey.export({ type: 'spki', format: 'der' }).toString('base64'),
       proofOfPossession: sign(null, Buffer.from('uid'), privateKey).toString('base64'),
     },

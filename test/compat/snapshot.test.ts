@@ -157,7 +157,9 @@ describe.skipIf(!here)('a Raftdeck snapshot, restored by etcdctl and served by e
     // The restored etcd continues from the snapshot's revision.
     await withClients(restored, async (clients) => {
       const { header, prevKv } = await clients.put({
-        ...{ key: bytes('a'), value: bytes('5'), prevKv: true },
+        key: bytes('a'),
+        value: bytes('5'),
+        prevKv: true,
       });
       expect(header?.revision).toBe(12);
       expect(prevKv).toMatchObject({ version: 4, createRevision: 2 });

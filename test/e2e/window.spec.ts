@@ -97,7 +97,9 @@ async function keepPassword(dataDir: string, endpoint: string): Promise<void> {
   const control = await connectToApp(dataDir);
   const user = { name: 'root', password: 'pässword' };
   const added = await control?.call('clusters.addRemote', {
-    ...{ name: 'locked', endpoints: [endpoint], user },
+    name: 'locked',
+    endpoints: [endpoint],
+    user,
   });
   const clusterId = added?.id ?? '';
   const file = readFileSync(join(dataDir, 'secrets.json'), 'utf8');

@@ -26,7 +26,9 @@ function open(options: BrowserWindowConstructorOptions = {}): Window {
   const size = { ...DEFAULT_SIZE, ...options };
   const bounds = { x: options.x ?? 0, y: options.y ?? 0, width: size.width, height: size.height };
   const contents = new Contents(life.chromium, {
-    ...{ width: size.width, height: size.height, preload: options.webPreferences?.preload },
+    width: size.width,
+    height: size.height,
+    preload: options.webPreferences?.preload,
     // docs/api/browser-window.md, "Event: 'ready-to-show'": fires after the first paint, even if hidden.
     onPainted: () => window.emit('ready-to-show'),
     onClose: () => destroy(),

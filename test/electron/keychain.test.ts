@@ -79,7 +79,10 @@ describe.runIf(process.platform === 'linux')('the keychain', () => {
       const secrets = await start(keyring);
       expect(secrets.of('shop')).toEqual(SHOP);
       expect(secrets.state).toEqual({
-        ...{ keychain: 'unprotected', keeping: 'memory', areOpen: true, isLocked: false },
+        keychain: 'unprotected',
+        keeping: 'memory',
+        areOpen: true,
+        isLocked: false,
       });
       await secrets.keep({ keeping: 'memory', forgetsLocked: false });
       expect([storedKeys(), secrets.of('shop'), secrets.state.areOpen]).toEqual([[], SHOP, false]);

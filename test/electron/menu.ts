@@ -24,9 +24,10 @@ function item(options: MenuItemConstructorOptions | MenuItem): MenuItem {
       'Invalid template for MenuItem: must have at least one of label, role or type',
     );
   }
+  // These are read on every item, so they must exist even when unset.
+  const unset: object = { role: undefined, submenu: undefined };
   const made = strict('item', {
-    // These are read on every item, so they must exist even when unset.
-    ...({ role: undefined, submenu: undefined } as object),
+    ...unset,
     label,
     enabled: options.enabled ?? true,
     accelerator: options.accelerator ?? null,

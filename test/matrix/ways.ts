@@ -171,7 +171,8 @@ export const WAYS = {
   proxy: { open: proxy, ...all, reach: /^answers( answers){0,2}$/, spare: null },
   root: { open: asUser({ name: 'root', password: 'secret' }), ...one },
   prefixUser: {
-    ...{ open: asUser({ name: 'somebody', password: 'word' }), ...one },
+    open: asUser({ name: 'somebody', password: 'word' }),
+    ...one,
     reach: /^(answers|refuses)$/,
   },
   learner: { open: learner, ...all, spare: 0 },

@@ -109,8 +109,13 @@ async function makeOtherClusters(app: AppProgram, snapshot: string): Promise<voi
   await create({ name: 'Journal', basePort: PORTS.journal });
   await create({ name: 'Copy', basePort: PORTS.copy, restoreFrom: snapshot });
   await create({
-    ...{ name: 'Archive', nodes: 3, basePort: PORTS.archive, start: false, timing: 'etcd' },
-    ...{ quotaBytes: 64 * 1024 * 1024, strictCapability: true },
+    name: 'Archive',
+    nodes: 3,
+    basePort: PORTS.archive,
+    start: false,
+    timing: 'etcd',
+    quotaBytes: 64 * 1024 * 1024,
+    strictCapability: true,
     autoCompaction: { mode: 'periodic', retention: '12h' },
   });
   for (const clusterId of ['journal', 'copy']) {
@@ -149,7 +154,8 @@ async function addProfiles(app: AppProgram, files: string): Promise<void> {
     endpoints: ['https://etcd.example:2379'],
     tls: { ca: await pasted(cert), cert: await pasted(cert), key: await pasted(key) },
     user: { name: 'root', password: 'pässword' },
-    ...{ keepAliveSeconds: 30, timeoutSeconds: 12 },
+    keepAliveSeconds: 30,
+    timeoutSeconds: 12,
   });
   const routes = {
     'By SSH': { via: { kind: 'ssh', host: `ssh://jo@127.0.0.1:${PROXY_PORT + 1}` } },
@@ -165,8 +171,14 @@ async function addProfiles(app: AppProgram, files: string): Promise<void> {
 /** Writes all other data that the app stores. */
 async function keepAll(app: AppProgram): Promise<void> {
   await app.call('settings.set', {
-    ...{ theme: 'dark', language: 'zh', density: 'compact', startClusters: 'lastRun' },
-    ...{ quitClusters: 'stop', closeToTray: true, notifyTrouble: false, confirmStop: false },
+    theme: 'dark',
+    language: 'zh',
+    density: 'compact',
+    startClusters: 'lastRun',
+    quitClusters: 'stop',
+    closeToTray: true,
+    notifyTrouble: false,
+    confirmStop: false,
   });
   const [topic, other] = await app.call('notes.list');
   for (const { id: topicId, rows } of [topic, other]) {

@@ -90,8 +90,17 @@ function read(args: readonly string[]): Record<string, unknown> {
     return parseArgs({
       args: [...args],
       options: {
-        ...{ seed: text, seeds: text, steps: text, without: text, only: text, faults: text },
-        ...{ clients: text, plant: text, verbose: flag, digest: flag, 'no-shrink': flag },
+        seed: text,
+        seeds: text,
+        steps: text,
+        without: text,
+        only: text,
+        faults: text,
+        clients: text,
+        plant: text,
+        verbose: flag,
+        digest: flag,
+        'no-shrink': flag,
         record: flag,
       },
     }).values;

@@ -3,10 +3,17 @@ import { EntryType } from '../../src-main/proto/raftdeck/raft.ts';
 import { LogMirror } from './log-mirror.ts';
 
 const confState = {
-  ...{ voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
+  voters: [],
+  learners: [],
+  votersOutgoing: [],
+  learnersNext: [],
+  autoLeave: false,
 };
 const entry = (index: number, term: number) => ({
-  ...{ index, term, type: EntryType.NORMAL, data: Buffer.from(`${index}`) },
+  index,
+  term,
+  type: EntryType.NORMAL,
+  data: Buffer.from(`${index}`),
 });
 
 test('LogMirror holds only entries that are durable and have not been truncated', () => {

@@ -21,12 +21,23 @@ export async function waitForLeader(
   const access = new Access(localAccess(supervisor));
   const etcd = new EtcdConnection(endpoints, { access });
   const traits: ClusterTraits = {
-    ...{ name: id, engine: 'bundled', throwAway: false, readOnly: false, guarded: false },
-    ...{ color: null, group: null },
+    name: id,
+    engine: 'bundled',
+    throwAway: false,
+    readOnly: false,
+    guarded: false,
+    color: null,
+    group: null,
   };
   const monitor = new ClusterMonitor({
-    ...{ id, access, kind: 'local', traits: () => traits, endpoints: () => endpoints },
-    ...{ members: new LocalMembers(supervisor, etcd), clock: systemClock, wallClockMs: Date.now },
+    id,
+    access,
+    kind: 'local',
+    traits: () => traits,
+    endpoints: () => endpoints,
+    members: new LocalMembers(supervisor, etcd),
+    clock: systemClock,
+    wallClockMs: Date.now,
   });
   const changes = supervisor.onChange(() => monitor.poke());
   try {

@@ -4,21 +4,34 @@ import { nativeMessages } from './messages.ts';
 import { type KeyInput, nextZoom, zoomStepOf } from './zoom.ts';
 
 const all = {
-  ...{ canUndo: true, canRedo: true, canCut: true },
-  ...{ canCopy: true, canPaste: true, canSelectAll: true },
+  canUndo: true,
+  canRedo: true,
+  canCut: true,
+  canCopy: true,
+  canPaste: true,
+  canSelectAll: true,
 };
 const nothing: ContextTarget = {
-  ...{ linkURL: '', selectionText: '', isEditable: false, misspelledWord: '' },
-  ...{ dictionarySuggestions: [], editFlags: all },
+  linkURL: '',
+  selectionText: '',
+  isEditable: false,
+  misspelledWord: '',
+  dictionarySuggestions: [],
+  editFlags: all,
 };
 
 function menuOf(target: Partial<ContextTarget>, options: Partial<ContextMenuOptions> = {}) {
   const done: string[] = [];
   const note = (word: string) => (text?: string) => void done.push(`${word} ${text ?? ''}`.trim());
   const items = contextMenu({
-    ...{ messages: nativeMessages('en', ''), isMac: false, target: { ...nothing, ...target } },
-    ...{ openLink: note('open'), copyText: note('copy'), replace: note('replace') },
-    ...{ learn: note('learn'), lookUp: note('look up') },
+    messages: nativeMessages('en', ''),
+    isMac: false,
+    target: { ...nothing, ...target },
+    openLink: note('open'),
+    copyText: note('copy'),
+    replace: note('replace'),
+    learn: note('learn'),
+    lookUp: note('look up'),
     ...options,
   });
   for (const item of items) if (item.enabled !== false) item.click?.();
@@ -41,9 +54,14 @@ describe('the context menu', () => {
   it('offers translated edit commands in a field, and disables the unavailable ones', () => {
     const editFlags = { ...all, canCut: false, canCopy: false };
     const items = contextMenu({
-      ...{ messages: nativeMessages('zh', ''), isMac: false },
+      messages: nativeMessages('zh', ''),
+      isMac: false,
       target: { ...nothing, isEditable: true, editFlags },
-      ...{ openLink() {}, copyText() {}, replace() {}, learn() {}, lookUp() {} },
+      openLink() {},
+      copyText() {},
+      replace() {},
+      learn() {},
+      lookUp() {},
     });
     const off = items.filter(({ enabled }) => enabled === false);
     expect(off.map(({ role }) => role)).toEqual(['cut', 'copy']);
@@ -67,7 +85,11 @@ describe('the context menu', () => {
 
 describe('zoom', () => {
   const key = (name: string, more: Partial<KeyInput> = {}): KeyInput => ({
-    ...{ type: 'keyDown', key: name, control: true, meta: false, alt: false },
+    type: 'keyDown',
+    key: name,
+    control: true,
+    meta: false,
+    alt: false,
     ...more,
   });
 

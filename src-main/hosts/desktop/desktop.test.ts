@@ -48,7 +48,10 @@ describe('the native menu', () => {
     (isMac) => {
       const sent: AppCommand[] = [];
       const menu = appMenu({
-        ...{ messages: en, isMac, isPackaged: true, openDocs: () => {} },
+        messages: en,
+        isMac,
+        isPackaged: true,
+        openDocs: () => {},
         command: (command) => sent.push(command),
       });
       const items = flat(menu);
@@ -136,8 +139,11 @@ describe('the native menu', () => {
         { ...cluster, id: 'kept', name: 'kept', readOnly: true },
         { ...cluster, id: 'far', name: 'far', kind: 'remote' },
       ],
-      ...{ show: note('show'), showCluster: note('see'), quit: note('quit') },
-      ...{ start: note('start'), stop: note('stop') },
+      show: note('show'),
+      showCluster: note('see'),
+      quit: note('quit'),
+      start: note('start'),
+      stop: note('stop'),
     });
     const items = flat(menu);
     expect(items.map((item) => item.label)).toEqual(

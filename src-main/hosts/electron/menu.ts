@@ -11,7 +11,8 @@ export function installMenu(
   command: (command: AppCommand) => void,
 ): void {
   const template = appMenu({
-    ...{ messages, command },
+    messages,
+    command,
     isMac: process.platform === 'darwin',
     isPackaged: app.isPackaged,
     openDocs: () => openExternal(ETCD_DOCS),

@@ -11,7 +11,9 @@ export function addPageTools(window: BrowserWindow, messages: () => NativeMessag
   const { webContents } = window;
   webContents.on('context-menu', (_event, target) => {
     const items = contextMenu({
-      ...{ messages: messages(), isMac, target },
+      messages: messages(),
+      isMac,
+      target,
       openLink: openExternal,
       copyText: (text) => void clipboard.writeText(text),
       replace: (word) => webContents.replaceMisspelling(word),

@@ -18,7 +18,9 @@ async function range(request: RangeRequest): Promise<RangeResponse> {
   const limit = request.limit || all.length;
   const kvs = request.countOnly ? [] : all.slice(0, limit);
   return RangeResponse.fromPartial({
-    ...{ header, count: all.length, more: !request.countOnly && all.length > limit },
+    header,
+    count: all.length,
+    more: !request.countOnly && all.length > limit,
     kvs: kvs.map((key) => ({ key: Buffer.from(key), value: Buffer.alloc(100) })),
   });
 }

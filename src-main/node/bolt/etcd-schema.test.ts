@@ -104,7 +104,10 @@ describe('the state exported as etcd buckets', () => {
 
   it('contains alarms, members, removed members and the cluster version', async () => {
     const member = (ID: bigint, name: string, isLearner: boolean) => ({
-      ...{ ID, name, isLearner, peerURLs: [`http://peer-${ID}`] },
+      ID,
+      name,
+      isLearner,
+      peerURLs: [`http://peer-${ID}`],
       clientURLs: name === '' ? [] : ['http://client'],
     });
     const sets = { learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };

@@ -89,8 +89,10 @@ describe('hashKv', () => {
   it.each(STORE_KINDS)('returns the expected CRC for a known history ($name)', async (kind) => {
     const one = await machine(kind);
     expect(await kvHash(one)).toEqual({
-      ...{ hash: crc32c(Buffer.from('key')), hashRevision: 1 },
-      ...{ compactRevision: 0, revision: 1 },
+      hash: crc32c(Buffer.from('key')),
+      hashRevision: 1,
+      compactRevision: 0,
+      revision: 1,
     });
     one.put('k', 'v');
     const row = Buffer.from('0000000000000002' + '5f' + '0000000000000000', 'hex');

@@ -135,7 +135,10 @@ describe('reading a bbolt file', () => {
     writePageHeader(freelist, { id: 2, flags: FREELIST_PAGE, count: 0, overflow: 0 });
     const meta = (page: number) =>
       encodeMetaPage(page, {
-        ...{ pageBytes: size, rootPage: 3, freelistPage: 2, pages: 4 },
+        pageBytes: size,
+        rootPage: 3,
+        freelistPage: 2,
+        pages: 4,
         transaction: page,
       });
     const read = await readAll(Buffer.concat([meta(0), meta(1), freelist, root]));

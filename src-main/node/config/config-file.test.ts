@@ -43,10 +43,14 @@ peer-transport-security:
   allowed-cn: member
 `);
   expect(await load(path)).toMatchObject({
-    ...{ name: 'n1', dataDir: '/var/lib/n1', snapshotCount: 5_000, strictReconfigCheck: false },
+    name: 'n1',
+    dataDir: '/var/lib/n1',
+    snapshotCount: 5_000,
+    strictReconfigCheck: false,
     listenClientUrls: ['http://127.0.0.1:12379', 'http://127.0.0.1:12380'],
     autoCompaction: { mode: 'periodic', retention: 3_600_000 },
-    ...{ watchProgressIntervalMs: 600_000, logOutputs: ['stderr'] },
+    watchProgressIntervalMs: 600_000,
+    logOutputs: ['stderr'],
     clientTls: { allowedHostnames: ['a.example'] },
     peerTls: { trustedCa: { flag: '--peer-trusted-ca-file' }, allowedCommonNames: ['member'] },
     idleFlags: { [`enable-pprof (${path}, line 13)`]: 'profiling and tracing are not supported' },

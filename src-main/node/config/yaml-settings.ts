@@ -34,8 +34,12 @@ const GO_INTEGER = /^([-+]?)(0[xX][\da-fA-F]+|0[bB][01]+|0[oO]?[0-7]+|0|[1-9]\d*
 export function readYaml(bytes: Buffer): YamlEntries {
   const lines = new LineCounter();
   const [document] = parseAllDocuments(decode(bytes), {
-    ...{ schema: 'failsafe', resolveKnownTags: false, merge: false, uniqueKeys: false },
-    ...{ lineCounter: lines, prettyErrors: false },
+    schema: 'failsafe',
+    resolveKnownTags: false,
+    merge: false,
+    uniqueKeys: false,
+    lineCounter: lines,
+    prettyErrors: false,
   });
   if (document === undefined) return new Map();
   const [error] = document.errors;

@@ -188,7 +188,9 @@ export class DatabaseNode implements ServedNode {
     this.#tail = tail;
     this.#reader = new Reader(shared);
     this.#writer = new Writer({
-      ...{ ...shared, connections: forWrites, stats: this.#stats },
+      ...shared,
+      connections: forWrites,
+      stats: this.#stats,
       onWritten: () => tail.wake(),
     });
     this.#leases = new Leases(connections, deadlines, clock);
@@ -216,7 +218,9 @@ export class DatabaseNode implements ServedNode {
       (revision) => this.#compact(revision),
     );
     this.#snapshots = new ClientSnapshots({
-      ...{ dir: tmpdir(), files: systemFiles, logger },
+      dir: tmpdir(),
+      files: systemFiles,
+      logger,
       write: (file, signal) => writeSnapshot(shared, file, signal),
     });
     this.reads = new DatabaseReads({
@@ -247,7 +251,11 @@ export class DatabaseNode implements ServedNode {
     const sum = (of: keyof (typeof loads)[0]) => loads.reduce((all, load) => all + load[of], 0);
     const { tables, workers, oldestRevision } = this.#nodes;
     return {
-      ...{ stats: this.#stats, isUp: this.#outage.isOver, tables, workers, oldestRevision },
+      stats: this.#stats,
+      isUp: this.#outage.isOver,
+      tables,
+      workers,
+      oldestRevision,
       connections: { busy: sum('busy'), idle: sum('idle'), waiting: sum('waiting') },
     };
   }

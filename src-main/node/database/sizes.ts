@@ -145,8 +145,10 @@ export class Sizes {
 
 function sizeOf([name, bytes, rows, deadRows]: SqlRow): TableSize {
   return {
-    ...{ name: name ?? '', bytes: numberOf(bytes) },
-    ...{ rows: rows == null ? null : numberOf(rows), deadRows: numberOf(deadRows) },
+    name: name ?? '',
+    bytes: numberOf(bytes),
+    rows: rows == null ? null : numberOf(rows),
+    deadRows: numberOf(deadRows),
   };
 }
 

@@ -56,8 +56,11 @@ beforeEach(async () => {
     },
   ];
   const calls = new JsonCalls({
-    ...{ logger: silentLogger, services: [{ name: 'test', methods }], counts: new CallCounts() },
-    ...{ maxReceiveBytes: MAX_RECEIVE_BYTES, stopping: stopping.signal },
+    logger: silentLogger,
+    services: [{ name: 'test', methods }],
+    counts: new CallCounts(),
+    maxReceiveBytes: MAX_RECEIVE_BYTES,
+    stopping: stopping.signal,
   });
   ({ port } = await serve([], {
     http1: (request, response) => calls.handle(request.url as string, request, response),

@@ -10,7 +10,9 @@ test('exports the commit, connection, table and worker metrics of the database',
   figures.changes = 20;
   const text = new MetricsText();
   addDatabaseMetrics(text, {
-    ...{ stats: figures, isUp: true, oldestRevision: 7 },
+    stats: figures,
+    isUp: true,
+    oldestRevision: 7,
     connections: { busy: 1, idle: 2, waiting: 0 },
     tables: [{ name: 'live', bytes: 8_192, rows: 12, deadRows: 5 }],
     workers: [{ address: 'w1:5432', isUp: false, shards: 3, keys: null, bytes: 100 }],

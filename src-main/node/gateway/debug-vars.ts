@@ -24,8 +24,14 @@ function raftStatus(backend: Backend): Record<string, unknown> | null {
     { match, next, state: stateName(state) },
   ]);
   return {
-    ...{ id: idToHex(id), term, vote: idToHex(vote), commit, lead: idToHex(leader) },
-    ...{ raftState: stateName(role), applied, progress: Object.fromEntries(progress) },
+    id: idToHex(id),
+    term,
+    vote: idToHex(vote),
+    commit,
+    lead: idToHex(leader),
+    raftState: stateName(role),
+    applied,
+    progress: Object.fromEntries(progress),
   };
 }
 

@@ -20,8 +20,11 @@ beforeEach(async () => {
   counters.walSync.observe(3);
   counters.peers.of(0xabn).sentBytes = 70;
   const metrics = () => ({
-    ...{ leaderChanges: 4, quotaBytes: 2 ** 31, proposals: { pending: 2, failed: 1 } },
-    ...{ roundTrips: new Map([[0xabn, networkHistogram()]]), counters },
+    leaderChanges: 4,
+    quotaBytes: 2 ** 31,
+    proposals: { pending: 2, failed: 1 },
+    roundTrips: new Map([[0xabn, networkHistogram()]]),
+    counters,
   });
   Object.assign(access, DEFAULT_ACCESS);
   server = createServer(createGateway(backend, { logger: silentLogger, metrics, access }));

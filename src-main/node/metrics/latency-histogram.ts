@@ -40,8 +40,12 @@ export class LatencyHistogram {
     const average = count === 0 ? 0 : this.#sumMs / count;
     const variance = count === 0 ? 0 : this.#sumOfSquares / count - average ** 2;
     return {
-      ...{ count, average, newest: this.#newestMs, deviation: Math.sqrt(Math.max(variance, 0)) },
-      ...{ least: count === 0 ? 0 : this.#leastMs, most: this.#mostMs },
+      count,
+      average,
+      newest: this.#newestMs,
+      deviation: Math.sqrt(Math.max(variance, 0)),
+      least: count === 0 ? 0 : this.#leastMs,
+      most: this.#mostMs,
     };
   }
 }

@@ -3,7 +3,11 @@ import type { VersionNumbers } from '../storage/schema/current.ts';
 import { headName, KeyHeads } from './key-heads.ts';
 
 const version = (modRevision: number): VersionNumbers => ({
-  ...{ createRevision: 1, modRevision, sub: 0, version: modRevision, lease: 0n },
+  createRevision: 1,
+  modRevision,
+  sub: 0,
+  version: modRevision,
+  lease: 0n,
 });
 
 describe('key heads', () => {

@@ -86,7 +86,8 @@ async function member(id: bigint, port: number, overrides: Partial<PeerHandler> 
       },
       listen: [{ host: '127.0.0.1', port }],
       maxRequestBytes: 1024,
-      ...{ logger: silentLogger, traffic },
+      logger: silentLogger,
+      traffic,
     },
     handler,
   );

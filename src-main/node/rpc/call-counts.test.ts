@@ -26,7 +26,11 @@ test('counts calls by status, with their messages and bytes', async () => {
   await expect(say(client, 'far')).rejects.toMatchObject({ code: status.OUT_OF_RANGE });
   const [count] = counts.methods as [MethodCount];
   expect(count).toMatchObject({
-    ...{ started: 3, received: 3, receivedBytes: 11, sent: 2, sentBytes: 16 },
+    started: 3,
+    received: 3,
+    receivedBytes: 11,
+    sent: 2,
+    sentBytes: 16,
   });
   expect(ended(count)).toEqual({ [RpcStatus.OK]: 2, [RpcStatus.OUT_OF_RANGE]: 1 });
 });

@@ -81,7 +81,12 @@ export class CallCounts {
     const known = this.#counts.find((count) => count.method.path === method.path);
     if (known !== undefined) return known;
     const count = {
-      ...{ method, started: 0, received: 0, receivedBytes: 0, sent: 0, sentBytes: 0 },
+      method,
+      started: 0,
+      received: 0,
+      receivedBytes: 0,
+      sent: 0,
+      sentBytes: 0,
       ended: new Float64Array(STATUSES),
       durations: this.#durationsOf?.(method.path),
       observer: this.observer,

@@ -120,7 +120,9 @@ function createLocalParts(deps: MemberDeps, core: Core) {
   return {
     clientSnapshots: new ClientSnapshots({
       ...deps.disk,
-      ...{ dir, logger, write: snapshotOf(store, schedule) },
+      dir,
+      logger,
+      write: snapshotOf(store, schedule),
     }),
     quota: new QuotaGuard({ ...common, quotaBackendBytes: config.quotaBackendBytes, store, disk }),
     catchUp: new CatchUp({

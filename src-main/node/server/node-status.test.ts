@@ -6,7 +6,12 @@ const raft = { leader: 2n, term: 9, commit: 12 };
 
 test('reports the commit index of Raft and the applied index of the state', () => {
   expect(nodeStatus(raft, { appliedIndex: 10, alarms: [] }, true)).toEqual({
-    ...{ leader: 2n, raftTerm: 9, commitIndex: 12, appliedIndex: 10, isLearner: true, errors: [] },
+    leader: 2n,
+    raftTerm: 9,
+    commitIndex: 12,
+    appliedIndex: 10,
+    isLearner: true,
+    errors: [],
   });
 });
 

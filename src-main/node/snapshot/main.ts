@@ -83,7 +83,11 @@ async function serve(copyFd: number | undefined): Promise<void> {
   }).start();
   const { revision, compactRevision } = store;
   const contents = {
-    ...{ databaseBytes, revision, compactRevision, missingBytes, skipped },
+    databaseBytes,
+    revision,
+    compactRevision,
+    missingBytes,
+    skipped,
     keys: store.count(store.all, revision),
     versions: versions.count,
     leases: scanned.leases.size,

@@ -124,8 +124,12 @@ export class Baseline {
     let isCompacted = false;
     const watcher = state.hub.watch(
       {
-        ...{ key: ALL_KEYS, end: ALL_KEYS, startRevision: revision + 1 },
-        ...{ noPut: false, noDelete: false, prevKv: false },
+        key: ALL_KEYS,
+        end: ALL_KEYS,
+        startRevision: revision + 1,
+        noPut: false,
+        noDelete: false,
+        prevKv: false,
       },
       {
         deliver: ({ events }) => {

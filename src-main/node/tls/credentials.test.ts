@@ -24,8 +24,14 @@ const key = file('key-file', 'key.pem', own.keyPem);
 
 async function read(more: Partial<TlsOptions>) {
   const options: TlsOptions = {
-    ...{ cert, key, clientCertAuth: false, allowedCommonNames: [], allowedHostnames: [] },
-    ...{ minVersion: 'TLSv1.2', maxVersion: 'TLSv1.3', ciphers: undefined },
+    cert,
+    key,
+    clientCertAuth: false,
+    allowedCommonNames: [],
+    allowedHostnames: [],
+    minVersion: 'TLSv1.2',
+    maxVersion: 'TLSv1.3',
+    ciphers: undefined,
     ...more,
   };
   const files = new CredentialFiles(options, silentLogger);

@@ -146,7 +146,9 @@ function describe(pods: Pod[], usesTls: boolean): KubeEtcd {
     namespace,
     labels: stableLabels(first),
     pods: pods.map((pod) => ({
-      ...{ name: pod.metadata.name, node: pod.spec.nodeName, isReady: isReady(pod) },
+      name: pod.metadata.name,
+      node: pod.spec.nodeName,
+      isReady: isReady(pod),
     })),
     endpoints,
     isSecure: endpoints.some((endpoint) => endpoint.startsWith('https:')),

@@ -94,7 +94,9 @@ export class Kubeconfig {
   readonly files: readonly string[];
   readonly current: string | null = null;
   readonly #tables: Record<Table, Map<string, Entry>> = {
-    ...{ clusters: new Map(), contexts: new Map(), users: new Map() },
+    clusters: new Map(),
+    contexts: new Map(),
+    users: new Map(),
   };
 
   /** Reads the given files, or those that kubectl would read. Throws NotFound if none exists. */

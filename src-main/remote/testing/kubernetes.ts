@@ -167,7 +167,9 @@ export class TestKubernetes {
     const server = `https://127.0.0.1:${this.#port}`;
     const names = Object.keys(USERS);
     return {
-      ...{ apiVersion: 'v1', kind: 'Config', 'current-context': names[0] },
+      apiVersion: 'v1',
+      kind: 'Config',
+      'current-context': names[0],
       clusters: [{ name: 'test', cluster: { server, 'certificate-authority-data': ca } }],
       users: names.map((name) => ({ name, user: { token: name } })),
       contexts: names.map((name) => ({ name, context: { cluster: 'test', user: name } })),

@@ -46,7 +46,9 @@ export function appHandlers(
       },
       'app.diagnostics': () =>
         collectDiagnostics({
-          ...{ info, log: services.log, settings: settings.get() },
+          info,
+          log: services.log,
+          settings: settings.get(),
           clusters: clusters.all(),
           nowMs: Date.now(),
         }),

@@ -131,10 +131,17 @@ export async function createApp(options: AppOptions): Promise<App> {
     const ownNotes = await OwnNotes.open(dataDir, logger);
     const experiments = new NotesExperiments(clusters, clock, logger);
     const open = createHandlers({
-      ...{ info, settings, clusters, commands, log: logger },
+      info,
+      settings,
+      clusters,
+      commands,
+      log: logger,
       showFolder: () => showFolder?.(dataDir),
       showWindow: () => showWindow?.(),
-      ...{ notes, ownNotes, experiments, scenarios },
+      notes,
+      ownNotes,
+      experiments,
+      scenarios,
     });
     const handlers: Handlers = {
       ...protectClusters(

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import { Agent, request as httpsRequest } from 'node:https';
 import type { NewVersion } from '../../contract/app/app.ts';
 import { clientTlsContext } from '../../remote/tls-context.ts';
 
@@ -15,7 +15,10 @@ export function releasesOf(homepage: string | undefined): string | null {
 export async function findNewer(releases: string, version: string): Promise<NewVersion | null> {
   const options = { method: 'HEAD', agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
   const request = releases.startsWith('https:')
-    ? httpsRequest(releases, { ...options, ...{ secureContext: clientTlsContext() } })
+    ? httpsRequest(releases, {
+        ...options,
+        agent: new Agent({ secureContext: clientTlsContext() }),
+      })
     : httpRequest(releases, options);
   const [response] = (await once(request.on('error', () => {}).end(), 'response')) as [
     IncomingMessage,

@@ -25,8 +25,17 @@ export function cloneOf(source: ClusterDefinition, name: string): CreateCluster 
     );
   }
   return {
-    ...{ name, nodes: source.nodes.length, engine, timing, quotaBytes, autoCompaction },
-    ...{ snapshotCount, strictCapability, v2Api, throwAway, secure: isSecure(source) },
+    name,
+    nodes: source.nodes.length,
+    engine,
+    timing,
+    quotaBytes,
+    autoCompaction,
+    snapshotCount,
+    strictCapability,
+    v2Api,
+    throwAway,
+    secure: isSecure(source),
   };
 }
 

@@ -154,7 +154,8 @@ async function restoreWithUsers(etcd?: string): Promise<void> {
   const { endpoints } = await client.call('clusters.secure', { clusterId: copy });
   expect(text((await get())?.value)).toBe('1');
   expect(await client.call('users.table', { clusterId: copy })).toMatchObject({
-    ...{ enabled: true, me: 'root' },
+    enabled: true,
+    me: 'root',
   });
   // The certificate for other clients grants no access without a login.
   const { ca, program } = certificateFiles(join(dir, 'clusters', copy));

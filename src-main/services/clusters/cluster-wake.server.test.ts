@@ -10,8 +10,13 @@ import { Cable } from '../testing/cable.ts';
 import { Cluster } from './cluster.ts';
 
 const TRAITS = {
-  ...{ name: 'far', engine: null, throwAway: false, readOnly: false, guarded: false },
-  ...{ color: null, group: null },
+  name: 'far',
+  engine: null,
+  throwAway: false,
+  readOnly: false,
+  guarded: false,
+  color: null,
+  group: null,
 };
 
 it('a watch resumes without a gap when the machine wakes from sleep', async () => {

@@ -82,7 +82,12 @@ export class LocalClusters {
       const certificates = localCertificates(supervisor);
       const databaseUrl = engine.kind === 'database' ? engine.url : undefined;
       return {
-        ...{ name, engine: engine.kind, databaseUrl, throwAway, certificates, securing },
+        name,
+        engine: engine.kind,
+        databaseUrl,
+        throwAway,
+        certificates,
+        securing,
         ...reachAs(certificates, profiles.localSettings(id).user?.name),
         ...preferences.of(id),
         isLeaseExpiryPaused:
@@ -310,7 +315,10 @@ export class LocalClusters {
   #supervise(definition: ClusterDefinition, orphans: OrphanPolicy): Promise<ClusterSupervisor> {
     const { registry, profiles, launcher, logger, times } = this.#context;
     return ClusterSupervisor.open({
-      ...{ definition, orphans, logger, ...times },
+      definition,
+      orphans,
+      logger,
+      ...times,
       clusterDir: registry.clusterDir(definition.id),
       end: this.#closing.signal,
       databasePassword: () => profiles.databasePassword(definition.id),

@@ -102,7 +102,9 @@ describe.skipIf(!hasEtcd)('a local cluster that runs the etcd binary', () => {
     const found = await client.call('engines.look', {});
     expect(found).toMatchObject({ version: expect.stringMatching(/^3\.\d+\./) });
     const strict = client.call('clusters.createLocal', {
-      ...{ name: 'x', nodes: 1, strictCapability: true },
+      name: 'x',
+      nodes: 1,
+      strictCapability: true,
       engine: { kind: 'binary', path: ETCD },
     });
     await expect(strict).rejects.toMatchObject({
@@ -181,7 +183,9 @@ describe.skipIf(!hasEtcd)('a local cluster that runs the etcd binary', () => {
     const { id: clusterId } = await client.call('clusters.createLocal', made);
     await client.call('clusters.setLook', { clusterId, color: 'red', group: 'eu' });
     expect(await client.call('clusters.guard', { clusterId })).toMatchObject({
-      ...{ guarded: true, color: 'red', group: 'eu' },
+      guarded: true,
+      color: 'red',
+      group: 'eu',
     });
     const removal = { clusterId, deleteData: true };
     await expect(client.call('clusters.remove', removal)).rejects.toMatchObject({
@@ -189,7 +193,10 @@ describe.skipIf(!hasEtcd)('a local cluster that runs the etcd binary', () => {
     });
     await client.call('clusters.remove', removal, 'prod');
     expect(await client.call('clusters.createLocal', made)).toMatchObject({
-      ...{ id: clusterId, guarded: false, color: null, group: null },
+      id: clusterId,
+      guarded: false,
+      color: null,
+      group: null,
     });
   });
 

@@ -24,7 +24,14 @@ export async function newCluster(
   );
   if (engine.kind === 'binary') await inspectEtcd(engine.path);
   return {
-    ...{ name, nodes, engine, databasePassword, strictCapability, v2Api, throwAway, secure },
+    name,
+    nodes,
+    engine,
+    databasePassword,
+    strictCapability,
+    v2Api,
+    throwAway,
+    secure,
     ...(timing === undefined ? {} : { timing: TIMINGS[timing] }),
     ...(input.basePort === undefined ? {} : { basePort: input.basePort }),
     ...(input.quotaBytes === undefined ? {} : { quotaBytes: input.quotaBytes }),

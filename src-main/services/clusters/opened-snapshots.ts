@@ -122,8 +122,14 @@ export class OpenedSnapshots {
     const { clusters, registry, times, logger } = this.#context;
     const name = this.#freeName(shownName(basename(info.path)));
     const traits = (): ClusterTraits => ({
-      ...{ name, engine: null, throwAway: false, readOnly: true, guarded: false },
-      ...{ color: null, group: null, snapshot: { ...info } },
+      name,
+      engine: null,
+      throwAway: false,
+      readOnly: true,
+      guarded: false,
+      color: null,
+      group: null,
+      snapshot: { ...info },
       startFailure: this.#opened.get(id)?.crash,
     });
     const access = new Access({ tunnel: server.tunnel, timeoutMs: TIMEOUT_MS }, times.clock);

@@ -3,7 +3,10 @@ import type { RemoteProfile } from './profiles.ts';
 import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
 
 const prod: RemoteProfile = {
-  ...{ id: 'r-1', name: 'prod', endpoints: ['https://a:2379', 'https://b:2379'], user: 'root' },
+  id: 'r-1',
+  name: 'prod',
+  endpoints: ['https://a:2379', 'https://b:2379'],
+  user: 'root',
   tls: {
     ca: { kind: 'file', path: '/etc/ca.pem' },
     cert: { kind: 'file', path: '/etc/client.pem' },
@@ -21,7 +24,10 @@ describe('the import of a connections file', () => {
     const { profiles, incomplete } = profilesFromFile(text, new Set(['plain', 'plain-2']));
     expect(incomplete).toEqual(['prod']);
     expect(profiles[0]).toMatchObject({
-      ...{ name: 'prod', endpoints: prod.endpoints, timeoutSeconds: 30, user: { name: 'root' } },
+      name: 'prod',
+      endpoints: prod.endpoints,
+      timeoutSeconds: 30,
+      user: { name: 'root' },
       tls: { ca: { kind: 'file', path: '/etc/ca.pem' }, skipVerify: false },
     });
     // A certificate without its key would prevent the connection from opening.

@@ -11,7 +11,8 @@ it('profiles keep the reference to a Kubernetes Secret, even if passwords are no
   const open = () => RemoteProfiles.open(dir, silentLogger, { keepsSecrets: false });
   const place = { context: 'prod', namespace: 'shop', labels: 'app=etcd' };
   const input = {
-    ...{ name: 'shop', endpoints: ['http://etcd:2379'] },
+    name: 'shop',
+    endpoints: ['http://etcd:2379'],
     via: { kind: 'kubernetes', ...place } as const,
   };
   const add = async (password: string) =>

@@ -125,7 +125,9 @@ export class RemoteClusters {
       const current = profiles.list().find((p) => p.id === id);
       name = current?.name ?? name;
       return {
-        ...{ name, engine: null, throwAway: false },
+        name,
+        engine: null,
+        throwAway: false,
         ...(current === undefined ? {} : clientSettings(profiles.view(id))),
         ...preferences.of(id),
         ...this.#clusterIds.traits(id),

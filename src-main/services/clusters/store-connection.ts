@@ -75,9 +75,17 @@ export class StoreConnection implements Disposable {
     const { missing } = this.#opener.access;
     const { unreadable } = this.storeKeys;
     return {
-      ...{ id: this.id, kind: this.kind, ...traits, product, endpoints: [url] },
-      ...{ nodeCount: servers.length, upCount: this.#health === 'healthy' ? 1 : 0, unseenCount: 0 },
-      ...{ isMemberListKnown: false, health: this.#health, alarms: [] },
+      id: this.id,
+      kind: this.kind,
+      ...traits,
+      product,
+      endpoints: [url],
+      nodeCount: servers.length,
+      upCount: this.#health === 'healthy' ? 1 : 0,
+      unseenCount: 0,
+      isMemberListKnown: false,
+      health: this.#health,
+      alarms: [],
       skipsTlsVerification: traits.tls?.skipVerify === true,
       ...(missing === null ? {} : { missingKey: missing }),
       ...(unreadable === undefined ? {} : { unreadable }),
@@ -97,9 +105,19 @@ export class StoreConnection implements Disposable {
   follow(listener: (overview: ClusterOverview) => void): Disposable {
     const send = (): void =>
       listener({
-        ...{ cluster: this.description, atMs: this.times.wallClockMs(), nodes: [], events: [] },
-        ...{ clusterIdHex: null, revision: null, leader: null, term: null, leaderSinceMs: null },
-        ...{ isLeaderSinceExact: false, noLeaderSinceMs: null, quorum: 0, voting: quorumOf([]) },
+        cluster: this.description,
+        atMs: this.times.wallClockMs(),
+        nodes: [],
+        events: [],
+        clusterIdHex: null,
+        revision: null,
+        leader: null,
+        term: null,
+        leaderSinceMs: null,
+        isLeaderSinceExact: false,
+        noLeaderSinceMs: null,
+        quorum: 0,
+        voting: quorumOf([]),
         diagnosis: NO_DIAGNOSIS,
       });
     const subscriptions = [this.#changes.on(send), this.#poller.follow(send)];

@@ -46,8 +46,11 @@ test('countsOf parses the database metrics of a node, and returns null if it has
 test('workSince returns the counter deltas, also across a node restart', () => {
   const before = counts(100, 10, 30);
   expect(workSince(before, counts(100, 15, 50))).toEqual({
-    ...{ commits: 5, changes: 20, lostRaces: 0 },
-    ...{ commitMs: expect.closeTo(20), waitMs: expect.closeTo(5) },
+    commits: 5,
+    changes: 20,
+    lostRaces: 0,
+    commitMs: expect.closeTo(20),
+    waitMs: expect.closeTo(5),
   });
   // The node has now written more than it had before its restart.
   expect(workSince(before, counts(200, 12, 31))).toMatchObject({ commits: 12, changes: 31 });

@@ -26,8 +26,10 @@ export function countsOf(metrics: Metrics | null): NodeCounts | null {
   const of = (name: string) => metrics.by(`${PREFIX}_table_${name}`, 'table');
   const [rows, deadRows] = [of('rows'), of('dead_rows')];
   const tables = [...of('bytes')].map(([name, bytes]) => ({
-    ...{ name, bytes },
-    ...{ rows: rows.get(name) ?? null, deadRows: deadRows.get(name) ?? 0 },
+    name,
+    bytes,
+    rows: rows.get(name) ?? null,
+    deadRows: deadRows.get(name) ?? 0,
   }));
   return {
     startedAtS: metrics.value('process_start_time_seconds') ?? 0,
@@ -53,8 +55,11 @@ function workersOf(metrics: Metrics): DatabaseWorker[] {
   const of = (name: string) => metrics.by(`${PREFIX}_worker_${name}`, 'worker');
   const [shards, keys, bytes] = [of('shards'), of('keys'), of('bytes')];
   return [...of('up')].map(([address, up]) => ({
-    ...{ address, isUp: up === 1, shards: shards.get(address) ?? 0 },
-    ...{ keys: keys.get(address) ?? null, bytes: bytes.get(address) ?? null },
+    address,
+    isUp: up === 1,
+    shards: shards.get(address) ?? 0,
+    keys: keys.get(address) ?? null,
+    bytes: bytes.get(address) ?? null,
   }));
 }
 

@@ -76,7 +76,8 @@ describe('a comparison', () => {
       id,
       to: 'right',
       selection,
-      ...{ kinds: filter.kinds, skipsLeased: false },
+      kinds: filter.kinds,
+      skipsLeased: false,
       ...more,
     });
 
@@ -119,7 +120,8 @@ describe('a comparison', () => {
     expect((await compare(key)).counts).toEqual({ left: 1, right: 0, changed: 0 });
     await two.put('/t/other', '2');
     const { id } = await compare({
-      ...{ left: side(ids.one, '/s/'), right: side(ids.two, '/t/') },
+      left: side(ids.one, '/s/'),
+      right: side(ids.two, '/t/'),
       within: { kind: 'several', keys: [bytes('/s/k')], ranges: [{ prefix: bytes('/s/sub/') }] },
     });
     await apply(ids.two, id);

@@ -27,7 +27,8 @@ const list = (): Promise<KeyOperation[]> =>
     setImmediate(() => source.dispose());
   });
 const guard = async (key: string) => ({
-  ...{ clusterId: 'c', undoable: true },
+  clusterId: 'c',
+  undoable: true,
   expectModRevision: (await read(key))?.modRevision ?? 0,
 });
 

@@ -199,8 +199,10 @@ describe('key search', () => {
     ]);
     const { names, last } = await search(
       query({
-        ...{ below: '/other/', moreRanges: [{ prefix: Buffer.from('/s/alpha/0000') }] },
-        ...{ text: 'alpha', exceptPrefix: Buffer.from('/s/alpha/00003') },
+        below: '/other/',
+        moreRanges: [{ prefix: Buffer.from('/s/alpha/0000') }],
+        text: 'alpha',
+        exceptPrefix: Buffer.from('/s/alpha/00003'),
       }),
     );
     expect(names).toEqual(['/other/alpha', '/s/alpha/00000', '/s/alpha/00006', '/s/alpha/00009']);

@@ -89,7 +89,9 @@ function toResult({ response }: ResponseOp): TxnResult {
   }
   if (response?.$case !== 'responseRange') return { kind: 'put' };
   const rows = response.value.kvs.map(({ key, modRevision, value }) => ({
-    ...{ key, modRevision, valueBytes: value.length },
+    key,
+    modRevision,
+    valueBytes: value.length,
     value: value.subarray(0, MAX_TXN_SHOWN_BYTES),
   }));
   return { kind: 'get', count: response.value.count, rows };

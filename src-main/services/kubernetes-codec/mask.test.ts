@@ -22,7 +22,9 @@ it('masks the data of a Secret and its copy in an annotation, without modifying 
         name: 'db',
         annotations: { [LAST_APPLIED]: MASKED, 'meta.helm.sh/release-name': 'shop' },
       },
-      ...{ type: 'Opaque', data: { a: MASKED }, stringData: { c: MASKED } },
+      type: 'Opaque',
+      data: { a: MASKED },
+      stringData: { c: MASKED },
     }),
   });
   expect(toJson(object)).toBe(before);

@@ -162,7 +162,8 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect(
       cells.find((one) => one.resource === 'configmaps' && one.namespace === 'shop'),
     ).toMatchObject({
-      ...{ count: 3, writes: 6 },
+      count: 3,
+      writes: 6,
       historyBytes: 3 * (SETTINGS.length + storedValue(SETTINGS).length),
     });
     expect(cells.find((one) => one.resource === 'minions')).toMatchObject({

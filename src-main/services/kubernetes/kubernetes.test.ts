@@ -73,7 +73,10 @@ describe('cleanObject', () => {
 
   it('removes server-set metadata and dead owners, and keeps what the user set', () => {
     const metadata = {
-      ...{ name: 'a', uid: 'u', generation: 2, deletionTimestamp: '2026-01-01T00:00:00Z' },
+      name: 'a',
+      uid: 'u',
+      generation: 2,
+      deletionTimestamp: '2026-01-01T00:00:00Z',
       annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{}', team: 'x' },
       finalizers: ['foregroundDeletion', 'example.com/backup'],
       ownerReferences: [{ uid: 'dead' }, { uid: 'alive' }],

@@ -195,7 +195,10 @@ export class LockTracker {
     );
     const ttl = Math.max(0, ((lease?.expiresAtMs ?? 0) - nowMs) / 1_000);
     return {
-      ...{ name, holder, waiters, waiting: queue.total - 1 },
+      name,
+      holder,
+      waiters,
+      waiting: queue.total - 1,
       kind: hasValues ? 'election' : 'lock',
       lease: lease === null ? null : { ttl, grantedTtl: lease.grantedTtl },
       heldMs: heldSinceMs === null ? null : nowMs - heldSinceMs,

@@ -101,7 +101,9 @@ function topicOf(
     ...row,
     ...testOf(row.id),
     etcd: {
-      ...{ en: etcd.en, zh: etcd.zh, sources: etcd.sources.map(cite) },
+      en: etcd.en,
+      zh: etcd.zh,
+      sources: etcd.sources.map(cite),
       ...('tryIt' in etcd ? { tryIt: named(etcd.tryIt) } : { noTry: etcd.noTry }),
     },
     zookeeper: { ...zookeeper, sources: zookeeper.sources.map(cite) },

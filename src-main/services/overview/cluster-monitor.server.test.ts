@@ -13,19 +13,38 @@ import { ClusterMonitor } from './cluster-monitor.ts';
 import type { MemberAddress } from './member-list.ts';
 
 const TRAITS: ClusterTraits = {
-  ...{ name: 'dev', engine: 'bundled' as const, throwAway: false },
-  ...{ readOnly: false, guarded: false, color: null, group: null },
+  name: 'dev',
+  engine: 'bundled' as const,
+  throwAway: false,
+  readOnly: false,
+  guarded: false,
+  color: null,
+  group: null,
 };
 
 const STOPPED: NodeSnapshot = {
-  ...{ name: '', state: 'stopped', sinceMs: 0, pid: null, startedAtMs: null, adopted: false },
-  ...{ paused: false, restarts: 0, nextRestartAtMs: null, lastExit: null },
-  ...{ clientUrl: '', peerUrl: '', dataDir: '' },
+  name: '',
+  state: 'stopped',
+  sinceMs: 0,
+  pid: null,
+  startedAtMs: null,
+  adopted: false,
+  paused: false,
+  restarts: 0,
+  nextRestartAtMs: null,
+  lastExit: null,
+  clientUrl: '',
+  peerUrl: '',
+  dataDir: '',
 };
 
 const remoteMember = (name: string, url: string): MemberAddress => ({
-  ...{ name, urls: [url], peerUrl: null, memberId: null },
-  ...{ isLearner: false, process: null },
+  name,
+  urls: [url],
+  peerUrl: null,
+  memberId: null,
+  isLearner: false,
+  process: null,
 });
 
 test("reports the revision of the app's own write without waiting for a poll", async () => {
@@ -57,14 +76,20 @@ test('tracks since when too few nodes run for a quorum, even without subscribers
   const [clock, wall] = [new FakeClock(), { nowMs: 1_000 }];
   const node = (name: string, isUp: boolean): MemberAddress => ({
     ...remoteMember(name, ''),
-    ...{ urls: [], peerUrl: `http://${name}:2380` },
+    urls: [],
+    peerUrl: `http://${name}:2380`,
     process: { ...STOPPED, ...(isUp ? { state: 'running', pid: 7 } : {}), name },
   });
   let nodes = [node('n1', true), node('n2', false), node('n3', false)];
   const monitor = new ClusterMonitor({
-    ...{ id: 'dev', kind: 'local', traits: () => TRAITS, endpoints: () => [] },
+    id: 'dev',
+    kind: 'local',
+    traits: () => TRAITS,
+    endpoints: () => [],
     members: { current: () => nodes, refresh: async () => {}, reset: () => {} },
-    ...{ access: new Access(), clock, wallClockMs: () => wall.nowMs },
+    access: new Access(),
+    clock,
+    wallClockMs: () => wall.nowMs,
   });
   const sinceMs = () => {
     const following = monitor.follow(() => {});
@@ -94,13 +119,18 @@ test.skipIf(!hasEtcd)(
     const etcd = await startMember('etcd');
     const urls = [etcd.clientUrl];
     const monitor = new ClusterMonitor({
-      ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
+      id: 'far',
+      kind: 'remote',
+      traits: () => TRAITS,
+      endpoints: () => urls,
       members: {
         current: () => [remoteMember('m0', etcd.clientUrl)],
         refresh: async () => {},
         reset: () => {},
       },
-      ...{ access: new Access(), clock: systemClock, wallClockMs: Date.now },
+      access: new Access(),
+      clock: systemClock,
+      wallClockMs: Date.now,
     });
     let seen: ClusterOverview | undefined;
     const following = monitor.follow((overview) => {
@@ -138,13 +168,18 @@ test.skipIf(!hasEtcd)(
       .members;
     const urls = etcds.map(({ clientUrl }) => clientUrl);
     const monitor = new ClusterMonitor({
-      ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
+      id: 'far',
+      kind: 'remote',
+      traits: () => TRAITS,
+      endpoints: () => urls,
       members: {
         current: () => urls.map((url, i) => remoteMember(`m${i}`, url)),
         refresh: async () => {},
         reset: () => {},
       },
-      ...{ access: new Access(), clock: systemClock, wallClockMs: Date.now },
+      access: new Access(),
+      clock: systemClock,
+      wallClockMs: Date.now,
     });
     const healths: string[] = [];
     const following = monitor.follow(({ cluster }) => healths.push(cluster.health));
@@ -182,9 +217,14 @@ test.skipIf(!hasEtcd)(
       return { ...remoteMember(`n${i}`, clientUrl), peerUrl: clientUrl, process };
     });
     const monitor = new ClusterMonitor({
-      ...{ id: 'dev', kind: 'local', traits: () => TRAITS, endpoints: () => [] },
+      id: 'dev',
+      kind: 'local',
+      traits: () => TRAITS,
+      endpoints: () => [],
       members: { current: () => nodes, refresh: async () => {}, reset: () => {} },
-      ...{ access: new Access(), clock: systemClock, wallClockMs: Date.now },
+      access: new Access(),
+      clock: systemClock,
+      wallClockMs: Date.now,
     });
     const following = monitor.follow(() => {});
     const leaderIs = (holds: (name: string) => boolean) => {

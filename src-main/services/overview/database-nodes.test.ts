@@ -16,11 +16,19 @@ function node(name: string, sketch: Sketch): MemberFacts {
     raftTerm: 1,
   };
   return {
-    ...{ name, memberId: name, clientUrl: '', peerUrl: null, isLearner: false, process: null },
+    name,
+    memberId: name,
+    clientUrl: '',
+    peerUrl: null,
+    isLearner: false,
+    process: null,
     reach: hasStatus ? 'answers' : sketch,
     status: hasStatus ? status : null,
     error: sketch === 'silent' ? 'no answer' : null,
-    ...{ latencyMs: null, isSlow: false, hasResponded: true, respondedAtMs: null },
+    latencyMs: null,
+    isSlow: false,
+    hasResponded: true,
+    respondedAtMs: null,
   };
 }
 

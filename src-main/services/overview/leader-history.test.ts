@@ -56,8 +56,16 @@ function member(id: number, report: Report, respondedAtMs: number): MemberFacts 
     raftIndex,
   });
   return {
-    ...{ name: `m${id}`, memberId: String(id), clientUrl: '', peerUrl: '', isLearner: false },
-    ...{ latencyMs: 0, hasResponded: true, process: null, error: null, isSlow: report === null },
+    name: `m${id}`,
+    memberId: String(id),
+    clientUrl: '',
+    peerUrl: '',
+    isLearner: false,
+    latencyMs: 0,
+    hasResponded: true,
+    process: null,
+    error: null,
+    isSlow: report === null,
     ...(report === null
       ? { reach: 'silent', status: null, respondedAtMs: null }
       : { reach: 'answers', status, respondedAtMs }),

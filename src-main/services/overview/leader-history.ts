@@ -245,8 +245,15 @@ export class LeaderHistory {
     const claimedAtMs =
       own !== undefined && names(own, leader) ? this.#times.requestedAtMs(own) : null;
     this.#tenure = {
-      ...{ ...leader, eventId, pid: own?.process?.pid ?? null, sinceMs: nowMs, isExact },
-      ...{ claimedAtMs, namedAtMs: claimedAtMs ?? nowMs, hasExited: false, loss: null },
+      ...leader,
+      eventId,
+      pid: own?.process?.pid ?? null,
+      sinceMs: nowMs,
+      isExact,
+      claimedAtMs,
+      namedAtMs: claimedAtMs ?? nowMs,
+      hasExited: false,
+      loss: null,
     };
     this.#vacancy = null;
     this.#isReplaced = false;

@@ -4,7 +4,11 @@ import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteMembers } from './member-list.ts';
 
 const member = (id: bigint, name: string, ...clientURLs: string[]): Member => ({
-  ...{ ...Member.create(), ID: id, name, clientURLs, peerURLs: [`http://peer-${id}:2380`] },
+  ...Member.create(),
+  ID: id,
+  name,
+  clientURLs,
+  peerURLs: [`http://peer-${id}:2380`],
 });
 
 async function listed(given: string[], ...members: Member[]) {

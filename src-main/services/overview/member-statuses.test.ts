@@ -8,8 +8,12 @@ import { MemberStatuses } from './member-statuses.ts';
 const GIVEN = 'http://127.0.0.1:9000';
 
 const member = (id: number, ...urls: string[]): MemberAddress => ({
-  ...{ name: `m${id}`, memberId: id.toString(16), urls, peerUrl: null },
-  ...{ isLearner: false, process: null },
+  name: `m${id}`,
+  memberId: id.toString(16),
+  urls,
+  peerUrl: null,
+  isLearner: false,
+  process: null,
 });
 
 function refusal(code: 'Unavailable' | 'PermissionDenied' | 'Timeout'): RemoteError {

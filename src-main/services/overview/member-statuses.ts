@@ -63,8 +63,15 @@ export interface MemberStatus {
 
 /** The status of a member that has never responded. */
 const UNSEEN: MemberStatus = {
-  ...{ memberId: null, reach: 'unseen', url: '', status: null, latencyMs: null, error: null },
-  ...{ isSlow: false, hasResponded: false, respondedAtMs: null },
+  memberId: null,
+  reach: 'unseen',
+  url: '',
+  status: null,
+  latencyMs: null,
+  error: null,
+  isSlow: false,
+  hasResponded: false,
+  respondedAtMs: null,
 };
 
 export class MemberStatuses {

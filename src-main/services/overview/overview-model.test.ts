@@ -315,7 +315,9 @@ describe('changesOf', () => {
     const byAddress = seen(up, up);
     byAddress.members = byAddress.members.map((m) => ({
       ...m,
-      ...{ name: m.clientUrl, memberId: null, process: null },
+      name: m.clientUrl,
+      memberId: null,
+      process: null,
     }));
     expect(kinds(byAddress, seen(up, up))).toEqual([]);
     expect(kinds(seen(up, up), byAddress)).toEqual([]);

@@ -3,7 +3,11 @@ import type { ClusterEvent } from '../../contract/overview/overview.ts';
 import { observedEvents, withDurations } from './observed-events.ts';
 
 const event = (id: number, kind: ClusterEvent['kind'], node: string, term = 0): ClusterEvent => ({
-  ...{ id, kind, node, atMs: id * 1_000, text: '' },
+  id,
+  kind,
+  node,
+  atMs: id * 1_000,
+  text: '',
   detail: term === 0 ? {} : { term },
 });
 /** Newest first, as in the monitor. */

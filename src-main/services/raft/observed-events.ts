@@ -38,8 +38,14 @@ export function observedEvents(
     if (node === null) continue;
     const add = (at: string, view: Pick<RaftEventView, 'kind'> & Partial<RaftEventView>) =>
       seen.push({
-        ...{ id: `seen-${id}-${at}-${view.kind}`, atMs, node: at, term: Number(detail.term ?? 0) },
-        ...{ role: 'follower', member: null, index: 0, ...view },
+        id: `seen-${id}-${at}-${view.kind}`,
+        atMs,
+        node: at,
+        term: Number(detail.term ?? 0),
+        role: 'follower',
+        member: null,
+        index: 0,
+        ...view,
       });
     const process = PROCESS_KINDS[kind];
     if (process !== undefined) add(node, { kind: process, ...causeOf(event) });

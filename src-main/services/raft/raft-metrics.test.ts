@@ -40,11 +40,14 @@ it('reports the means since the previous scrape', async () => {
   };
   const trip = (ms: number) => [{ name: 'n2', ms: expect.closeTo(ms) }];
   expect(await read(text(10, 0.1, 4, 0.008))).toMatchObject({
-    ...{ walSyncMs: expect.closeTo(10), roundTrips: trip(2) },
-    ...{ leaderChanges: 2, pendingProposals: null },
+    walSyncMs: expect.closeTo(10),
+    roundTrips: trip(2),
+    leaderChanges: 2,
+    pendingProposals: null,
   });
   expect(await read(text(20, 0.3, 8, 0.02))).toMatchObject({
-    ...{ walSyncMs: expect.closeTo(20), roundTrips: trip(3) },
+    walSyncMs: expect.closeTo(20),
+    roundTrips: trip(3),
   });
   // Without new samples, the last metrics remain. A read that comes too soon sends no request.
   expect(await read(text(20, 0.3, 8, 0.02))).toMatchObject({ walSyncMs: expect.closeTo(20) });
@@ -53,7 +56,8 @@ it('reports the means since the previous scrape', async () => {
   expect(metrics.of('a', new Map())).not.toBeNull();
   // The member restarted, which reset its counters.
   expect(await read(text(2, 0.01, 1, 0.001))).toMatchObject({
-    ...{ walSyncMs: expect.closeTo(5), roundTrips: trip(1) },
+    walSyncMs: expect.closeTo(5),
+    roundTrips: trip(1),
   });
   expect(await read(null)).toBeNull();
 });

@@ -41,7 +41,8 @@ export class RaftMetrics {
     const ids = [...(metrics?.by('etcd_server_id', 'server_id').keys() ?? [])];
     if (ids.length > 0 && memberId !== null && !ids.includes(memberId)) return;
     this.#readings.set(member, {
-      ...{ readAtMs, metrics },
+      readAtMs,
+      metrics,
       walSyncMs: metrics === null ? null : walSyncMs(before ?? null, metrics),
       roundTrips: metrics === null ? new Map() : roundTrips(before ?? null, metrics),
     });

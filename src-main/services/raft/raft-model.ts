@@ -70,17 +70,27 @@ function nameOf(id: bigint, names: Names): string | null {
 export function memberOf(node: NodeView, leader: string | null): RaftMemberView {
   const answers = node.term !== null;
   return {
-    ...{ name: node.name, memberId: node.memberId, source: answers ? 'status' : null },
+    name: node.name,
+    memberId: node.memberId,
+    source: answers ? 'status' : null,
     reach: node.reach,
-    ...{ error: node.error, process: node.process?.state ?? null, role: node.role },
-    ...{
-      term: node.term,
-      vote: null,
-      leader: answers && node.role !== 'candidate' ? leader : null,
-    },
-    ...{ commit: node.commitIndex, applied: node.appliedIndex },
-    ...{ firstIndex: null, lastIndex: null, lastTerm: null, election: null, log: null },
-    ...{ installing: false, followers: [], faults: null, metrics: null },
+    error: node.error,
+    process: node.process?.state ?? null,
+    role: node.role,
+    term: node.term,
+    vote: null,
+    leader: answers && node.role !== 'candidate' ? leader : null,
+    commit: node.commitIndex,
+    applied: node.appliedIndex,
+    firstIndex: null,
+    lastIndex: null,
+    lastTerm: null,
+    election: null,
+    log: null,
+    installing: false,
+    followers: [],
+    faults: null,
+    metrics: null,
   };
 }
 
@@ -135,8 +145,14 @@ function followersOf({ progress, peers }: RaftResponse, names: Names): FollowerV
   return progress.map(({ id, match, next, state, inflight, recentActive, learner }) => {
     const roundTripUs = peers.find((peer) => peer.id === id)?.roundTripUs ?? 0;
     return {
-      ...{ name: nameOf(id, names) ?? '', memberId: idToHex(id), match, next },
-      ...{ state: STATES[state], inflight, recentActive, learner },
+      name: nameOf(id, names) ?? '',
+      memberId: idToHex(id),
+      match,
+      next,
+      state: STATES[state],
+      inflight,
+      recentActive,
+      learner,
       roundTripMs: roundTripUs === 0 ? null : roundTripUs / MICROSECONDS,
     };
   });
@@ -146,8 +162,14 @@ function followersOf({ progress, peers }: RaftResponse, names: Names): FollowerV
 export function eventOf(event: Event, startMs: number, node: string): RaftEventView {
   const { number, atMs, kind, term, role, member, index } = event;
   return {
-    ...{ id: `${node}-${startMs}-${number}`, atMs, node, kind: KINDS[kind], term },
-    ...{ role: ROLES[role], member: member === 0n ? null : idToHex(member), index },
+    id: `${node}-${startMs}-${number}`,
+    atMs,
+    node,
+    kind: KINDS[kind],
+    term,
+    role: ROLES[role],
+    member: member === 0n ? null : idToHex(member),
+    index,
   };
 }
 

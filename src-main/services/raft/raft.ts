@@ -148,7 +148,8 @@ export class RaftInspector implements Disposable {
     const isRunning = ({ process, reach }: NodeView) =>
       process === null ? reach === 'answers' : process.pid !== null && process.state !== 'paused';
     const target: FailureTarget = {
-      ...{ clock: this.#clock, quorum },
+      clock: this.#clock,
+      quorum,
       running: () =>
         this.#monitor
           .overview()
@@ -298,7 +299,11 @@ export class RaftInspector implements Disposable {
     });
     const timing = [...this.#reports.values()].find(({ raft }) => raft !== null)?.raft?.timing;
     return {
-      ...{ members, leader, term, quorum, events },
+      members,
+      leader,
+      term,
+      quorum,
+      events,
       ...(cluster.isLeaderUnknown ? { isLeaderUnknown: true } : {}),
       timing:
         timing === undefined
@@ -317,8 +322,13 @@ function newestFirst(a: RaftEventView, b: RaftEventView): number {
 
 function emptyReport(): MemberReport {
   return {
-    ...{ raft: null, faults: null, lastEvent: 0, startMs: 0 },
-    ...{ isPolling: false, reportsSinceMs: null, notBeforeMs: Number.NEGATIVE_INFINITY },
+    raft: null,
+    faults: null,
+    lastEvent: 0,
+    startMs: 0,
+    isPolling: false,
+    reportsSinceMs: null,
+    notBeforeMs: Number.NEGATIVE_INFINITY,
   };
 }
 

@@ -150,7 +150,10 @@ for (const [i, [name, binary, isAvailable]] of SERVERS.entries()) {
       expect(await server.checksum).toBe(true);
       expect(statSync(dirname(server.tunnel.socketPath ?? '')).mode & 0o777).toBe(0o700);
       expect(info).toMatchObject({
-        ...{ revision: head, compactRevision: COMPACTED, leases: 1, damage: null },
+        revision: head,
+        compactRevision: COMPACTED,
+        leases: 1,
+        damage: null,
         keys: (await live.local('')).size,
         members: [member.name],
         // Raftdeck writes its snapshots for etcd 3.5, so that every version can restore them.

@@ -56,7 +56,10 @@ export async function loadSnapshot(options: LoadOptions): Promise<Loaded> {
     signal.throwIfAborted();
     const isDamaged = missingBytes > 0 || skipped > 0 || unpacked?.isDamaged === true;
     const info: SnapshotInfo = {
-      ...{ path, fileBytes: size, modifiedMs: mtimeMs, ...contents },
+      path,
+      fileBytes: size,
+      modifiedMs: mtimeMs,
+      ...contents,
       archive: unpacked?.format ?? null,
       archiveEntry: unpacked?.entry ?? null,
       otherEntries: unpacked?.otherEntries ?? [],

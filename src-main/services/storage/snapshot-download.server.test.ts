@@ -16,8 +16,13 @@ import { openSnapshot } from './snapshot-download.ts';
 
 const MIB = 1024 * 1024;
 const traits: ClusterTraits = {
-  ...{ name: 'far', engine: null, throwAway: false, readOnly: false, guarded: false },
-  ...{ color: null, group: null },
+  name: 'far',
+  engine: null,
+  throwAway: false,
+  readOnly: false,
+  guarded: false,
+  color: null,
+  group: null,
 };
 
 /** A TCP proxy that stalls long responses until it is released. */

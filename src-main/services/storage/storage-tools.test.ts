@@ -183,7 +183,10 @@ describe('compareHashes', () => {
   const clusterOf = (members: { revision: number; applied: number }[]) => {
     const nodes = members.map((_, i) => ({ name: `n${i}`, clientUrl: `${i}`, memberId: null }));
     const answers = members.map(({ revision, applied }) => ({
-      ...{ header: { revision }, raftAppliedIndex: applied, hash: 1, compactRevision: 0 },
+      header: { revision },
+      raftAppliedIndex: applied,
+      hash: 1,
+      compactRevision: 0,
     }));
     const openChannel = (url: string) => ({
       unary: async () => answers[Number(url)],
@@ -213,7 +216,10 @@ describe('compareHashes', () => {
   it('hashes one member at a time, the leader last', async () => {
     const roles = { n1: 'leader', n2: 'follower', n3: 'follower' } as const;
     const nodes = Object.entries(roles).map(([name, role]) => ({
-      ...{ name, role, clientUrl: `http://${name}:1`, memberId: null },
+      name,
+      role,
+      clientUrl: `http://${name}:1`,
+      memberId: null,
     })) as NodeView[];
     const asked: string[] = [];
     let running = 0;

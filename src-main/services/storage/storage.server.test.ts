@@ -44,11 +44,21 @@ describe.skipIf(!hasEtcd)('storage inspection of a real etcd', () => {
     etcd = new EtcdConnection(endpoints);
     const [access, clock] = [new Access(), systemClock];
     monitor = new ClusterMonitor({
-      ...{ id: 'far', kind: 'remote', access, clock, wallClockMs: Date.now },
-      ...{ endpoints: () => endpoints, members: new RemoteMembers(etcd, () => endpoints) },
+      id: 'far',
+      kind: 'remote',
+      access,
+      clock,
+      wallClockMs: Date.now,
+      endpoints: () => endpoints,
+      members: new RemoteMembers(etcd, () => endpoints),
       traits: () => ({
-        ...{ name: 'far', engine: null, throwAway: false, readOnly: false, guarded: false },
-        ...{ color: null, group: null },
+        name: 'far',
+        engine: null,
+        throwAway: false,
+        readOnly: false,
+        guarded: false,
+        color: null,
+        group: null,
       }),
     });
     storage = new StorageInspector({ etcd, monitor, clock, access, supervisor: null });
@@ -74,7 +84,8 @@ describe.skipIf(!hasEtcd)('storage inspection of a real etcd', () => {
     expect((await etcd.status(member.clientUrl)).raftIndex).toBe(raftIndex);
     following.dispose();
     await etcd.alarm({
-      ...{ action: AlarmRequest_AlarmAction.DEACTIVATE, memberID: 0n },
+      action: AlarmRequest_AlarmAction.DEACTIVATE,
+      memberID: 0n,
       alarm: AlarmType.CORRUPT,
     });
   });

@@ -86,7 +86,9 @@ export class StorageInspector implements Disposable {
     const { clock } = options;
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
     this.usage = new UsageInspector({
-      ...{ etcd: options.etcd, monitor, clock },
+      etcd: options.etcd,
+      monitor,
+      clock,
       timeline: () => this.timeline(),
       user: () => options.access.tokens?.user ?? null,
       isInUseStale: (bounds) => this.#isInUseStale(bounds),

@@ -32,7 +32,8 @@ for (const [server, options, command] of SERVERS) {
     const rig = new AuthRig(command);
     const setRole = (permissions: string, seen?: string | null) =>
       rig.call('users.setRole', {
-        ...{ name: 'gw', permissions: parse(permissions) },
+        name: 'gw',
+        permissions: parse(permissions),
         ...(seen === undefined ? {} : { seen: seen === null ? null : parse(seen) }),
       });
 

@@ -65,7 +65,9 @@ describe.each([
     await client.call('users.enable', { clusterId, password: 'secret' });
     await put('/anything');
     expect(await table()).toMatchObject({
-      ...{ enabled: true, me: 'root', isPartial: false },
+      enabled: true,
+      me: 'root',
+      isPartial: false,
       users: [
         { name: 'mia', roles: ['seller'] },
         { name: 'root', roles: ['root'] },

@@ -28,7 +28,10 @@ async function enabledWithMia(rig: AuthRig): Promise<void> {
 }
 
 const enabling = (when: string, prepare: Case['prepare'], roles = ['root']): Case => ({
-  ...{ call: 'users.enable', when, prepare, input: { password: 'new' } },
+  call: 'users.enable',
+  when,
+  prepare,
+  input: { password: 'new' },
   observe: async (rig) => {
     const login = await rig.login('root', 'new');
     // Whatever the call reported, neither the owner nor the app may be locked out.
@@ -41,13 +44,16 @@ const enabling = (when: string, prepare: Case['prepare'], roles = ['root']): Cas
 
 const CASES: Case[] = [
   {
-    ...{ call: 'users.add', when: 'with roles', prepare: enabledWithMia },
+    call: 'users.add',
+    when: 'with roles',
+    prepare: enabledWithMia,
     input: { name: 'zoe', password: 'new', roles: ['a', 'b'] },
     observe: async (rig) => [await rig.login('zoe', 'new'), await rig.rolesOf('zoe')],
     expected: ['accepted', ['a', 'b']],
   },
   {
-    ...{ call: 'users.setPassword', when: "for the app's own user" },
+    call: 'users.setPassword',
+    when: "for the app's own user",
     prepare: async (rig) => {
       await rig.enable();
       await rig.call('users.logIn', { name: 'root', password: 'secret' });
@@ -60,7 +66,8 @@ const CASES: Case[] = [
     expected: ['accepted', 'root'],
   },
   {
-    ...{ call: 'users.setPassword', when: 'for a user without one while access control is off' },
+    call: 'users.setPassword',
+    when: 'for a user without one while access control is off',
     prepare: (rig) => withMia(rig, null),
     input: { name: 'mia', password: 'new' },
     observe: async (rig) => {
@@ -70,13 +77,16 @@ const CASES: Case[] = [
     expected: ['accepted', ['a']],
   },
   {
-    ...{ call: 'users.setRoles', when: 'for another user', prepare: enabledWithMia },
+    call: 'users.setRoles',
+    when: 'for another user',
+    prepare: enabledWithMia,
     input: { name: 'mia', roles: ['b'] },
     observe: (rig) => rig.rolesOf('mia'),
     expected: ['b'],
   },
   {
-    ...{ call: 'users.setRoles', when: "without the app's own root role" },
+    call: 'users.setRoles',
+    when: "without the app's own root role",
     prepare: async (rig) => {
       await enabledWithMia(rig);
       await rig.addRole('z');
@@ -88,7 +98,9 @@ const CASES: Case[] = [
     expected: ['b'],
   },
   {
-    ...{ call: 'users.remove', when: "for the app's own user", input: { name: 'boss' } },
+    call: 'users.remove',
+    when: "for the app's own user",
+    input: { name: 'boss' },
     prepare: async (rig) => {
       await rig.enable();
       await rig.addUser('boss', 'word', 'root');
@@ -98,19 +110,26 @@ const CASES: Case[] = [
     expected: null,
   },
   {
-    ...{ call: 'users.setRole', when: 'for a new role', prepare: (rig) => rig.enable() },
+    call: 'users.setRole',
+    when: 'for a new role',
+    prepare: (rig) => rig.enable(),
     input: { name: 'c', permissions: [permission('read', '/c')] },
     observe: (rig) => rig.permissionsOf('c'),
     expected: ['read /c'],
   },
   {
-    ...{ call: 'users.setRole', when: 'for ranges with one start key', prepare: enabledWithMia },
+    call: 'users.setRole',
+    when: 'for ranges with one start key',
+    prepare: enabledWithMia,
     input: { name: 'a', permissions: [permission('read', '/a'), permission('read', '/a*')] },
     observe: (rig) => rig.permissionsOf('a'),
     expected: ['read /a', 'read /a*'],
   },
   {
-    ...{ call: 'users.removeRole', when: 'in use', prepare: enabledWithMia, input: { name: 'a' } },
+    call: 'users.removeRole',
+    when: 'in use',
+    prepare: enabledWithMia,
+    input: { name: 'a' },
     observe: async (rig) => [await rig.permissionsOf('a'), await rig.rolesOf('mia')],
     expected: [null, []],
   },
@@ -122,7 +141,10 @@ const CASES: Case[] = [
     ['a', 'root'],
   ),
   {
-    ...{ call: 'users.disable', when: 'as root', prepare: (rig) => rig.enable(), input: {} },
+    call: 'users.disable',
+    when: 'as root',
+    prepare: (rig) => rig.enable(),
+    input: {},
     observe: (rig) => rig.login('root', 'secret'),
     expected: 'off',
   },

@@ -7,8 +7,13 @@ import { ConnectForm } from './connect-form.svelte.ts';
 import { metricsProblem, suggestedMetrics } from './metrics-addresses.ts';
 
 const result = (problem: EndpointTest['problem'] = null): EndpointTest => ({
-  ...{ endpoint: 'a', ok: problem === null, version: '3.5.9', latencyMs: 1 },
-  ...{ problem, error: null, hint: null },
+  endpoint: 'a',
+  ok: problem === null,
+  version: '3.5.9',
+  latencyMs: 1,
+  problem,
+  error: null,
+  hint: null,
 });
 
 function form(clusterId?: string) {
@@ -151,10 +156,18 @@ describe('a connection', () => {
   it('keeps its saved secrets when edited, but not for another user', async () => {
     const { fake, form: connect } = form('r-9');
     connect.load({
-      ...{ name: 'far', endpoints: ['https://a:1'], user: 'ops', hasPassword: true, via: null },
+      name: 'far',
+      endpoints: ['https://a:1'],
+      user: 'ops',
+      hasPassword: true,
+      via: null,
       tls: {
-        ...{ ca: { kind: 'file', path: '/ca' }, cert: { kind: 'kept' }, key: { kind: 'kept' } },
-        ...{ hasPassphrase: true, serverName: null, skipVerify: false },
+        ca: { kind: 'file', path: '/ca' },
+        cert: { kind: 'kept' },
+        key: { kind: 'kept' },
+        hasPassphrase: true,
+        serverName: null,
+        skipVerify: false,
       },
       keepAliveSeconds: null,
       timeoutSeconds: 20,
@@ -181,7 +194,11 @@ describe('a connection', () => {
   it('keeps a saved Consul token until it is removed', () => {
     const { fields } = form('r-9').form;
     fields.load({
-      ...{ name: 'kv', endpoints: ['consul://a:1'], user: 'token', hasPassword: true, via: null },
+      name: 'kv',
+      endpoints: ['consul://a:1'],
+      user: 'token',
+      hasPassword: true,
+      via: null,
       tls: null,
       keepAliveSeconds: null,
       timeoutSeconds: null,

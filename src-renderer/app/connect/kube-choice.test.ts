@@ -12,8 +12,12 @@ const etcd = (namespace: string, isSecure: boolean): KubeEtcd => ({
   isSecure,
 });
 const nothing: KubeCredentials = {
-  ...{ ca: null, cert: null, key: null, login: null },
-  ...{ onNode: null, refused: null },
+  ca: null,
+  cert: null,
+  key: null,
+  login: null,
+  onNode: null,
+  refused: null,
 };
 const ca = { name: 'shop-certs', key: 'ca.crt' };
 const login = { user: 'root', password: { name: 'team', key: 'password' } };
@@ -23,7 +27,9 @@ it('selecting an etcd in Kubernetes replaces the credentials of the previous sel
   const clusters = [etcd('shop', true), etcd('team', false)] as const;
   fake.answer('kubernetes.contexts', () => ({ files: [], names: ['prod'], current: 'prod' }));
   fake.answer('kubernetes.find', () => ({
-    ...{ clusters: [...clusters], namespaces: null, refused: null },
+    clusters: [...clusters],
+    namespaces: null,
+    refused: null,
   }));
   fake.answer('kubernetes.credentials', ({ namespace }) =>
     namespace === 'shop' ? { ...nothing, ca } : { ...nothing, login },

@@ -77,7 +77,10 @@ function run(result: PaletteResult | undefined): void {
 /** The field keeps the focus, so Tab moves through the list like the arrow keys. */
 function onkeydown(event: KeyboardEvent): void {
   const steps: Record<string, number> = {
-    ...{ ArrowDown: 1, ArrowUp: -1, PageDown: 8, PageUp: -8 },
+    ArrowDown: 1,
+    ArrowUp: -1,
+    PageDown: 8,
+    PageUp: -8,
     Tab: event.shiftKey ? -1 : 1,
   };
   const step = steps[event.key];

@@ -13,7 +13,9 @@ const locked: SecretsState = {
 function openWindow(): AppState {
   const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
   const host = {
-    ...{ location: { hash: '' }, addEventListener: () => {}, removeEventListener: () => {} },
+    location: { hash: '' },
+    addEventListener: () => {},
+    removeEventListener: () => {},
     localStorage: storage,
     history: { replaceState: () => {} },
     navigator: { platform: 'Linux', languages: ['en'] },

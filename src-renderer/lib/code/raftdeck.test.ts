@@ -91,8 +91,11 @@ it('copied delete, undo, export and import commands contain only the necessary f
     ],
     [
       importCommand(place, 'a.jsonl', {
-        ...{ overwrite: true, except: [utf8Encode('/ü')] },
-        ...{ format: 'etcdctl', to: utf8Encode('/b/'), skipFaults: true },
+        overwrite: true,
+        except: [utf8Encode('/ü')],
+        format: 'etcdctl',
+        to: utf8Encode('/b/'),
+        skipFaults: true,
       }),
       `import --cluster dev --escapes --format etcdctl --to /b/ --skip-errors --overwrite --except '/\\xc3\\xbc' a.jsonl`,
     ],

@@ -4,10 +4,16 @@ import { rate, ratesNow } from './rates.ts';
 import { isVacuumBehind, vacuumCommand } from './tables.ts';
 
 const work = (commits: number, changes: number, commitMs: number): DatabaseWork => ({
-  ...{ commits, changes, lostRaces: 0, commitMs, waitMs: commitMs / 2 },
+  commits,
+  changes,
+  lostRaces: 0,
+  commitMs,
+  waitMs: commitMs / 2,
 });
 const sample = (atS: number, of: DatabaseSample['work']): DatabaseSample => ({
-  ...{ atMs: atS * 1_000, forMs: 2_000, work: of },
+  atMs: atS * 1_000,
+  forMs: 2_000,
+  work: of,
 });
 
 describe('database rates', () => {
@@ -19,7 +25,10 @@ describe('database rates', () => {
 
   it('cover the most recent samples, for all nodes or for one', () => {
     expect(ratesNow(samples, null)).toEqual({
-      ...{ commitsPerS: 5, changes: 2.5, commitMs: 2, waitMs: 1 },
+      commitsPerS: 5,
+      changes: 2.5,
+      commitMs: 2,
+      waitMs: 1,
     });
     expect(ratesNow(samples, 'n1')).toMatchObject({ commitsPerS: 2.5, changes: 2, commitMs: 3 });
   });
@@ -35,7 +44,10 @@ describe('database rates', () => {
 
 it('reports a lagging vacuum only for tables with many dead rows, both absolutely and relatively', () => {
   const table = (name: string, rows: number, deadRows: number) => ({
-    ...{ name, rows, deadRows, bytes: 1 },
+    name,
+    rows,
+    deadRows,
+    bytes: 1,
   });
   const tables = [
     table('live', 10_000_000, 1_900_000),

@@ -99,7 +99,10 @@ describe('a new key', () => {
     expect(await form.submit()).toBe('exists');
     expect(await form.attach()).toBe(true);
     expect(fake.lastCall('keys.put').input).toMatchObject({
-      ...{ key: utf8('/a'), value: utf8('old'), expectValue: utf8('old'), lease: 'ab' },
+      key: utf8('/a'),
+      value: utf8('old'),
+      expectValue: utf8('old'),
+      lease: 'ab',
       expectModRevision: there.modRevision,
     });
     expect([form.existing, form.isUnfinished]).toEqual([null, false]);

@@ -71,8 +71,11 @@ export function useKeysActions(actions: KeysActions): {
     { keys: 'p', id: 'past', icon: 'history', label: () => pastMessages('open'), run: past },
     { keys: 'b', id: 'trash', icon: 'trash', label: () => trashMessages('open'), run: trash },
     {
-      ...{ keys: 'o', id: 'operations', icon: 'list' },
-      ...{ label: () => operationsMessages('open'), run: operations },
+      keys: 'o',
+      id: 'operations',
+      icon: 'list',
+      label: () => operationsMessages('open'),
+      run: operations,
     },
     {
       id: 'export',

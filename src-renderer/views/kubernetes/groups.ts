@@ -30,7 +30,11 @@ export function groupBy({ cells, kinds }: Inventory, by: Dimension, within: Slic
       id,
       slice: { ...within, [by]: id },
       name: by === 'resource' ? kindOf(kinds, cell.resource) : (id ?? ''),
-      ...{ count: 0, currentBytes: 0, historyBytes: 0, writes: 0, bytes: 0 },
+      count: 0,
+      currentBytes: 0,
+      historyBytes: 0,
+      writes: 0,
+      bytes: 0,
     };
     groups.set(id, group);
     group.count += cell.count;

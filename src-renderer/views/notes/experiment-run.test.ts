@@ -6,10 +6,19 @@ import { ExperimentRunner } from './experiment-runner.svelte.ts';
 const CAS = { id: 'cas-loses', isAlone: false };
 const text = { en: 'a', zh: '甲' };
 const sent = (call: number) => ({
-  ...{ kind: 'sent', call, who: 'a', method: 'Put', request: 'key=x', atMs: call * 10 },
+  kind: 'sent',
+  call,
+  who: 'a',
+  method: 'Put',
+  request: 'key=x',
+  atMs: call * 10,
 });
 const answer = (call: number, ok = true) => ({
-  ...{ kind: 'answer', call, ok, response: 'revision=2', atMs: call * 10 + 1_000 },
+  kind: 'answer',
+  call,
+  ok,
+  response: 'revision=2',
+  atMs: call * 10 + 1_000,
 });
 
 function begun() {

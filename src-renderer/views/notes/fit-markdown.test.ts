@@ -13,11 +13,17 @@ const claim = (en: string) => ({
 });
 const result = (en: string, version: string) => ({ ...text(en), version, date: '2026-01-02' });
 const row: NoteRow = {
-  ...{ id: 'missed', label: text('Missed?') },
-  ...{ etcd: claim('Use ?cas=<index>.'), zookeeper: claim('Yes.'), consul: claim('Yes.') },
+  id: 'missed',
+  label: text('Missed?'),
+  etcd: claim('Use ?cas=<index>.'),
+  zookeeper: claim('Yes.'),
+  consul: claim('Yes.'),
   test: {
-    ...{ title: text('Events'), method: text('') },
-    ...{ etcd: result('a|b', '3.7'), zookeeper: result('c', '3.8'), consul: result('d', '1.7') },
+    title: text('Events'),
+    method: text(''),
+    etcd: result('a|b', '3.7'),
+    zookeeper: result('c', '3.8'),
+    consul: result('d', '1.7'),
   },
 };
 

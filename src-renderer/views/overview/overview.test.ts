@@ -54,14 +54,21 @@ it('shortens only loopback addresses to their port', () => {
 
 describe('availabilityOf', () => {
   const event = (id: number, atMs: number, kind: ClusterEvent['kind'], noLeaderMs?: number) => ({
-    ...{ id, atMs, node: 'n1', kind, text: '' },
+    id,
+    atMs,
+    node: 'n1',
+    kind,
+    text: '',
     detail: noLeaderMs === undefined ? {} : { noLeaderMs },
   });
   /** Takes the events oldest first, for readability. */
   const at = (atMs: number, events: ClusterEvent[], leaderName: string | null = 'n1') =>
     availabilityOf(
       overview([leader], {
-        ...{ atMs, events: events.toReversed(), leader: leaderName, leaderSinceMs: null },
+        atMs,
+        events: events.toReversed(),
+        leader: leaderName,
+        leaderSinceMs: null,
       }),
     );
 
@@ -142,8 +149,11 @@ it('Activity requests only new samples, one request at a time', async () => {
   const fake = new FakeClient();
   const activity = new Activity(fake.client, 'c1');
   const sample = (atMs: number) => ({
-    ...{ atMs, revision: 1, latencyMs: 1 },
-    ...{ dbSizeBytes: 1, inUseBytes: 1 },
+    atMs,
+    revision: 1,
+    latencyMs: 1,
+    dbSizeBytes: 1,
+    inUseBytes: 1,
   });
   const first = activity.read();
   await activity.read();

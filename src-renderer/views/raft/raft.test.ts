@@ -26,25 +26,50 @@ const w = ((key: keyof typeof raftMessages.en, params?: Record<string, string | 
 const none: FaultsView = { links: [], disk: { syncDelayMs: 0, error: 'none' }, endsAtMs: null };
 function member(name: string, changes: Partial<RaftMemberView> = {}): RaftMemberView {
   return {
-    ...{ name, memberId: name, source: 'inspect', error: null, process: 'running' },
+    name,
+    memberId: name,
+    source: 'inspect',
+    error: null,
+    process: 'running',
     reach: 'answers',
-    ...{ role: 'follower', term: 4, vote: 'n1', leader: 'n1', commit: 500, applied: 500 },
-    ...{ firstIndex: 1, lastIndex: 500, lastTerm: 4, election: null, log: null },
-    ...{ installing: false, followers: [], faults: none, metrics: null },
+    role: 'follower',
+    term: 4,
+    vote: 'n1',
+    leader: 'n1',
+    commit: 500,
+    applied: 500,
+    firstIndex: 1,
+    lastIndex: 500,
+    lastTerm: 4,
+    election: null,
+    log: null,
+    installing: false,
+    followers: [],
+    faults: none,
+    metrics: null,
     ...changes,
   };
 }
 function view(changes: Partial<RaftView> = {}): RaftView {
   return {
     members: [member('n1', { role: 'leader' }), member('n2'), member('n3')],
-    ...{ leader: 'n1', term: 4, quorum: 2, events: [], faultLab: true, atMs: 0 },
+    leader: 'n1',
+    term: 4,
+    quorum: 2,
+    events: [],
+    faultLab: true,
+    atMs: 0,
     timing: { heartbeatMs: 50, electionMs: 300 },
     ...changes,
   };
 }
 const link = { cutOutgoing: false, cutIncoming: false, delayMs: 0, lossPerMille: 0 };
 const request = (changes: Partial<FaultRequest>): FaultRequest => ({
-  ...{ kind: 'isolate', node: 'n1', peer: 'n2', amount: 0, durationMs: null },
+  kind: 'isolate',
+  node: 'n1',
+  peer: 'n2',
+  amount: 0,
+  durationMs: null,
   ...changes,
 });
 
@@ -62,7 +87,11 @@ describe('the sentence', () => {
 
   test('reports a missing leader and unreachable members', () => {
     const down = {
-      ...{ source: null, term: null, leader: null, commit: null, applied: null },
+      source: null,
+      term: null,
+      leader: null,
+      commit: null,
+      applied: null,
       reach: 'silent',
     } as const;
     const alone = [member('n1', { leader: null, role: 'candidate' }), member('n2', down)];
@@ -80,19 +109,28 @@ describe('the sentence', () => {
     const gone = { source: null, term: null, leader: null, commit: null, applied: null } as const;
     const unseen = member('n3', { ...gone, reach: 'unseen', process: null });
     expect(sentenceOf(view({ members: [member('n1'), member('n2'), unseen] }), w)).toMatchObject({
-      ...{ tone: 'plain', rest: 'Status unknown: n3.' },
+      tone: 'plain',
+      rest: 'Status unknown: n3.',
     });
     const refuses = member('n1', { ...gone, reach: 'refuses', process: null });
     expect(sentenceOf(view({ members: [refuses], leader: null }), w)).toMatchObject({
-      ...{ tone: 'plain', lead: expect.stringContaining('only root can call Status') },
+      tone: 'plain',
+      lead: expect.stringContaining('only root can call Status'),
     });
   });
 });
 
 describe('the state of a member', () => {
   const follower = (recentActive: boolean) => ({
-    ...{ name: 'n3', memberId: 'n3', match: 500, next: 501, state: 'replicate' as const },
-    ...{ inflight: 0, recentActive, learner: false, roundTripMs: 1 },
+    name: 'n3',
+    memberId: 'n3',
+    match: 500,
+    next: 501,
+    state: 'replicate' as const,
+    inflight: 0,
+    recentActive,
+    learner: false,
+    roundTripMs: 1,
   });
   const stateIn = (of: Partial<RaftMemberView>, isHeard = true) => {
     const leader = member('n1', { role: 'leader', followers: [follower(isHeard)] });
@@ -203,8 +241,15 @@ test('healing one fault keeps the others', () => {
 
 describe('the timeline', () => {
   const event = (atMs: number, node: string, change: Partial<RaftEventView>): RaftEventView => ({
-    ...{ id: `${node}${atMs}`, atMs, node, kind: 'role', term: 1, role: 'follower' },
-    ...{ member: null, index: 0, ...change },
+    id: `${node}${atMs}`,
+    atMs,
+    node,
+    kind: 'role',
+    term: 1,
+    role: 'follower',
+    member: null,
+    index: 0,
+    ...change,
   });
   const events = [
     event(90_000, 'n1', { kind: 'killed' }),
@@ -236,10 +281,8 @@ describe('the timeline', () => {
   test('ends the segment of a hung leader when the other members lose it', () => {
     const what = { term: 4, role: 'follower', index: 0, member: 'n1' } as const;
     const hung = view({
-      ...{
-        members: [member('n1', { role: 'unknown', source: null }), member('n2')],
-        atMs: 100_000,
-      },
+      members: [member('n1', { role: 'unknown', source: null }), member('n2')],
+      atMs: 100_000,
       events: [
         { ...what, id: '2', atMs: 80_000, node: 'n2', kind: 'leaderLost' },
         { ...what, id: '1', atMs: 20_000, node: 'n1', kind: 'leaderKnown' },

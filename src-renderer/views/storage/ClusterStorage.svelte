@@ -153,11 +153,14 @@ function scrollTo(heading: string): void {
 }
 
 const defragmentAction = {
-  ...{ id: 'storage.defragment', icon: 'database', run: openDefrag },
+  id: 'storage.defragment',
+  icon: 'database',
+  run: openDefrag,
   label: () => w('defragment'),
 };
 const compareAction = {
-  ...{ id: 'storage.hashes', icon: 'check' },
+  id: 'storage.hashes',
+  icon: 'check',
   run: () => {
     void hashes.run();
     scrollTo('storage-hashes');

@@ -131,7 +131,10 @@ describe('NOSPACE recovery', () => {
     members: [member('a', 100, 95), member('b', 98, 95)],
   });
   const facts = (compactedTo: number | null, defragmented: string[], isDoneElsewhere = false) => ({
-    ...{ compactedTo, defragmented: new Set(defragmented), isDoneElsewhere, isUsageKnown: true },
+    compactedTo,
+    defragmented: new Set(defragmented),
+    isDoneElsewhere,
+    isUsageKnown: true,
   });
   const states = (compactedTo: number | null, defragmented: string[], of = full) =>
     recoverySteps(of, facts(compactedTo, defragmented))?.map((s) => s.state);
@@ -214,7 +217,12 @@ describe('NOSPACE recovery', () => {
 
 describe('hash outliers', () => {
   const sum = (name: string, hash: number | null, compactRevision: number | null = 5) => ({
-    ...{ name, role: 'follower' as const, clientUrl: '', hash, compactRevision, error: null },
+    name,
+    role: 'follower' as const,
+    clientUrl: '',
+    hash,
+    compactRevision,
+    error: null,
   });
   const odd = (...members: MemberHash[]) => outliers({ revision: 9, members, verdict: 'differ' });
 

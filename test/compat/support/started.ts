@@ -38,7 +38,10 @@ export class Workplace {
     const { host, port, path: socket, secure } = parseUrl(url);
     const options = {
       ...(socket === undefined ? { host, port } : { socketPath: resolve(this.dir, socket) }),
-      ...{ path, method: body ? 'POST' : 'GET', agent: false, rejectUnauthorized: false },
+      path,
+      method: body ? 'POST' : 'GET',
+      agent: false,
+      rejectUnauthorized: false,
     };
     const response = await new Promise<IncomingMessage>((done, fail) => {
       (secure ? httpsRequest : httpRequest)(options, done)

@@ -32,12 +32,20 @@ function contextOf({ target, clientX: x, clientY: y }: MouseEvent): Partial<Cont
   const isEditable = element.matches('input, textarea, [contenteditable]');
   const flags = { canUndo: false, canRedo: false, canDelete: false, canEditRichly: false };
   return {
-    ...{ x, y, linkURL: link?.href ?? '', selectionText, isEditable, menuSourceType: 'mouse' },
-    ...{ misspelledWord: '', dictionarySuggestions: [] },
+    x,
+    y,
+    linkURL: link?.href ?? '',
+    selectionText,
+    isEditable,
+    menuSourceType: 'mouse',
+    misspelledWord: '',
+    dictionarySuggestions: [],
     editFlags: {
       ...flags,
-      ...{ canCut: isEditable && selectionText !== '', canCopy: selectionText !== '' },
-      ...{ canPaste: isEditable, canSelectAll: true },
+      canCut: isEditable && selectionText !== '',
+      canCopy: selectionText !== '',
+      canPaste: isEditable,
+      canSelectAll: true,
     },
   };
 }

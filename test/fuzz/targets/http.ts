@@ -46,7 +46,8 @@ const SERVICES = [
 ];
 
 const RANGE: MethodImplementation = {
-  ...{ kind: 'unary', path: '/etcdserverpb.KV/Range' },
+  kind: 'unary',
+  path: '/etcdserverpb.KV/Range',
   invoke: async () => Buffer.alloc(0),
 };
 
@@ -66,8 +67,10 @@ async function serve(): Promise<Running> {
   const logger: Logger = { debug: nothing, info: nothing, warn: nothing, error };
   const v2 = testApi(new LiveBackend(), logger, new AbortController().signal);
   const calls = new JsonCalls({
-    ...{ logger, services: [{ name: 'etcdserverpb.KV', methods: [RANGE] }] },
-    ...{ counts: new CallCounts(), maxReceiveBytes: MAX_RECEIVE_BYTES },
+    logger,
+    services: [{ name: 'etcdserverpb.KV', methods: [RANGE] }],
+    counts: new CallCounts(),
+    maxReceiveBytes: MAX_RECEIVE_BYTES,
     stopping: new AbortController().signal,
   });
   const server = createH2Server({

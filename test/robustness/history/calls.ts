@@ -132,8 +132,10 @@ export class Calls {
 function txnRequest(compares: TxnCompare[], success: TxnStep[], failure: TxnStep[]): TxnRequest {
   return TxnRequest.fromPartial({
     compare: compares.map(({ key, modRevision }) => ({
-      ...{ result: Compare_CompareResult.EQUAL, target: Compare_CompareTarget.MOD },
-      ...{ key: bytes(key), targetUnion: { $case: 'modRevision', value: BigInt(modRevision) } },
+      result: Compare_CompareResult.EQUAL,
+      target: Compare_CompareTarget.MOD,
+      key: bytes(key),
+      targetUnion: { $case: 'modRevision', value: BigInt(modRevision) },
     })),
     success: success.map(requestOp),
     failure: failure.map(requestOp),

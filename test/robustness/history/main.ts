@@ -29,7 +29,9 @@ async function rounds(minutes: number, firstSeed: number, engine: Engine) {
   const reports: Report[] = [];
   for (let seed = firstSeed; performance.now() < until; seed++) {
     const { history, failure, logs } = await runRealCluster({
-      ...{ seed, seconds: ROUND_SECONDS, engine },
+      seed,
+      seconds: ROUND_SECONDS,
+      engine,
     });
     const report = judge(history, failure);
     console.log(describeReport(report));

@@ -39,12 +39,26 @@ async function observeOne(
   const { raftIndex: commit, raftAppliedIndex: applied, raftTerm: term, dbSize } = status;
   const alarms = alarmsIn(status).map((alarm) => ({ ...alarm, member: alarm.member.toString(16) }));
   recorder.history.observations.push({
-    ...{ atMs: recorder.nowMs, member, memberId, incarnation: pid, term, vote: '0', leader },
+    atMs: recorder.nowMs,
+    member,
+    memberId,
+    incarnation: pid,
+    term,
+    vote: '0',
+    leader,
     // etcd reports the term of its last applied entry, not the leader's current term.
     role: leader === memberId && engine === 'raftdeck' ? 'leader' : 'follower',
-    ...{ commit, applied, firstIndex: 0, lastIndex: commit, revision: status.header.revision },
-    ...{ compactRevision: hash.compactRevision, voters: [], learners: [], alarms },
-    ...{ stateBytes: dbSize, hash },
+    commit,
+    applied,
+    firstIndex: 0,
+    lastIndex: commit,
+    revision: status.header.revision,
+    compactRevision: hash.compactRevision,
+    voters: [],
+    learners: [],
+    alarms,
+    stateBytes: dbSize,
+    hash,
   });
 }
 

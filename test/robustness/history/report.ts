@@ -35,8 +35,14 @@ export function judge(history: History, failure?: string): Report {
   for (const { kind } of history.faults) faults.set(kind, (faults.get(kind) ?? 0) + 1);
   const unknown = operations.filter(({ outcome }) => !outcome.ok && outcome.error === 'unknown');
   return {
-    ...{ seed, faults, violations, failure, judgedInMs, operations: operations.length },
-    ...{ unknown: unknown.length, revision: final?.revision ?? 0 },
+    seed,
+    faults,
+    violations,
+    failure,
+    judgedInMs,
+    operations: operations.length,
+    unknown: unknown.length,
+    revision: final?.revision ?? 0,
     slowestHealMs: Math.max(0, ...history.faults.map(({ healedInMs }) => healedInMs ?? 0)),
     acknowledged: operations.filter(({ outcome }) => outcome.ok).length,
     progress: items.filter(({ kind }) => kind === 'progress').length,

@@ -38,9 +38,16 @@ export class Watcher {
     this.#turn = watchId;
     this.#next = spec.startRevision;
     this.watch = {
-      ...{ watchId, client: 1_000 + watchId, member: this.#target.name, spec },
-      ...{ startedMs: recorder.nowMs, createdRevision: undefined, createdMs: undefined, items: [] },
-      ...{ cancelled: false, settled: false },
+      watchId,
+      client: 1_000 + watchId,
+      member: this.#target.name,
+      spec,
+      startedMs: recorder.nowMs,
+      createdRevision: undefined,
+      createdMs: undefined,
+      items: [],
+      cancelled: false,
+      settled: false,
     };
     recorder.history.watches.push(this.watch);
     this.#open();

@@ -67,7 +67,8 @@ async function useKey(
   }
   const names = [key, other];
   const compares = names.map((one) => ({
-    ...{ key: one, modRevision: known.get(one)?.modRevision ?? 0 },
+    key: one,
+    modRevision: known.get(one)?.modRevision ?? 0,
   }));
   const success: TxnStep[] = [
     { kind: 'put', key, value, lease: '0' },

@@ -30,7 +30,10 @@ test('checkHistory runs every oracle', () => {
   const seen = { atMs: 1, member: 'm0', role: 'follower', applied: 2, commit: 1, alarms: raised };
   history.observations = [seen as unknown as MemberObservation];
   history.final = {
-    ...{ atMs: 9, revision: 2, leases: [], hashes: [] },
+    atMs: 9,
+    revision: 2,
+    leases: [],
+    hashes: [],
     kvs: [{ key: 'a', value: '', createRevision: 1, modRevision: 1, version: 1, lease: '7' }],
   };
   const oracles = new Set(checkHistory(history).map(({ oracle }) => oracle));

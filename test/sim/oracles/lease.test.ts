@@ -13,8 +13,14 @@ const rules = (parts: Partial<History>) => {
 let nextId = 1;
 const call = (kind: LeaseOperation['kind'], invokedMs: number, output: object, over: object = {}) =>
   ({
-    ...{ id: nextId++, kind, client: 0, member: 'm0', key: '', invokedMs },
-    ...{ returnedMs: invokedMs + 100, input: { lease: '7', ttlSeconds: 5 } },
+    id: nextId++,
+    kind,
+    client: 0,
+    member: 'm0',
+    key: '',
+    invokedMs,
+    returnedMs: invokedMs + 100,
+    input: { lease: '7', ttlSeconds: 5 },
     outcome: { ok: true, output: { revision: 1, ...output } },
     ...over,
   }) as Operation;
@@ -26,7 +32,12 @@ const revoke = (atMs: number, over = {}) => call('leaseRevoke', atMs, {}, over);
 const timeToLive = (atMs: number, ttlSeconds: number) =>
   call('leaseTimeToLive', atMs, { ttlSeconds, grantedTtlSeconds: 5, keys: [] });
 const gone = (atMs: number, over: Partial<LeaseEvent> = {}): LeaseEvent => ({
-  ...{ lease: '7', kind: 'gone', atMs, revision: 1, ttlSeconds: 0, keys: [] },
+  lease: '7',
+  kind: 'gone',
+  atMs,
+  revision: 1,
+  ttlSeconds: 0,
+  keys: [],
   ...over,
 });
 
@@ -134,12 +145,15 @@ describe('the lease rule "alive"', () => {
 
 describe('the lease rule "outlives"', () => {
   const put = (key: string, lease: string, revision: number): KvOperation => ({
-    ...{ id: nextId++, kind: 'put', client: 1, member: 'm0', key, input: { value: 'v', lease } },
-    ...{
-      invokedMs: revision,
-      returnedMs: revision + 1,
-      outcome: { ok: true, output: { revision } },
-    },
+    id: nextId++,
+    kind: 'put',
+    client: 1,
+    member: 'm0',
+    key,
+    input: { value: 'v', lease },
+    invokedMs: revision,
+    returnedMs: revision + 1,
+    outcome: { ok: true, output: { revision } },
   });
   const expired = (keys: string[], revision: number) => gone(9_000, { keys, revision });
   const attached = [grant(0), put('a', '7', 2), put('b', '7', 3), put('c', '0', 4)];

@@ -44,12 +44,22 @@ const rules = (...operations: KvOperation[]) => [
   ...new Set(check(...operations).map(({ rule }) => rule)),
 ];
 const at = (id: number, invokedMs: number, returnedMs: number, key = 'a') => ({
-  ...{ id, client: id, member: 'm0', key, invokedMs, returnedMs },
+  id,
+  client: id,
+  member: 'm0',
+  key,
+  invokedMs,
+  returnedMs,
 });
 const lost = { ok: false, error: 'unknown', code: 'ClientTimeout' } as const;
 const refused = { ok: false, error: 'definite', code: 'NoLeader' } as const;
 const kv = (value: string, modRevision: number, createRevision = 2, version = 1, key = 'a') => ({
-  ...{ key, value, modRevision, createRevision, version, lease: '0' },
+  key,
+  value,
+  modRevision,
+  createRevision,
+  version,
+  lease: '0',
 });
 
 type Times = ReturnType<typeof at>;
@@ -119,13 +129,22 @@ describe('linearizability violations', () => {
     const seen = [kv('x', 2), kv('y', 3, 2, 2), kv('x', 4, 2, 3)];
     const spec = { key: '\0', end: '\0', startRevision: 1, prevKv: false, noPut: false };
     const watch = {
-      ...{ watchId: 1, client: 1, member: 'm0', startedMs: 0, createdMs: 1, createdRevision: 1 },
+      watchId: 1,
+      client: 1,
+      member: 'm0',
+      startedMs: 0,
+      createdMs: 1,
+      createdRevision: 1,
       spec: { ...spec, noDelete: false, progressNotify: false },
       items: seen.map((one) => ({
-        ...{ kind: 'events' as const, atMs: 40, revision: one.modRevision, fragment: false },
+        kind: 'events' as const,
+        atMs: 40,
+        revision: one.modRevision,
+        fragment: false,
         events: [{ type: 'put' as const, kv: one, prevKv: undefined }],
       })),
-      ...{ cancelled: true, settled: false },
+      cancelled: true,
+      settled: false,
     };
     history.watches = [watch];
     const found = checkLinearizable(history, new Truth(history)).map(({ rule }) => rule);
@@ -142,7 +161,8 @@ describe('linearizability violations', () => {
     const check = (operations: KvOperation[], ...applied: [string, string?][]) => {
       const history = withOperations(operations);
       history.writes = applied.map(([type, value = ''], i) => ({
-        ...{ atMs: 50 + i, revision: 2 + i },
+        atMs: 50 + i,
+        revision: 2 + i,
         effects: [{ type: type as 'put' | 'delete', key: 'a', value, lease: '0' }],
       }));
       const found = checkLinearizable(history, new Truth(history));

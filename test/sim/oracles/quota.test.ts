@@ -12,15 +12,28 @@ const seen = (atMs: number, raised: boolean, member = 'm0') =>
 
 const put = (invokedMs: number, returnedMs: number, ok = true) =>
   ({
-    ...{ id: invokedMs, kind: 'put', client: 0, member: 'm0', key: 'a', invokedMs, returnedMs },
+    id: invokedMs,
+    kind: 'put',
+    client: 0,
+    member: 'm0',
+    key: 'a',
+    invokedMs,
+    returnedMs,
     input: { value: 'v', lease: '0' },
     outcome: ok ? { ok, output: { revision: 9 } } : { ok, error: 'definite', code: 'NoSpace' },
   }) as Operation;
 
 const disarm = (invokedMs: number, returnedMs: number, outcome: object = { ok: true }) =>
   ({
-    ...{ id: 1, kind: 'alarmDisarm', client: 1, member: 'm0', key: '', invokedMs, returnedMs },
-    ...{ input: { member: 'm0' }, outcome },
+    id: 1,
+    kind: 'alarmDisarm',
+    client: 1,
+    member: 'm0',
+    key: '',
+    invokedMs,
+    returnedMs,
+    input: { member: 'm0' },
+    outcome,
   }) as unknown as Operation;
 
 const found = (observations: MemberObservation[], ...operations: Operation[]) =>

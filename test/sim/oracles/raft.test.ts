@@ -16,9 +16,24 @@ const rules = (parts: Partial<History>) => [
 
 function seen(over: Partial<MemberObservation> = {}): MemberObservation {
   return {
-    ...{ atMs: 0, member: 'm0', memberId: 'a0', incarnation: 1, role: 'follower', term: 3 },
-    ...{ vote: '0', leader: 'a1', commit: 7, applied: 6, firstIndex: 1, lastIndex: 9 },
-    ...{ revision: 4, compactRevision: 0, voters: [], learners: [], alarms: [], stateBytes: 0 },
+    atMs: 0,
+    member: 'm0',
+    memberId: 'a0',
+    incarnation: 1,
+    role: 'follower',
+    term: 3,
+    vote: '0',
+    leader: 'a1',
+    commit: 7,
+    applied: 6,
+    firstIndex: 1,
+    lastIndex: 9,
+    revision: 4,
+    compactRevision: 0,
+    voters: [],
+    learners: [],
+    alarms: [],
+    stateBytes: 0,
     hash: undefined,
     ...over,
   };
@@ -28,13 +43,24 @@ const entries = (...terms: number[]): LogEntry[] =>
   terms.map((term, i) => ({ index: i + 1, term, digest: 100 * term + i }));
 
 const log = (list: LogEntry[], over: Partial<LogObservation> = {}): LogObservation => ({
-  ...{ atMs: 0, member: 'm0', incarnation: 1, term: 3, role: 'follower', commit: 0 },
+  atMs: 0,
+  member: 'm0',
+  incarnation: 1,
+  term: 3,
+  role: 'follower',
+  commit: 0,
   entries: list,
   ...over,
 });
 
 const applied = (over: Partial<AppliedEntry> = {}): AppliedEntry => ({
-  ...{ index: 5, term: 2, digest: 7, atMs: 0, member: 'm0', incarnation: 1, revision: 3 },
+  index: 5,
+  term: 2,
+  digest: 7,
+  atMs: 0,
+  member: 'm0',
+  incarnation: 1,
+  revision: 3,
   ...over,
 });
 

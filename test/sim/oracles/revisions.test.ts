@@ -11,8 +11,13 @@ const rules = (parts: Partial<History>) => {
 
 const seen = (atMs: number, over: Partial<MemberObservation>) =>
   ({
-    ...{ atMs, member: 'm0', memberId: 'a0', incarnation: 1, applied: 10 + atMs },
-    ...{ revision: 5, compactRevision: 2 },
+    atMs,
+    member: 'm0',
+    memberId: 'a0',
+    incarnation: 1,
+    applied: 10 + atMs,
+    revision: 5,
+    compactRevision: 2,
     ...over,
   }) as MemberObservation;
 
@@ -35,12 +40,25 @@ test('the revision oracle reports a restarted member that has caught up but has 
 });
 
 const put = (id: number, atMs: number, revision: number, client = 0): KvOperation => ({
-  ...{ id, kind: 'put', client, member: 'm0', key: 'a', input: { value: `v${id}`, lease: '0' } },
-  ...{ invokedMs: atMs, returnedMs: atMs + 1, outcome: { ok: true, output: { revision } } },
+  id,
+  kind: 'put',
+  client,
+  member: 'm0',
+  key: 'a',
+  input: { value: `v${id}`, lease: '0' },
+  invokedMs: atMs,
+  returnedMs: atMs + 1,
+  outcome: { ok: true, output: { revision } },
 });
 const get = (id: number, atMs: number, revision: number, serializable: boolean): KvOperation => ({
-  ...{ id, kind: 'get', client: 0, member: 'm0', key: 'a', input: { serializable, revision: 0 } },
-  ...{ invokedMs: atMs, returnedMs: atMs + 1 },
+  id,
+  kind: 'get',
+  client: 0,
+  member: 'm0',
+  key: 'a',
+  input: { serializable, revision: 0 },
+  invokedMs: atMs,
+  returnedMs: atMs + 1,
   outcome: { ok: true, output: { revision, kv: undefined } },
 });
 
@@ -69,11 +87,24 @@ test('the revision oracle reports a read of a compacted revision, including in a
   const found = (...operations: Operation[]) =>
     rules({ operations }).filter((rule) => rule !== 'dense');
   const compact = {
-    ...{ id: 1, kind: 'compact', client: 3, member: 'm0', key: '', invokedMs: 10, returnedMs: 11 },
-    ...{ input: { revision: 5, physical: false }, outcome: { ok: true, output: { revision: 9 } } },
+    id: 1,
+    kind: 'compact',
+    client: 3,
+    member: 'm0',
+    key: '',
+    invokedMs: 10,
+    returnedMs: 11,
+    input: { revision: 5, physical: false },
+    outcome: { ok: true, output: { revision: 9 } },
   } as Operation;
   const txn = {
-    ...{ id: 2, kind: 'txn', client: 0, member: 'm0', key: '', invokedMs: 20, returnedMs: 21 },
+    id: 2,
+    kind: 'txn',
+    client: 0,
+    member: 'm0',
+    key: '',
+    invokedMs: 20,
+    returnedMs: 21,
     input: { compares: [], success: [{ kind: 'get', key: 'a', revision: 4 }], failure: [] },
     outcome: {
       ok: true,

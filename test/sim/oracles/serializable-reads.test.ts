@@ -5,8 +5,14 @@ import { emptyHistory } from './testing/histories.ts';
 import { Truth } from './truth.ts';
 
 const put = (id: number, key: string, value: string, revision: number): KvOperation => ({
-  ...{ id, kind: 'put', client: 0, member: 'm0', key, input: { value, lease: '0' } },
-  ...{ invokedMs: 10 * revision, returnedMs: 10 * revision + 5 },
+  id,
+  kind: 'put',
+  client: 0,
+  member: 'm0',
+  key,
+  input: { value, lease: '0' },
+  invokedMs: 10 * revision,
+  returnedMs: 10 * revision + 5,
   outcome: { ok: true, output: { revision } },
 });
 const writes = [
@@ -17,12 +23,22 @@ const writes = [
 ];
 
 const kv = (key: string, value: string, modRevision: number): KeyValue => ({
-  ...{ key, value, createRevision: key === 'a' ? 2 : 3, modRevision },
-  ...{ version: modRevision < 4 ? 1 : 2, lease: '0' },
+  key,
+  value,
+  createRevision: key === 'a' ? 2 : 3,
+  modRevision,
+  version: modRevision < 4 ? 1 : 2,
+  lease: '0',
 });
 const range = (atMs: number, revision: number, ...kvs: KeyValue[]): KvOperation => ({
-  ...{ id: 9, kind: 'range', client: 1, member: 'm1', key: 'a', invokedMs: atMs },
-  ...{ returnedMs: atMs + 1, input: { end: 'z', serializable: true, revision: 0 } },
+  id: 9,
+  kind: 'range',
+  client: 1,
+  member: 'm1',
+  key: 'a',
+  invokedMs: atMs,
+  returnedMs: atMs + 1,
+  input: { end: 'z', serializable: true, revision: 0 },
   outcome: { ok: true, output: { revision, kvs, count: kvs.length } },
 });
 const rules = (...reads: KvOperation[]) => {
@@ -67,8 +83,14 @@ test('a serializable read must not have unsorted keys, duplicate keys or a wrong
 
 test('a serializable read at a past revision must return that revision, regardless of its header', () => {
   const get = (revision: number, shown: KeyValue | undefined): KvOperation => ({
-    ...{ id: 9, kind: 'get', client: 1, member: 'm1', key: 'a', invokedMs: 100, returnedMs: 101 },
-    ...{ input: { serializable: true, revision } },
+    id: 9,
+    kind: 'get',
+    client: 1,
+    member: 'm1',
+    key: 'a',
+    invokedMs: 100,
+    returnedMs: 101,
+    input: { serializable: true, revision },
     outcome: { ok: true, output: { revision: 5, kv: shown } },
   });
   expect(rules(get(3, kv('a', 'a1', 2)))).toEqual([]);

@@ -224,8 +224,14 @@ describe('the watch rule "prev_kv"', () => {
     putAt(watch.items as EventsItem[], (e) => e.prevKv !== undefined).prevKv = undefined;
     expect(rulesFor(watch, history)).toEqual(['prev_kv']);
     history.operations.push({
-      ...{ id: 99, kind: 'compact', client: 0, member: 'm0', key: '', invokedMs: 0 },
-      ...{ returnedMs: 1, input: { revision: store.revision, physical: false } },
+      id: 99,
+      kind: 'compact',
+      client: 0,
+      member: 'm0',
+      key: '',
+      invokedMs: 0,
+      returnedMs: 1,
+      input: { revision: store.revision, physical: false },
       outcome: { ok: true, output: { revision: store.revision } },
     });
     expect(

@@ -41,7 +41,8 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
     const before = { code: 1, stdout: '- /app/a\n~ /app/b\n+ /app/c\n- /app/lock\n' };
     expect(await across('diff', '/app/')).toMatchObject(before);
     expect(JSON.parse((await across('diff', '/app/b', '--json')).stdout)).toMatchObject({
-      ...{ change: 'changed', key: '/app/b' },
+      change: 'changed',
+      key: '/app/b',
       to: { key: '/app/b', size: 3, leased: false },
     });
     const dry = await across('copy', '--prefix', '/app/', '--dry-run', '--json');

@@ -34,7 +34,9 @@ export function listKeys(
     let after: Uint8Array | null | undefined;
     while (after !== null && left > 0) {
       const page = await target.client.call('keys.list', {
-        ...{ clusterId: target.clusterId, ...range, revision },
+        clusterId: target.clusterId,
+        ...range,
+        revision,
         limit: Math.min(left, MAX_PAGE_ROWS),
         mayCountLater: true,
         mayOmitLeases: flags.json !== true,
@@ -66,7 +68,11 @@ async function listLevel(
   let from: Uint8Array | null | undefined;
   while (from !== null && left > 0) {
     const page = await client.call('keys.level', {
-      ...{ clusterId, prefix, separator, revision, limit: Math.min(left, pageSize) },
+      clusterId,
+      prefix,
+      separator,
+      revision,
+      limit: Math.min(left, pageSize),
       ...(from === undefined ? {} : { from }),
     });
     ({ revision, next: from } = page);

@@ -51,7 +51,9 @@ export function withBothClusters<T>(
   const second: ClusterFlags = {
     ...defined({ cluster, endpoints, dataDir, confirm, distinctFrom, dryRun }),
     ...credentialsOf(flags),
-    ...{ env, keeps, isLong: true },
+    env,
+    keeps,
+    isLong: true,
   };
   if (flags.toUser?.includes(':')) second.env = {};
   else if (flags.toUser && !(flags.toPassword || env.ETCDCTL_PASSWORD)) {

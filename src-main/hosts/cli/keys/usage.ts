@@ -93,7 +93,11 @@ function reportJson({ scan, prefix, totals, children, others, topKeys }: UsageRe
   };
   const { revision, compactRevision, observedMs, maxErrorBytes, file } = scan;
   return jsonLine({
-    ...{ revision, compactRevision, observedMs, maxErrorBytes, file },
+    revision,
+    compactRevision,
+    observedMs,
+    maxErrorBytes,
+    file,
     total: { ...asText('key', prefix), ...measured(totals) },
     prefixes: children.map(entry),
     others: measured(others),

@@ -34,8 +34,11 @@ export class Client extends pg.Client {
   constructor(socket: Socket, settings: ConnectionSettings, password: () => string) {
     // The driver would take from the environment whatever is left out.
     super({
-      ...{ stream: () => socket, ssl: false, sslnegotiation: 'postgres' },
-      ...{ user: settings.user, password },
+      stream: () => socket,
+      ssl: false,
+      sslnegotiation: 'postgres',
+      user: settings.user,
+      password,
       enableChannelBinding: socket instanceof TLSSocket && settings.channel_binding !== 'disable',
       // Independent statements share a round trip.
       pipeline: true,

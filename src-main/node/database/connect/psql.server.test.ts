@@ -260,13 +260,18 @@ describe.skipIf(!hasPostgres)('a connection string', () => {
     const [closed = 0] = await freePorts(1);
     const dir = dirname(data);
     names = {
-      ...{ port: primary.port, standby: standby.port, closed, files, ca, escaped, dir },
-      ...{ encodedDir: encodeURIComponent(dir), encoded: encodeURIComponent(PASSWORD) },
-      ...{
-        quoted: PASSWORD.replace("'", "\\'"),
-        root: readFileSync(ca, 'utf8'),
-        other: issuer.certPem,
-      },
+      port: primary.port,
+      standby: standby.port,
+      closed,
+      files,
+      ca,
+      escaped,
+      dir,
+      encodedDir: encodeURIComponent(dir),
+      encoded: encodeURIComponent(PASSWORD),
+      quoted: PASSWORD.replace("'", "\\'"),
+      root: readFileSync(ca, 'utf8'),
+      other: issuer.certPem,
     };
   });
 

@@ -39,10 +39,21 @@ export class V2Store {
   readonly #backend: V2Backend;
   /** This member's request counters, by etcd's names. */
   readonly counts: Record<`${Counted}${'Success' | 'Fail'}`, number> & { expireCount: number } = {
-    ...{ getsSuccess: 0, getsFail: 0, setsSuccess: 0, setsFail: 0 },
-    ...{ deleteSuccess: 0, deleteFail: 0, createSuccess: 0, createFail: 0 },
-    ...{ updateSuccess: 0, updateFail: 0, compareAndSwapSuccess: 0, compareAndSwapFail: 0 },
-    ...{ compareAndDeleteSuccess: 0, compareAndDeleteFail: 0, expireCount: 0 },
+    getsSuccess: 0,
+    getsFail: 0,
+    setsSuccess: 0,
+    setsFail: 0,
+    deleteSuccess: 0,
+    deleteFail: 0,
+    createSuccess: 0,
+    createFail: 0,
+    updateSuccess: 0,
+    updateFail: 0,
+    compareAndSwapSuccess: 0,
+    compareAndSwapFail: 0,
+    compareAndDeleteSuccess: 0,
+    compareAndDeleteFail: 0,
+    expireCount: 0,
   };
   readonly #names = { last: 0 };
   /** The last queued change of each path, which acts as a mutex. */

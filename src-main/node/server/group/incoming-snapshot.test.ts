@@ -29,7 +29,10 @@ describe('an incoming snapshot', () => {
       },
     } as unknown as StateStore;
     const snapshots = new Snapshots({
-      ...{ dir, store, clock: systemClock, logger: silentLogger },
+      dir,
+      store,
+      clock: systemClock,
+      logger: silentLogger,
       disk: {
         files: systemFiles,
         readInPieces: async function* (path: string) {

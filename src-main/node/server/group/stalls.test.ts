@@ -23,13 +23,21 @@ class Member {
     this.#cluster = cluster;
     this.raft = new RaftNode(
       {
-        ...{ id, ...TIMING, preVote: true, checkQuorum: true, random: seededRandom(Number(id)) },
-        ...{ maxBytesPerAppend: 1e6, maxInflightAppends: 10, maxUncommittedBytes: 1e6 },
+        id,
+        ...TIMING,
+        preVote: true,
+        checkQuorum: true,
+        random: seededRandom(Number(id)),
+        maxBytesPerAppend: 1e6,
+        maxInflightAppends: 10,
+        maxUncommittedBytes: 1e6,
       },
       {
         hardState: { term: 0, vote: 0n, commit: 0 },
         confState: emptyConfState(IDS),
-        ...{ snapshot: { index: 0, term: 0 }, entries: [], applied: 0 },
+        snapshot: { index: 0, term: 0 },
+        entries: [],
+        applied: 0,
       },
     );
     this.#ticker = new Ticker({

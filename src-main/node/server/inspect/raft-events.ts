@@ -30,8 +30,14 @@ export class RaftEvents {
     this.#count++;
     const { term = 0, role = RoleName.FOLLOWER, member = 0n, index = 0, heardMs = 0 } = details;
     this.#events.push({
-      ...{ number: this.#count, atMs: this.#nowMs(), kind },
-      ...{ term, role, member, index, heardMs },
+      number: this.#count,
+      atMs: this.#nowMs(),
+      kind,
+      term,
+      role,
+      member,
+      index,
+      heardMs,
     });
     if (this.#events.length > MAX_EVENTS) this.#events.shift();
   }

@@ -20,8 +20,15 @@ async function check(peer: { revision: number; hash: number }, reads: (() => Pro
     calls.replies([replyTo(call, { ...peer, compactRevision: 0 })]),
   );
   const checker = new CorruptionChecker({
-    ...{ memberId: 1n, state, calls, clock: systemClock, logger: silentLogger },
-    ...{ electionTimeoutMs: 100, intervalMs: 0, isLeader: () => true, isReachable: () => true },
+    memberId: 1n,
+    state,
+    calls,
+    clock: systemClock,
+    logger: silentLogger,
+    electionTimeoutMs: 100,
+    intervalMs: 0,
+    isLeader: () => true,
+    isReachable: () => true,
     linearizableRead: () => (reads.shift() ?? (() => Promise.reject(new Error('not asked for'))))(),
     hashKv: async (at) => ({
       hash: 7,

@@ -20,11 +20,18 @@ function setup(before: Member[]) {
   const members = [Member.fromPartial({ ID: 1n, peerURLs: ['http://127.0.0.1:2380'] }), ...before];
   const proposed: ConfChange[] = [];
   const memberChanges = new MemberChanges({
-    ...{ memberId: 1n, clusterToken: 'c', strict: false, maxLearners: 1, startMs: 0, clock },
+    memberId: 1n,
+    clusterToken: 'c',
+    strict: false,
+    maxLearners: 1,
+    startMs: 0,
+    clock,
     state: { members: () => members } as unknown as StateMachine,
     proposals,
     calls: new PeerCalls(clock, () => {}),
-    ...{ requestTimeoutMs: 7_000, electionTimeoutMs: ELECTION_MS, logger: silentLogger },
+    requestTimeoutMs: 7_000,
+    electionTimeoutMs: ELECTION_MS,
+    logger: silentLogger,
     leader: () => 1n,
     isLeader: () => true,
     raftStatus: () => ({ role: 'leader', lastIndex: 0, progress: [] }),
@@ -38,7 +45,10 @@ function setup(before: Member[]) {
   const wanted = () => MembershipChange.decode(proposed.at(-1)?.context ?? Buffer.alloc(0));
   const turn = () => new Promise((resolve) => setImmediate(resolve));
   return {
-    ...{ memberChanges, members, proposed, turn },
+    memberChanges,
+    members,
+    proposed,
+    turn,
     /** Advances by one election timeout without a result. */
     async again() {
       clock.advance(ELECTION_MS);

@@ -20,7 +20,10 @@ function peersOf(
   const config = parseNodeFlags(['--name=a', '--data-dir=/nowhere', ...flags]);
   if (config === undefined) throw new Error('no configuration');
   return new Peers({
-    ...{ config, clock: systemClock, startMs: 0, logger: silentLogger },
+    config,
+    clock: systemClock,
+    startMs: 0,
+    logger: silentLogger,
     identity: { clusterId: 1n, memberId: 1n },
     loggedUrls: [],
     disk: systemDisk,
@@ -51,7 +54,10 @@ test("a failure to record the member's removal is fatal, without an unhandled re
   let handler: PeerHandler | undefined;
   const fatal = new Promise((resolve) => {
     peersOf({
-      ...{ state: newState(), clock, disk: { ...systemDisk, files }, onFatal: resolve },
+      state: newState(),
+      clock,
+      disk: { ...systemDisk, files },
+      onFatal: resolve,
       network: {
         ...network,
         open: (peerOptions, given) => {

@@ -29,8 +29,11 @@ export async function forceNewCluster(
   store: StateStore,
 ): Promise<void> {
   const alone: ConfState = {
-    ...{ voters: [self.ID], learners: [] },
-    ...{ votersOutgoing: [], learnersNext: [], autoLeave: false },
+    voters: [self.ID],
+    learners: [],
+    votersOutgoing: [],
+    learnersNext: [],
+    autoLeave: false,
   };
   for (const { index, term, type, data } of entries) {
     if (index <= state.appliedIndex) continue;

@@ -23,7 +23,8 @@ let keychain: Vault;
 const open = (options: SecretsOptions = {}) => ProfileSecrets.open(dir, silentLogger, options);
 const oldFile = () => join(dir, 'remote-secrets.json');
 const keep = (keeping: 'memory' | 'passphrase', passphrase?: string) => ({
-  ...{ keeping, forgetsLocked: false },
+  keeping,
+  forgetsLocked: false,
   ...(passphrase === undefined ? {} : { passphrase }),
 });
 
@@ -71,7 +72,10 @@ describe('passwords and pasted keys', () => {
     await writeFile(oldFile(), OLD);
     const secrets = await open();
     expect(secrets.state).toEqual({
-      ...{ keeping: 'memory', isLocked: false, areOpen: true, keychain: 'none' },
+      keeping: 'memory',
+      isLocked: false,
+      areOpen: true,
+      keychain: 'none',
     });
     // New secrets are not written to disk next to the existing ones.
     await secrets.replace('dev', { user: 'root', password: 'newer' });

@@ -31,7 +31,10 @@ const put = async (key: string, value: string, lease = 0n) =>
 const old = (value: string, lease = 0n) => ({ value: Buffer.from(value), lease });
 const step = (...changes: BulkChange[]): BulkStep => ({ changes, at: 0 });
 const deletion = (key: string, revision: number, value: string): BulkChange => ({
-  ...{ key: Buffer.from(key), expectModRevision: revision, put: null, old: old(value) },
+  key: Buffer.from(key),
+  expectModRevision: revision,
+  put: null,
+  old: old(value),
 });
 /** Builds a step that moves a key with the given mod revision. */
 const move = (from: string, to: string, revision: number): BulkStep =>

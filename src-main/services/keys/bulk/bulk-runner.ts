@@ -44,9 +44,19 @@ export interface RunProgress extends Omit<BulkProgress, 'id' | 'canUndo' | 'left
 }
 
 export const NOTHING_DONE: RunProgress = {
-  ...{ at: null, passed: 0, behind: 0, total: 0, error: null },
-  ...{ changed: 0, conflicts: 0, conflictSample: [], transactions: 0, revision: 0 },
-  ...{ ended: null, uncertain: 0, leaseEnded: 0 },
+  at: null,
+  passed: 0,
+  behind: 0,
+  total: 0,
+  error: null,
+  changed: 0,
+  conflicts: 0,
+  conflictSample: [],
+  transactions: 0,
+  revision: 0,
+  ended: null,
+  uncertain: 0,
+  leaseEnded: 0,
 };
 
 /** Steps that were skipped because a condition failed. */

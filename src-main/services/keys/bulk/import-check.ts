@@ -14,8 +14,20 @@ import { checkImport, type ImportChoice, importSteps } from './key-import.ts';
 
 const PROGRESS_EVERY_MS = 100;
 const NOTHING_READ: ImportCheck = {
-  ...{ file: null, read: 0, looked: 0, total: 0, revision: 0, adds: 0, changes: 0, same: 0 },
-  ...{ kept: 0, conflicts: 0, sample: [], faults: [], faultCount: 0, isDone: false },
+  file: null,
+  read: 0,
+  looked: 0,
+  total: 0,
+  revision: 0,
+  adds: 0,
+  changes: 0,
+  same: 0,
+  kept: 0,
+  conflicts: 0,
+  sample: [],
+  faults: [],
+  faultCount: 0,
+  isDone: false,
 };
 
 type Reading = (signal: AbortSignal, onRead: (share: number) => void) => Promise<StagedKeys>;

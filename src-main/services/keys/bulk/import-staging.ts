@@ -66,8 +66,16 @@ export class ImportStaging implements Disposable {
     const lifetime = new AbortController();
     const folder = join(this.#folder, scratchName());
     this.#staged = {
-      ...{ id, format, folder, lifetime, sequencer: new Sequencer(), writeError: null },
-      ...{ size: 0, readings: 0, read: null, operations: [] },
+      id,
+      format,
+      folder,
+      lifetime,
+      sequencer: new Sequencer(),
+      writeError: null,
+      size: 0,
+      readings: 0,
+      read: null,
+      operations: [],
     };
     ownerGone?.addEventListener('abort', () => this.#closeLater(id), { signal: lifetime.signal });
     // A failure is reported by the next call.

@@ -55,8 +55,15 @@ export async function* checkImport(
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   const { path: _path, isNew: _isNew, faults, faultCount, count: total, ...described } = file;
   const report = (isDone: boolean): ImportCheck => ({
-    ...{ file: described, read: 1 },
-    ...{ ...counts, total, revision, sample: samples.all, faults, faultCount, isDone },
+    file: described,
+    read: 1,
+    ...counts,
+    total,
+    revision,
+    sample: samples.all,
+    faults,
+    faultCount,
+    isDone,
   });
   for await (const { at, entries } of readStaged(file.path)) {
     const [first] = entries;
@@ -95,7 +102,9 @@ const COUNTERS = { add: 'adds', change: 'changes', same: 'same', occupied: 'kept
 /** Collects examples for the preview: conflicts first, then changed keys, then new keys. */
 class Samples {
   readonly #kinds: Record<ImportSample['what'], ImportSample[]> = {
-    ...{ conflict: [], change: [], add: [] },
+    conflict: [],
+    change: [],
+    add: [],
   };
 
   add({ entry, present }: Found, what: ImportSample['what']): void {

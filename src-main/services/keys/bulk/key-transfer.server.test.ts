@@ -214,10 +214,16 @@ describe('key export and import', () => {
     writeFileSync(file, text);
     const { header } = await etcd.put({ key: Buffer.from('b'), value: Buffer.from('1') });
     const begun = {
-      ...{ startedAtMs: 0, etcdId: header?.clusterId ?? 0n, place: Buffer.from('a') },
+      startedAtMs: 0,
+      etcdId: header?.clusterId ?? 0n,
+      place: Buffer.from('a'),
       work: {
-        ...{ kind: 'import' as const, format, count: 2 },
-        ...{ overwrite: true, except: [], revision: header?.revision ?? 0 },
+        kind: 'import' as const,
+        format,
+        count: 2,
+        overwrite: true,
+        except: [],
+        revision: header?.revision ?? 0,
       },
     };
     const { id, journal } = await new OperationFolder(path).create(begun, file);

@@ -77,9 +77,19 @@ export function toView(stored: StoredOperation, all: All, isRunning: boolean): K
 export function unreadableView({ id, modifiedAtMs, error }: UnreadableOperation): KeyOperation {
   const { at, behind, total, passed, error: _, ...progress } = NOTHING_DONE;
   return {
-    ...{ id, kind: 'unreadable', startedAtMs: modifiedAtMs, error: error.message },
-    ...{ action: null, places: [], placeCount: 0, undoes: null, looked: 0, total: 0 },
-    ...{ writesPerKey: 1, isRunning: false, canGoOn: false },
+    id,
+    kind: 'unreadable',
+    startedAtMs: modifiedAtMs,
+    error: error.message,
+    action: null,
+    places: [],
+    placeCount: 0,
+    undoes: null,
+    looked: 0,
+    total: 0,
+    writesPerKey: 1,
+    isRunning: false,
+    canGoOn: false,
     progress: { ...progress, id, ended: 'failed', canUndo: false },
   };
 }

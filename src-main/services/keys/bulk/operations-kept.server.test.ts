@@ -17,7 +17,10 @@ const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
 const KEYS = 700;
 const SCOPE = { kind: 'prefix' as const, prefix: Buffer.from('k/') };
 const rename = (kind: 'copy' | 'move'): BulkAction => ({
-  ...{ kind, from: Buffer.from('k/'), to: Buffer.from('k/new/'), replace: true },
+  kind,
+  from: Buffer.from('k/'),
+  to: Buffer.from('k/new/'),
+  replace: true,
 });
 
 let server: TestMember;

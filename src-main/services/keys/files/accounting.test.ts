@@ -176,14 +176,12 @@ it.each(['jsonl', 'json', 'yaml', 'csv', 'env'] as const)(
         );
       }
       const kvs = [...entries].map(([key, value]) => ({
-        ...{
-          key: Buffer.from(key, 'hex'),
-          value,
-          lease: 0n,
-          createRevision: 2,
-          modRevision: 2,
-          version: 1,
-        },
+        key: Buffer.from(key, 'hex'),
+        value,
+        lease: 0n,
+        createRevision: 2,
+        modRevision: 2,
+        version: 1,
       }));
       const writer = keyWriter(format, Buffer.alloc(0));
       let text = '';

@@ -6,8 +6,12 @@ import { isFormula } from './read-table.ts';
 import { keyWriter } from './write-keys.ts';
 
 const kv = (key: string, value: string | Buffer) => ({
-  ...{ key: Buffer.from(key), value: Buffer.from(value as string), lease: 0n },
-  ...{ createRevision: 2, modRevision: 2, version: 1 },
+  key: Buffer.from(key),
+  value: Buffer.from(value as string),
+  lease: 0n,
+  createRevision: 2,
+  modRevision: 2,
+  version: 1,
 });
 const TEXTS = [
   ...[

@@ -21,7 +21,10 @@ export async function loadScenarios(folder: string, logger: Logger): Promise<Sce
 
 export function infoOf({ id, title, summary, members, steps }: Scenario): ScenarioInfo {
   return {
-    ...{ id, title, summary, members },
+    id,
+    title,
+    summary,
+    members,
     steps: steps.map(({ say, lookFor }) => ({ say, lookFor: lookFor ?? null })),
   };
 }

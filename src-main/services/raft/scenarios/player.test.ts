@@ -9,8 +9,11 @@ import { ScenarioPlayer } from './player.ts';
 const seen = (source: 'status' | 'inspect') =>
   ({
     members: ['n1', 'n2', 'n3'].map((name) => ({
-      ...{ name, source, role: name === 'n1' ? 'leader' : 'follower' },
-      ...{ term: 2, leader: 'n1' },
+      name,
+      source,
+      role: name === 'n1' ? 'leader' : 'follower',
+      term: 2,
+      leader: 'n1',
     })),
     faultLab: source === 'inspect',
   }) as RaftView;
@@ -50,7 +53,11 @@ async function play(names: string[] | null) {
   await new Promise<void>((end) => {
     new ScenarioPlayer({
       scenario: { id: 'empty', title: { en: '', zh: '' }, members: 3, steps: [] } as never,
-      ...{ cluster, clock, pauseMs: 0, wallClockMs: () => nowMs, onDone: () => {} },
+      cluster,
+      clock,
+      pauseMs: 0,
+      wallClockMs: () => nowMs,
+      onDone: () => {},
       sink: { push: (progress) => reports.push(progress), end },
     });
   });

@@ -73,7 +73,10 @@ export class ScenarioPlayer implements StreamSource {
     }
     this.#startedAtMs = options.wallClockMs();
     this.#progress = {
-      ...{ id: scenario.id, state: 'playing', words: {}, error: null },
+      id: scenario.id,
+      state: 'playing',
+      words: {},
+      error: null,
       steps: scenario.steps.map(() => ({ state: 'waiting', tookMs: null })),
     };
     this.#follow = cluster.raft.follow({

@@ -40,8 +40,13 @@ export class ScenarioService {
     }
     const onDone = () => void this.#playing.delete(cluster.id);
     const player = new ScenarioPlayer({
-      ...{ scenario, pauseMs, cluster, sink, onDone },
-      ...{ clock: this.#clock, wallClockMs: this.#wallClockMs },
+      scenario,
+      pauseMs,
+      cluster,
+      sink,
+      onDone,
+      clock: this.#clock,
+      wallClockMs: this.#wallClockMs,
     });
     this.#playing.set(cluster.id, player);
     return player;

@@ -224,7 +224,8 @@ export class Stage {
     await this.#cluster.raft.setFaults({
       clusterId: this.#cluster.id,
       nodes: sets.map((node) => ({
-        ...{ node, disk },
+        node,
+        disk,
         links: this.#known().members.flatMap(({ name: peer }) => {
           const one = peer === node ? null : fault(node, peer);
           return one === null ? [] : [{ peer, ...link, ...one }];

@@ -47,8 +47,17 @@ const REDIRECTION: Rule = [/(?:(?<=\s)\d)?[<>]+&?[ \t]*[^\s;|&]*/y, 'gap'];
 const SUBSTITUTION: Rule = [/\$\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)|\$[({].*/y, unknown];
 
 const C_ESCAPES: Readonly<Record<string, string>> = {
-  ...{ a: '\x07', b: '\b', e: '\x1b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' },
-  ...{ '\\': '\\', "'": "'", '"': '"' },
+  a: '\x07',
+  b: '\b',
+  e: '\x1b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '\\': '\\',
+  "'": "'",
+  '"': '"',
 };
 const C_ESCAPE = /\\(?:x([\da-fA-F]{1,2})|([0-7]{1,3})|(.))/sy;
 

@@ -41,7 +41,8 @@ export function useScopeItems(): ScopeItems {
 
   function diffItems(model: KeysModel, scope: BulkScope | null): MenuItem[] {
     const item = (id: string, label: string, params: Record<string, string>): MenuItem => ({
-      ...{ id, label },
+      id,
+      label,
       run: () => app.navigate('diff', params),
     });
     const { past } = model.browser;

@@ -209,8 +209,13 @@ export class KeyResults {
     const { isRegex, within } = query;
     if (!pages.loaded && !isDenied(pages.problem)) return null;
     const ofListing: ScanPlan = {
-      ...{ ranges: [pages.listed], total: prefixCount, terms: [], exceptPrefix: undefined },
-      ...{ isRegex, inValues: false, order },
+      ranges: [pages.listed],
+      total: prefixCount,
+      terms: [],
+      exceptPrefix: undefined,
+      isRegex,
+      inValues: false,
+      order,
     };
     const sorted = order === null || prefixCount === 0 ? null : { plan: ofListing, folder: '' };
     const isOneKey = prefixCount > 0 && pages.listed.rangeEnd !== undefined;

@@ -13,11 +13,20 @@ const KEYS = ['/app/a', '/app/pay', 'pay/1'];
 
 const row = (key: string): KeyRow => ({
   key: utf8Encode(key),
-  ...{ createRevision: 2, modRevision: 2, version: 1, lease: null, valueBytes: null },
+  createRevision: 2,
+  modRevision: 2,
+  version: 1,
+  lease: null,
+  valueBytes: null,
 });
 const report = (keys: string[], isCapped = false): SearchProgress => ({
   hits: keys.map((key) => ({ row: row(key), inKey: null, inValue: null })),
-  ...{ looked: 3, total: 3, revision: 5, isMixed: false, isCapped, isDone: true },
+  looked: 3,
+  total: 3,
+  revision: 5,
+  isMixed: false,
+  isCapped,
+  isDone: true,
 });
 
 /** A cluster that lists KEYS, and claims to have `total` keys. */
@@ -40,7 +49,12 @@ function setup(total = KEYS.length, access = new UserAccess()) {
   const { results } = browser;
   const settle = () => vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS);
   return {
-    ...{ fake, model, browser, results, settle, scans: fake.streams },
+    fake,
+    model,
+    browser,
+    results,
+    settle,
+    scans: fake.streams,
     type: (text: string) => {
       browser.type(text);
       return settle();
@@ -136,7 +150,9 @@ test('a new key starts with the pending prefix, or with the folder of a search',
 test('a read-only user starts at a readable prefix, searches only readable keys, and cannot write', async () => {
   const access = new UserAccess();
   const permissions = ['/app/', 'pay/'].map(utf8Encode).map((key) => ({
-    ...{ right: 'read' as const, key, rangeEnd: prefixRangeEnd(key) },
+    right: 'read' as const,
+    key,
+    rangeEnd: prefixRangeEnd(key),
   }));
   access.user = { name: 'reader', isRoot: false, roles: ['reader'], permissions };
   const { model, scans, type, names } = setup(3, access);

@@ -84,8 +84,13 @@ export class KeyScan {
     const [first, ...moreRanges] = ranges;
     const [text, ...also] = terms;
     const input = {
-      ...{ clusterId: this.#clusterId, ...first, moreRanges, revision: revision ?? undefined },
-      ...{ also, inValues, foldCase: foldsCase(plan, terms) },
+      clusterId: this.#clusterId,
+      ...first,
+      moreRanges,
+      revision: revision ?? undefined,
+      also,
+      inValues,
+      foldCase: foldsCase(plan, terms),
       mode: plan.isRegex ? ('regex' as const) : ('contains' as const),
     };
     return new Promise((resolve) => {

@@ -6,12 +6,21 @@ import { LeaseTable } from '../lease-table.svelte.ts';
 import { LocksModel } from './locks-model.svelte.ts';
 
 const contender = (lease: string): Contender => ({
-  ...{ key: utf8Encode(`/l/${lease}`), createRevision: 2, lease, otherKey: null, isForeign: false },
+  key: utf8Encode(`/l/${lease}`),
+  createRevision: 2,
+  lease,
+  otherKey: null,
+  isForeign: false,
   value: { kind: 'empty', label: '', text: '' },
 });
 const lock = (name: string, ttl: number, holder: string, waiter: string): Lock => ({
-  ...{ name: utf8Encode(name), kind: 'lock', waiting: 1, heldMs: null },
-  ...{ holder: contender(holder), waiters: [contender(waiter)], lease: { ttl, grantedTtl: 60 } },
+  name: utf8Encode(name),
+  kind: 'lock',
+  waiting: 1,
+  heldMs: null,
+  holder: contender(holder),
+  waiters: [contender(waiter)],
+  lease: { ttl, grantedTtl: 60 },
 });
 
 function modelWith(isLive: boolean) {

@@ -57,27 +57,39 @@ const columns = $derived.by((): Column[] => {
   const from = Math.max(1, scan.compactRevision);
   const all: Column[] = [
     {
-      ...{ id: 'versions', label: w('versions'), hint: w('versionsHint') },
+      id: 'versions',
+      label: w('versions'),
+      hint: w('versionsHint'),
       text: ({ versions }) => formatInteger(versions),
     },
     {
-      ...{ id: 'current', label: w('currentColumn'), hint: w('currentHint') },
+      id: 'current',
+      label: w('currentColumn'),
+      hint: w('currentHint'),
       text: ({ currentBytes }) => formatBytes(currentBytes),
     },
     {
-      ...{ id: 'history', label: w('history'), hint: w('historyHint') },
+      id: 'history',
+      label: w('history'),
+      hint: w('historyHint'),
       text: ({ historyBytes }) => formatBytes(historyBytes),
     },
     {
-      ...{ id: 'bytes', label: w('total'), hint: w('totalHint') },
+      id: 'bytes',
+      label: w('total'),
+      hint: w('totalHint'),
       text: (totals) => formatBytes(retainedBytes(totals)),
     },
     {
-      ...{ id: 'writes', label: w('writes'), hint: w('writesBasis', { from, to: scan.revision }) },
+      id: 'writes',
+      label: w('writes'),
+      hint: w('writesBasis', { from, to: scan.revision }),
       text: ({ writes }) => formatInteger(writes),
     },
     {
-      ...{ id: 'rate', label: w('perMinute'), hint: w('rateBasis', { span }) },
+      id: 'rate',
+      label: w('perMinute'),
+      hint: w('rateBasis', { span }),
       text: (totals) => formatRate(writesPerMinute(totals, scan) ?? 0),
     },
   ];

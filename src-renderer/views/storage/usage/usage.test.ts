@@ -20,7 +20,11 @@ function entry(key: string, currentBytes: number, historyBytes = 0, parts: Usage
 function scanOf(currentBytes: number, historyBytes: number): UsageScan {
   const sizes = { currentBytes, historyBytes, overheadBytes: 0, freeBytes: 0 };
   return {
-    ...{ prefix: new Uint8Array(), revision: 50, compactRevision: 0, atMs: 1, observedMs: null },
+    prefix: new Uint8Array(),
+    revision: 50,
+    compactRevision: 0,
+    atMs: 1,
+    observedMs: null,
     totals: entry('', currentBytes, historyBytes),
     file: { ...sizes, member: 'a', totalBytes: currentBytes + historyBytes, isStale: false },
     maxErrorBytes: 0,
@@ -29,7 +33,9 @@ function scanOf(currentBytes: number, historyBytes: number): UsageScan {
 
 const hot = entry('/r/a/x/hot', 10, 590);
 const REPORT: UsageReport = {
-  ...{ scan: scanOf(410, 590), prefix: utf8Encode('/r/'), totals: entry('', 410, 590) },
+  scan: scanOf(410, 590),
+  prefix: utf8Encode('/r/'),
+  totals: entry('', 410, 590),
   children: [
     entry('/r/a/', 110, 590, [entry('/r/a/x/', 10, 590), entry('/r/a/y/', 100)]),
     entry('/r/b/', 299, 0, [entry('/r/b/1', 100)]),
@@ -65,7 +71,10 @@ test('the treemap nests large folders, merges tiny entries, and keeps the propor
 describe('the outlook of a compaction', () => {
   const view = (change: Partial<StorageView> = {}, dbSizeBytes = 100) =>
     ({
-      ...{ members: [{ dbSizeBytes }], quotaBytes: 100, revision: 50, compactRevision: 0 },
+      members: [{ dbSizeBytes }],
+      quotaBytes: 100,
+      revision: 50,
+      compactRevision: 0,
       ...change,
     }) as StorageView;
 

@@ -162,9 +162,16 @@ export function watchOf(store: Store, spec: Partial<WatchStream['spec']> = {}): 
     ({ kv }) => kv.modRevision >= full.startRevision && kv.key >= full.key,
   );
   return {
-    ...{ watchId: 1, client: 0, member: 'm0', spec: full, startedMs: 0 },
-    ...{ createdRevision: store.revision, createdMs: 0, items: responses(events) },
-    ...{ cancelled: true, settled: true },
+    watchId: 1,
+    client: 0,
+    member: 'm0',
+    spec: full,
+    startedMs: 0,
+    createdRevision: store.revision,
+    createdMs: 0,
+    items: responses(events),
+    cancelled: true,
+    settled: true,
   };
 }
 

@@ -19,7 +19,11 @@ export function testApi(
     appends: { sent: 0, received: 0 },
   };
   return new V2Api({
-    ...{ backend, logger, stopping, traffic: new PeerTraffic() },
-    ...{ figures: { ...none, ...figures }, passwords: TEST_SECRETS.passwords },
+    backend,
+    logger,
+    stopping,
+    traffic: new PeerTraffic(),
+    figures: { ...none, ...figures },
+    passwords: TEST_SECRETS.passwords,
   });
 }

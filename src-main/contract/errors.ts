@@ -1,4 +1,4 @@
-import type { MessageRef } from '../base/message.ts';
+import type { MessageRef } from '#base/message.ts';
 
 /** The error codes that the main process sends to clients. Clients should test the code, never the message. */
 export const CONTRACT_ERROR_CODES = [

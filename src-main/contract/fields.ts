@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { clustersMessage } from '../messages/clusters.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 
 /** Schemas that the inputs of calls and streams share. */
 

@@ -1,5 +1,5 @@
 // Messages of the request inspector: results, their reasons, and nodes that cannot record.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const clientsMessage = defineMessages('clients', {
   ok: { en: 'OK', zh: '成功' },

@@ -1,5 +1,5 @@
 // Messages about clusters, connections and their health.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const clustersMessage = defineMessages('clusters', {
   // Clusters and their protection

@@ -1,5 +1,5 @@
 // Messages about PostgreSQL connection strings. They never quote a value, which may be part of a password.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const connectionStringMessage = defineMessages('connectionString', {
   form: {

@@ -1,5 +1,5 @@
 // Messages about nodes that store their data in PostgreSQL.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const databaseMessage = defineMessages('database', {
   unusable: { en: 'the database cannot be used: {cause}', zh: '无法使用数据库：{cause}' },

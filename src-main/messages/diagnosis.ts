@@ -1,5 +1,5 @@
 // The texts of a diagnosis. Except for `reason`, they are titles and complete sentences, which clients show unchanged.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 import { CHECK_MESSAGES } from './diagnosis-checks.ts';
 
 export const diagnosisMessage = defineMessages('diagnosis', {

@@ -1,5 +1,5 @@
 // Messages about comparisons.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const diffMessage = defineMessages('diff', {
   closed: { en: 'the comparison is no longer open', zh: '该比较已关闭' },

@@ -1,5 +1,5 @@
 // Messages about undoing a change to one key.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const editsMessage = defineMessages('edits', {
   changedLater: {

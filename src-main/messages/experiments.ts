@@ -1,5 +1,5 @@
 // Messages about notes and their experiments.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const experimentsMessage = defineMessages('experiments', {
   // services/notes

@@ -1,5 +1,5 @@
 // Messages about exported files.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const exportsMessage = defineMessages('exports', {
   compacted: {

@@ -1,5 +1,5 @@
 // Messages about temporary clusters and the failures that can be triggered for clients.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const failuresMessage = defineMessages('failures', {
   noLeader: {

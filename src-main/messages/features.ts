@@ -1,5 +1,5 @@
 // Messages about leases, members, Raft, storage and users.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const featuresMessage = defineMessages('features', {
   // services/leases

@@ -1,5 +1,5 @@
 // Messages about the content of imported files.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const importsMessage = defineMessages('imports', {
   // Limits

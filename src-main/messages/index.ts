@@ -1,4 +1,4 @@
-import { fillTemplate, type MessageRef, type Templates } from '../base/message.ts';
+import { fillTemplate, type MessageRef, type Templates } from '#base/message.ts';
 import { clientsMessage } from './clients.ts';
 import { clustersMessage } from './clusters.ts';
 import { connectionStringMessage } from './connection-string.ts';

@@ -1,5 +1,5 @@
 // Messages about keys, imports and bulk operations.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const keysMessage = defineMessages('keys', {
   // services/keys/bulk

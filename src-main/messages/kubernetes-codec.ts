@@ -1,5 +1,5 @@
 // Messages about decoding and decrypting Kubernetes objects.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const kubernetesCodecMessage = defineMessages('kubernetesCodec', {
   unknownKind: {

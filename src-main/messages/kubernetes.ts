@@ -1,5 +1,5 @@
 // Messages about a Kubernetes store, and the notes of an export as manifests.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const kubernetesMessage = defineMessages('kubernetes', {
   noStore: {

@@ -1,5 +1,5 @@
 // Messages of the etcd client.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const remoteMessage = defineMessages('remote', {
   // kine

@@ -1,5 +1,5 @@
 // Errors that the renderer's client raises itself, before a request reaches the main process.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const rendererMessage = defineMessages('renderer', {
   connectionLost: { en: 'the connection to Raftdeck is lost', zh: '与 Raftdeck 的连接已断开' },

@@ -1,5 +1,5 @@
 // Messages about sharding the tables of nodes on a database.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const shardingMessage = defineMessages('sharding', {
   noCitus: {

@@ -1,5 +1,5 @@
 // Messages about opening and restoring snapshot files.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const snapshotsMessage = defineMessages('snapshots', {
   readOnly: { en: '{name} is a snapshot, which cannot be changed', zh: '{name} 是快照，无法修改' },

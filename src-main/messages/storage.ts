@@ -1,5 +1,5 @@
 // Messages about the quota, and the scan that measures what fills the database.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const storageMessage = defineMessages('storage', {
   noQuota: { en: 'nodes on a SQL database have no quota', zh: '使用 SQL 数据库的节点没有配额' },

@@ -1,5 +1,5 @@
 // Errors of the ZooKeeper and Consul clients. `store` is the product's name, and `address` is host:port.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const driverMessage = defineMessages('storeDrivers', {
   cannotConnect: {

@@ -1,5 +1,5 @@
 // Messages about connections to ZooKeeper and Consul.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const storesMessage = defineMessages('stores', {
   invalidAddress: {

@@ -1,5 +1,5 @@
 // Messages about tunnels: proxies, TLS, SSH and Kubernetes.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const tunnelMessage = defineMessages('tunnels', {
   // Proxies

@@ -1,5 +1,5 @@
 // Messages about decoding values and about protobuf schemas.
-import { defineMessages } from '../base/message.ts';
+import { defineMessages } from '#base/message.ts';
 
 export const valuesMessage = defineMessages('values', {
   mismatch: {

@@ -1,6 +1,6 @@
-import type { Clock } from '../base/clock.ts';
-import { followLeasePause } from '../base/lease-pause.ts';
-import type { Logger } from '../base/logger.ts';
+import type { Clock } from '#base/clock.ts';
+import { followLeasePause } from '#base/lease-pause.ts';
+import type { Logger } from '#base/logger.ts';
 import type { Backend } from './api/backend.ts';
 import type { ApiDeps } from './api/deps.ts';
 import { createOwnServices } from './api/inspect.ts';

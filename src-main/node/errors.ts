@@ -1,4 +1,4 @@
-import { CodedError } from '../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 
 /** Named after etcd's errors; api/errors.ts maps each to its gRPC status and etcd's exact message. */
 export const NODE_ERROR_CODES = [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FakeClock } from '../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { collectGarbage, collectWhenIdle } from './idle-memory.ts';
 
 const SECOND_MS = 1_000;

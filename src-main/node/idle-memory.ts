@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Clock } from '../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 
 const POLL_MS = 4_000;
 /** Share of one core below which the node is idle. Heartbeats and a few requests use less. */

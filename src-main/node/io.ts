@@ -1,7 +1,7 @@
-import type { Clock } from '../base/clock.ts';
-import type { LastPausedMs } from '../base/lease-pause.ts';
-import type { Random } from '../base/prng.ts';
-import type { PeerMembers } from '../proto/raftdeck/internal.ts';
+import type { Clock } from '#base/clock.ts';
+import type { LastPausedMs } from '#base/lease-pause.ts';
+import type { Random } from '#base/prng.ts';
+import type { PeerMembers } from '#proto/raftdeck/internal.ts';
 import type { Schedule } from './mvcc/schedule.ts';
 import type {
   PeerEndpoint,

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
-import { rotateLog } from '../base/fs/log-rotation.ts';
-import { retryWhileHeldSync } from '../base/held-file.ts';
+import { rotateLog } from '#base/fs/log-rotation.ts';
+import { retryWhileHeldSync } from '#base/held-file.ts';
 
 /** The size at which a log file is rotated, and the number of old files to keep. */
 export const LOG_FILE_BYTES = 8 * 1024 * 1024;

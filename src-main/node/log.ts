@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import type * as Pino from 'pino';
-import type { Logger } from '../base/logger.ts';
+import type { Logger } from '#base/logger.ts';
 import type { LogLevel } from './config.ts';
 import { RotatingLogFile } from './log-file.ts';
 

@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
-import { errorMessage } from '../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { sharedTokens } from './auth/jwt.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ListenerDeps, listenForClients } from './client-listener.ts';

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
-import { systemClock } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
+import { systemClock } from '#base/clock.ts';
+import type { Logger } from '#base/logger.ts';
 
 /** Ctrl-C in a terminal may arrive twice, from the terminal and from npm. Signals this close together count as one. */
 const DUPLICATE_SIGNAL_MS = 100;

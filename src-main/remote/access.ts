@@ -1,13 +1,13 @@
-import { type Clock, systemClock } from '../base/clock.ts';
-import type { Disposable } from '../base/disposable.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
 import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback, isSocketPath } from './endpoint.ts';
-import { tunnelThrough } from './fallback-tunnel.ts';
-import { PortForwarder } from './port-forwarder.ts';
-import { environmentProxy } from './proxy-env.ts';
-import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls-material.ts';
-import type { Tunnel } from './tunnel.ts';
+import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls/tls-material.ts';
+import { tunnelThrough } from './tunnels/fallback-tunnel.ts';
+import { PortForwarder } from './tunnels/port-forwarder.ts';
+import { environmentProxy } from './tunnels/proxy-env.ts';
+import type { Tunnel } from './tunnels/tunnel.ts';
 
 /** The route, TLS settings and credentials for one cluster. */
 export interface AccessSettings {

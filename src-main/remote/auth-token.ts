@@ -1,5 +1,5 @@
-import { type Clock, systemClock } from '../base/clock.ts';
-import { CodedError } from '../base/errors.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
 import { RemoteError } from './errors.ts';
 
 /** The pause after a rejected login. It doubles with each rejection, because etcd hashes every password it receives. */

@@ -7,9 +7,9 @@ import {
   type ServiceError,
   type StatusObject,
 } from '@grpc/grpc-js';
-import type { Clock } from '../base/clock.ts';
-import { CodedError, errorMessage, errorText } from '../base/errors.ts';
-import { remoteMessage } from '../messages/remote.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError, errorMessage, errorText } from '#base/errors.ts';
+import { remoteMessage } from '#messages/remote.ts';
 import type { Endpoint } from './endpoint.ts';
 import { type CallContext, isServiceError, RemoteError } from './errors.ts';
 

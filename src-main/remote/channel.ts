@@ -4,11 +4,11 @@ import {
   type Interceptor,
   Metadata,
 } from '@grpc/grpc-js';
-import { type Clock, settlesWithin } from '../base/clock.ts';
-import type { Disposable } from '../base/disposable.ts';
-import { errorMessage } from '../base/errors.ts';
-import { AuthenticateRequest, AuthService } from '../proto/etcd/auth.ts';
-import { MaintenanceService, type ResponseHeader, WatchService } from '../proto/etcd/rpc.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { errorMessage } from '#base/errors.ts';
+import { AuthenticateRequest, AuthService } from '#proto/etcd/auth.ts';
+import { MaintenanceService, type ResponseHeader, WatchService } from '#proto/etcd/rpc.ts';
 import { Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { isStaleToken, type TokenKeeper } from './auth-token.ts';
 import {

@@ -21,11 +21,11 @@ import {
   LeaseService,
   MaintenanceService,
   WatchService,
-} from '../proto/etcd/rpc.ts';
-import { ElectionService } from '../proto/etcd/v3election.ts';
-import { LockService } from '../proto/etcd/v3lock.ts';
-import { HealthService } from '../proto/grpc/health.ts';
-import { FaultLabService, InspectService } from '../proto/raftdeck/inspect.ts';
+} from '#proto/etcd/rpc.ts';
+import { ElectionService } from '#proto/etcd/v3election.ts';
+import { LockService } from '#proto/etcd/v3lock.ts';
+import { HealthService } from '#proto/grpc/health.ts';
+import { FaultLabService, InspectService } from '#proto/raftdeck/inspect.ts';
 
 /** A method as the generated code defines it. */
 interface Method<Request, Response> {

@@ -3,15 +3,15 @@ import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { KVService, MaintenanceService, PutRequest, RangeRequest } from '#proto/etcd/rpc.ts';
+import { FaultSet, StepRequest } from '#proto/raftdeck/inspect.ts';
 import {
   type ClusterOptions,
   startMember,
   TestCluster,
   type TestMember,
-} from '../../test/support/cluster.ts';
-import { builtEtcd } from '../../test/support/etcd-versions.mjs';
-import { KVService, MaintenanceService, PutRequest, RangeRequest } from '../proto/etcd/rpc.ts';
-import { FaultSet, StepRequest } from '../proto/raftdeck/inspect.ts';
+} from '#test/support/cluster.ts';
+import { builtEtcd } from '#test/support/etcd-versions.mjs';
 import { Access, type AccessSettings } from './access.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { EtcdConnection } from './connection.ts';

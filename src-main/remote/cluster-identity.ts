@@ -3,9 +3,9 @@
  * here before a call is sent on it.
  */
 
-import { idToHex } from '../base/bytes.ts';
-import { type Clock, systemClock } from '../base/clock.ts';
-import { remoteMessage } from '../messages/remote.ts';
+import { idToHex } from '#base/bytes.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import { remoteMessage } from '#messages/remote.ts';
 import { parseEndpoint } from './endpoint.ts';
 import { WrongClusterError } from './errors.ts';
 

@@ -3,15 +3,8 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as after } from 'node:timers/promises';
 import { status as GrpcStatus, Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import {
-  addLearner,
-  startMember,
-  TestCluster,
-  type TestMember,
-} from '../../test/support/cluster.ts';
-import { inFull } from '../../test/support/full.ts';
-import { closedEndpoint } from '../base/testing/free-ports.ts';
-import { until } from '../base/testing/wait.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   type KVServer,
   KVService,
@@ -23,7 +16,9 @@ import {
   type RequestOp,
   ResponseHeader,
   TxnResponse,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
+import { addLearner, startMember, TestCluster, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { Access } from './access.ts';
 import type { EndpointChannel } from './channel.ts';
 import { EtcdConnection } from './connection.ts';

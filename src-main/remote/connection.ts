@@ -1,4 +1,4 @@
-import { OWN_HEALTH_SERVICE } from '../base/etcd-release.ts';
+import { OWN_HEALTH_SERVICE } from '#base/etcd-release.ts';
 import {
   AlarmRequest,
   type AlarmResponse,
@@ -31,8 +31,8 @@ import {
   type StatusResponse,
   TxnRequest,
   TxnResponse,
-} from '../proto/etcd/rpc.ts';
-import { HealthService } from '../proto/grpc/health.ts';
+} from '#proto/etcd/rpc.ts';
+import { HealthService } from '#proto/grpc/health.ts';
 import {
   FaultGetRequest,
   FaultLabService,
@@ -41,13 +41,13 @@ import {
   type RaftResponse,
   type StepRequest,
   type StepResponse,
-} from '../proto/raftdeck/inspect.ts';
+} from '#proto/raftdeck/inspect.ts';
 import {
   type ClientsResponse,
   RecorderService,
   type RequestsRequest,
   type RequestsResponse,
-} from '../proto/raftdeck/recorder.ts';
+} from '#proto/raftdeck/recorder.ts';
 import {
   isAbandoned,
   isFutureRevision,

@@ -2,9 +2,9 @@
 
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
-import { CodedError, errorMessage } from '../base/errors.ts';
-import type { ContractErrorCode } from '../contract/errors.ts';
-import { remoteMessage } from '../messages/remote.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { remoteMessage } from '#messages/remote.ts';
 
 export type LookUp = (name: string) => Promise<SrvRecord[]>;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FakeClock } from '../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { ElectionWait } from './election-wait.ts';
 import { RemoteError } from './errors.ts';
 

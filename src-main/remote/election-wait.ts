@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '../base/clock.ts';
+import { type Clock, sleep } from '#base/clock.ts';
 import { RemoteError } from './errors.ts';
 
 /** Slightly more than twice etcd's election timeout, which allows for a split vote. */

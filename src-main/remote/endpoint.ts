@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
-import { CodedError } from '../base/errors.ts';
-import { readAddress, readSocket, type SocketAddress } from '../contract/clusters/address.ts';
-import type { ContractErrorCode } from '../contract/errors.ts';
-import { remoteMessage } from '../messages/remote.ts';
+import { CodedError } from '#base/errors.ts';
+import { readAddress, readSocket, type SocketAddress } from '#contract/clusters/address.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { remoteMessage } from '#messages/remote.ts';
 
 /** The size of sun_path on Linux, without its terminator. Node would silently truncate a longer path. */
 const MAX_SOCKET_PATH_BYTES = 107;

@@ -4,10 +4,10 @@
  */
 
 import { status as GrpcStatus, type ServiceError } from '@grpc/grpc-js';
-import { CodedError, errorText } from '../base/errors.ts';
-import type { Text } from '../base/message.ts';
-import type { ContractErrorCode } from '../contract/errors.ts';
-import { remoteMessage } from '../messages/remote.ts';
+import { CodedError, errorText } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { remoteMessage } from '#messages/remote.ts';
 
 /** Whether the server may have executed a failed request. */
 export type Outcome =

@@ -1,9 +1,9 @@
-import { type Clock, systemClock } from '../base/clock.ts';
-import type { Disposable } from '../base/disposable.ts';
-import { CodedError } from '../base/errors.ts';
-import type { ContractErrorCode } from '../contract/errors.ts';
-import { remoteMessage } from '../messages/remote.ts';
-import { KVService, RangeRequest, type ResponseHeader } from '../proto/etcd/rpc.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { remoteMessage } from '#messages/remote.ts';
+import { KVService, RangeRequest, type ResponseHeader } from '#proto/etcd/rpc.ts';
 import { type Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { methodName } from './call-parts.ts';
 import { EndpointChannel, type Method } from './channel.ts';

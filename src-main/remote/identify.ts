@@ -1,13 +1,13 @@
 /** Reads the cluster ID of a server without sending it any credentials. */
 
 import type { Client } from '@grpc/grpc-js';
-import type { Clock } from '../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import {
   ResponseHeader,
   WatchCreateRequest,
   type WatchResponse,
   WatchService,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { leaderMetadata, notSent } from './call-parts.ts';
 import { type RemoteError, toRemoteError } from './errors.ts';
 

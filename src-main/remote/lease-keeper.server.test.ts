@@ -1,14 +1,14 @@
 import { type handleBidiStreamingCall, Server, ServerCredentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { startMember } from '../../test/support/cluster.ts';
-import { inFull } from '../../test/support/full.ts';
-import { closedEndpoint } from '../base/testing/free-ports.ts';
-import { until } from '../base/testing/wait.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   type LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
   LeaseService,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
+import { startMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { EtcdConnection } from './connection.ts';
 import { LeaseKeeper, MAX_KEPT_LEASES, renewOnce } from './lease-keeper.ts';
 import { hasEtcd } from './testing/etcd.ts';

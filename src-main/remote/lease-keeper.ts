@@ -1,14 +1,14 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import { type Clock, systemClock } from '../base/clock.ts';
-import type { Disposable } from '../base/disposable.ts';
-import { CodedError } from '../base/errors.ts';
-import type { ContractErrorCode } from '../contract/errors.ts';
-import { remoteMessage } from '../messages/remote.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { remoteMessage } from '#messages/remote.ts';
 import {
   type LeaseKeepAliveRequest,
   type LeaseKeepAliveResponse,
   LeaseService,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from './connection.ts';
 import { toRemoteError } from './errors.ts';
 

@@ -1,6 +1,6 @@
 import { setImmediate as afterInput } from 'node:timers/promises';
 import type { ClientUnaryCall } from '@grpc/grpc-js';
-import { KVService, RangeRequest } from '../proto/etcd/rpc.ts';
+import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
 import type { Access } from './access.ts';
 import { type CallLimits, FAIL_OVER_MS, notSent, timeLeft } from './call-parts.ts';
 import { isAbandoned, RemoteError } from './errors.ts';

@@ -2,8 +2,8 @@
  * Combines many single-key reads, as bulk operations and imports send them, into one range. That is about ten times as
  * fast.
  */
-import { compareBytes, successor } from '../base/bytes.ts';
-import { RangeRequest, RangeResponse } from '../proto/etcd/rpc.ts';
+import { compareBytes, successor } from '#base/bytes.ts';
+import { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 
 /** Combining fewer reads gains nothing. */
 const MIN_KEYS = 8;

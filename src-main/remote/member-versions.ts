@@ -1,7 +1,7 @@
 /** Caches the etcd version of each endpoint of a cluster. */
-import type { Clock } from '../base/clock.ts';
-import { ETCD_RELEASE } from '../base/etcd-release.ts';
-import type { StatusResponse } from '../proto/etcd/rpc.ts';
+import type { Clock } from '#base/clock.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import { RemoteError } from './errors.ts';
 import { ETCD_FACTS, type EtcdFact, holdsFor, type VersionRange } from './etcd-facts.ts';
 

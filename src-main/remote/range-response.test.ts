@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { KeyValue } from '../proto/etcd/kv.ts';
-import { RangeResponse, ResponseHeader } from '../proto/etcd/rpc.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
+import { RangeResponse, ResponseHeader } from '#proto/etcd/rpc.ts';
 import { RANGE } from './range-response.ts';
 
 const decode = RANGE.responseDeserialize;

@@ -2,13 +2,13 @@
  * A hand-written RangeResponse decoder. The generated decoder is several times slower and dominates a scan of a large
  * cluster. Keys and values are views into the response buffer, not copies.
  */
-import type { KeyValue } from '../proto/etcd/kv.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   KVService,
   type RangeRequest,
   type RangeResponse,
   ResponseHeader,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { Method } from './call-parts.ts';
 
 /** Protobuf tags, which combine the field number and the wire type. */

@@ -1,7 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { startMember } from '../../test/support/cluster.ts';
-import { has } from '../../test/support/programs/find.mjs';
-import { seededRandom } from '../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import {
   type Compare,
   KVService,
@@ -11,7 +9,9 @@ import {
   ResponseHeader,
   TxnRequest,
   type TxnResponse,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
+import { startMember } from '#test/support/cluster.ts';
+import { has } from '#test/support/programs/find.mjs';
 import { Access } from './access.ts';
 import { EtcdConnection } from './connection.ts';
 import { type CallContext, toRemoteError } from './errors.ts';

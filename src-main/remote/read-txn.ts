@@ -2,8 +2,8 @@
  * Emulates read-only transactions with ranges, because real ones can crash etcd (see readOnlyTxnCrashesServer). All ranges
  * read at one revision, so the response equals that of a real transaction.
  */
-import { compareBytes } from '../base/bytes.ts';
-import { KeyValue } from '../proto/etcd/kv.ts';
+import { compareBytes } from '#base/bytes.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type Compare,
   Compare_CompareResult,
@@ -14,7 +14,7 @@ import {
   ResponseHeader,
   type TxnRequest,
   TxnResponse,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { isFutureRevision, RemoteError } from './errors.ts';
 import { spanOf, splitResponse } from './look-ups.ts';
 

@@ -1,7 +1,7 @@
 /** Finds out which cluster each address of a list belongs to. */
-import type { Clock } from '../base/clock.ts';
-import { remoteMessage } from '../messages/remote.ts';
-import type { ResponseHeader } from '../proto/etcd/rpc.ts';
+import type { Clock } from '#base/clock.ts';
+import { remoteMessage } from '#messages/remote.ts';
+import type { ResponseHeader } from '#proto/etcd/rpc.ts';
 import { Access } from './access.ts';
 import { EndpointChannel } from './channel.ts';
 import type { Survey } from './cluster-identity.ts';

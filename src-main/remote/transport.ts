@@ -1,11 +1,11 @@
 /** A grpc-js client that can be tied to the one connection whose cluster has been identified. */
 
 import { ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
-import { OWN_USER_AGENT } from '../base/etcd-release.ts';
+import { OWN_USER_AGENT } from '#base/etcd-release.ts';
 import type { Access } from './access.ts';
 import { certificateName, type Endpoint, isSocketPath } from './endpoint.ts';
 import type { Kine } from './kine/kine.ts';
-import { TlsCredentials } from './tls-credentials.ts';
+import { TlsCredentials } from './tls/tls-credentials.ts';
 
 const KEEPALIVE_TIMEOUT_MS = 5_000;
 /** With these delays the client reconnects to a restarted node within half a second. */

@@ -6,8 +6,8 @@ import {
   status as GrpcStatus,
   type ServiceError,
 } from '@grpc/grpc-js';
-import type { Clock } from '../base/clock.ts';
-import { KVService } from '../proto/etcd/rpc.ts';
+import type { Clock } from '#base/clock.ts';
+import { KVService } from '#proto/etcd/rpc.ts';
 import { type CallLimits, leaderMetadata, type Method, TOKEN_KEY } from './call-parts.ts';
 
 /** The timeout grows with the size of a request, assuming a link this slow. */

@@ -1,5 +1,5 @@
 import { connectivityState } from '@grpc/grpc-js';
-import type { Disposable } from '../base/disposable.ts';
+import type { Disposable } from '#base/disposable.ts';
 import {
   ClusterService,
   KVService,
@@ -8,7 +8,7 @@ import {
   type ResponseHeader,
   StatusRequest,
   TxnRequest,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { Access } from './access.ts';
 import { type CallLimits, contextOf, FAIL_OVER_MS, neverSent, tunnelFailed } from './call-parts.ts';
 import type { ClusterIdentity, Witness } from './cluster-identity.ts';

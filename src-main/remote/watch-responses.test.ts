@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { Event, KeyValue } from '../proto/etcd/kv.ts';
-import { WatchResponse } from '../proto/etcd/rpc.ts';
+import { Event, KeyValue } from '#proto/etcd/kv.ts';
+import { WatchResponse } from '#proto/etcd/rpc.ts';
 import { readInFragments } from './watch-responses.ts';
 
 const RESPONSES = 6;

@@ -4,8 +4,8 @@
  * fragments only after a response has exceeded the message size limit.
  */
 import type { Readable } from 'node:stream';
-import type { Event, KeyValue } from '../proto/etcd/kv.ts';
-import type { WatchResponse } from '../proto/etcd/rpc.ts';
+import type { Event, KeyValue } from '#proto/etcd/kv.ts';
+import type { WatchResponse } from '#proto/etcd/rpc.ts';
 
 const FRAGMENT_BYTES = 1024 * 1024;
 /** Approximate size of a row, excluding its key and value. */

@@ -8,12 +8,11 @@ import {
   type ServerDuplexStream,
 } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { addLearner, startMember } from '../../test/support/cluster.ts';
-import { prefixEnd } from '../base/bytes.ts';
-import { closedEndpoint } from '../base/testing/free-ports.ts';
-import { until } from '../base/testing/wait.ts';
-import { type AuthenticateRequest, AuthenticateResponse, AuthService } from '../proto/etcd/auth.ts';
-import { Event } from '../proto/etcd/kv.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
+import { type AuthenticateRequest, AuthenticateResponse, AuthService } from '#proto/etcd/auth.ts';
+import { Event } from '#proto/etcd/kv.ts';
 import {
   KVService,
   type RangeRequest,
@@ -22,7 +21,8 @@ import {
   type WatchRequest,
   WatchResponse,
   WatchService,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
+import { addLearner, startMember } from '#test/support/cluster.ts';
 import { Access } from './access.ts';
 import { EtcdConnection } from './connection.ts';
 import { hasEtcd } from './testing/etcd.ts';

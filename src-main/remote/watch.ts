@@ -1,8 +1,8 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import { type Clock, systemClock } from '../base/clock.ts';
-import type { Disposable } from '../base/disposable.ts';
-import { remoteMessage } from '../messages/remote.ts';
-import type { Event } from '../proto/etcd/kv.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { remoteMessage } from '#messages/remote.ts';
+import type { Event } from '#proto/etcd/kv.ts';
 import {
   ResponseHeader,
   WatchCreateRequest,
@@ -10,7 +10,7 @@ import {
   type WatchRequest,
   type WatchResponse,
   WatchService,
-} from '../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { isStaleToken, mayBeStaleToken } from './auth-token.ts';
 import type { EndpointChannel } from './channel.ts';
 import type { EtcdConnection } from './connection.ts';

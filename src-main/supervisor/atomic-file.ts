@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { cleanUp } from '../base/fs/clean-up.ts';
-import { syncFolder } from '../base/fs/sync-folder.ts';
-import { retryWhileHeld } from '../base/held-file.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { syncFolder } from '#base/fs/sync-folder.ts';
+import { retryWhileHeld } from '#base/held-file.ts';
 
 /**
  * Replaces `file` atomically, so that a crash leaves either the old or the new content. The file and its folder are

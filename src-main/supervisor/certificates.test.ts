@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { FakeClock } from '../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { certificateFiles, prepareCertificates } from './certificates.ts';
 import { ClusterSupervisor } from './cluster-supervisor.ts';
 import { composeDefinition } from './definition.ts';

@@ -1,9 +1,9 @@
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { systemErrorCode } from '../base/errors.ts';
-import { discard } from '../base/fs/clean-up.ts';
-import type { CertificateOptions } from '../certificates/certificate.ts';
+import { systemErrorCode } from '#base/errors.ts';
+import { discard } from '#base/fs/clean-up.ts';
+import type { CertificateOptions } from '#certificates/certificate.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import type { ClusterDefinition } from './definition.ts';
 import { LOOPBACK } from './layout.ts';
@@ -30,7 +30,7 @@ export interface CertificateFiles {
   password: string;
 }
 
-const loadX509 = () => import('../certificates/certificate.ts');
+const loadX509 = () => import('#certificates/certificate.ts');
 
 const FOLDER = 'tls';
 const PASSWORD_BYTES = 18;

@@ -1,11 +1,11 @@
-import { type Clock, settlesWithin, systemClock } from '../base/clock.ts';
-import type { Disposable } from '../base/disposable.ts';
-import { CodedError, errorMessage } from '../base/errors.ts';
-import { type Logger, silentLogger } from '../base/logger.ts';
-import { type Random, seededRandom } from '../base/prng.ts';
-import { Sequencer } from '../base/sequencer.ts';
-import { withPassword } from '../contract/clusters/database-url.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+import { type Clock, settlesWithin, systemClock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { type Logger, silentLogger } from '#base/logger.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { withPassword } from '#contract/clusters/database-url.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import { isSecure, prepareCertificates } from './certificates.ts';
 import {
   type ClusterDefinition,
@@ -19,13 +19,17 @@ import type { SupervisorErrorCode } from './errors.ts';
 import { restoreWithEtcd } from './etcd-restore.ts';
 import { BUNDLED_NODE_ENTRY, ChildProcessLauncher, type Launcher } from './launcher.ts';
 import { nodePaths } from './layout.ts';
-import { LogTail } from './log-tail.ts';
+import { LogTail } from './logs/log-tail.ts';
 import { networkFolder } from './network-folder.ts';
 import { discardNode } from './node-data.ts';
 import type { NodeSnapshot } from './node-state.ts';
 import { DEFAULT_STOP_DEADLINE_MS, NodeSupervisor, type OrphanPolicy } from './node-supervisor.ts';
-import { checkPorts } from './ports.ts';
-import { DEFAULT_RESTART_LIMITS, type RestartLimits, RestartPolicy } from './restart-policy.ts';
+import { checkPorts } from './ports/ports.ts';
+import {
+  DEFAULT_RESTART_LIMITS,
+  type RestartLimits,
+  RestartPolicy,
+} from './processes/restart-policy.ts';
 
 export interface ClusterSupervisorOptions {
   definition: ClusterDefinition;

@@ -8,7 +8,7 @@ import {
   type ControlRequest,
   type ControlResponse,
   controlFiles,
-} from '../base/node-control.ts';
+} from '#base/node-control.ts';
 
 const RESPONSE_TIMEOUT_MS = 5_000;
 

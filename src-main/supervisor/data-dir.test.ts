@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { chmod, mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { machineId } from '../base/fs/file-lock.ts';
+import { machineId } from '#base/fs/file-lock.ts';
 import { temporaryName } from './atomic-file.ts';
 import { defaultDataDir, prepareDataDir } from './data-dir.ts';
 import { InstanceLock, lockFile } from './instance-lock.ts';
-import { processInfo } from './process-info.ts';
+import { processInfo } from './processes/process-info.ts';
 import { tempDir } from './testing/fixtures.ts';
 
 describe('default data folder', () => {

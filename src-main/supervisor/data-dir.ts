@@ -6,10 +6,10 @@
 import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
-import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
-import { SYSTEM_FILES } from '../base/fs/system-files.ts';
-import type { Text } from '../base/message.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { SYSTEM_FILES } from '#base/fs/system-files.ts';
+import type { Text } from '#base/message.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import { isTemporaryName, temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 

@@ -14,15 +14,15 @@ import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
-import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
-import type { Text } from '../base/message.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
 import {
   type DatabaseUrl,
   databaseUrlError,
   splitDatabaseUrl,
-} from '../contract/clusters/database-url.ts';
-import type { TimingPreset } from '../contract/clusters/local.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+} from '#contract/clusters/database-url.ts';
+import type { TimingPreset } from '#contract/clusters/local.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import { writeFileAtomic } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { MAX_NODES } from './limits.ts';

@@ -3,11 +3,11 @@
 import { execFile } from 'node:child_process';
 import { access, constants } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { CodedError, errorMessage } from '../base/errors.ts';
-import { expandHome } from '../base/fs/home.ts';
-import type { Text } from '../base/message.ts';
-import type { EtcdBinary } from '../contract/clusters/local.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { expandHome } from '#base/fs/home.ts';
+import type { Text } from '#base/message.ts';
+import type { EtcdBinary } from '#contract/clusters/local.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { nodeEnvironment } from './node-args.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the lock that our node holds on a folder (node/storage/lock-file.ts), without starting a program. */
 import { join } from 'node:path';
-import { isGuardHeld, isHolder, readLock, removeLock } from '../base/fs/file-lock.ts';
-import { isAlive, processStat } from '../base/fs/process-stat.ts';
+import { isGuardHeld, isHolder, readLock, removeLock } from '#base/fs/file-lock.ts';
+import { isAlive, processStat } from '#base/fs/process-stat.ts';
 
 export interface FolderLock {
   /** The process that took the lock last. */

@@ -9,20 +9,20 @@
  */
 import { readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError, systemErrorCode } from '../base/errors.ts';
-import { cleanUp, warnOfLeftover } from '../base/fs/clean-up.ts';
+import { CodedError, systemErrorCode } from '#base/errors.ts';
+import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
 import {
   createLock,
   isHolder,
   LockCandidate,
   type LockHolder,
   readLock,
-} from '../base/fs/file-lock.ts';
-import { isAlive } from '../base/fs/process-stat.ts';
-import { retryWhileHeld } from '../base/held-file.ts';
+} from '#base/fs/file-lock.ts';
+import { isAlive } from '#base/fs/process-stat.ts';
+import { retryWhileHeld } from '#base/held-file.ts';
 import { temporaryName, writeSynced } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
-import { processInfo } from './process-info.ts';
+import { processInfo } from './processes/process-info.ts';
 
 const LOCK_NAME = /^supervisor\.lock\.(\d{1,15})$/;
 const GUARD_FILE = 'supervisor.held';

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { CodedError, errorMessage } from '../base/errors.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from './node-runtime.ts';
 

@@ -1,5 +1,5 @@
-import { leasePauseFile } from '../base/lease-pause.ts';
-import { CONTROL_FLAG } from '../base/node-control.ts';
+import { leasePauseFile } from '#base/lease-pause.ts';
+import { CONTROL_FLAG } from '#base/node-control.ts';
 import { certificateFiles } from './certificates.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';

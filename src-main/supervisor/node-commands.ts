@@ -4,15 +4,15 @@
  */
 import { rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { type Clock, settlesWithin } from '../base/clock.ts';
-import { CodedError } from '../base/errors.ts';
-import { controlFiles } from '../base/node-control.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import { controlFiles } from '#base/node-control.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import { callNode } from './control-channel.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { folderLock, removeReleasedLock } from './folder-lock.ts';
 import type { ChildHandle } from './launcher.ts';
-import { signalIfAlive } from './process-info.ts';
+import { signalIfAlive } from './processes/process-info.ts';
 
 const HAS_SIGNALS = process.platform !== 'win32';
 const RETRY_MS = 100;

@@ -1,13 +1,13 @@
 import { access, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { systemErrorCode } from '../base/errors.ts';
-import { discard } from '../base/fs/clean-up.ts';
-import { retryWhileHeld } from '../base/held-file.ts';
+import { systemErrorCode } from '#base/errors.ts';
+import { discard } from '#base/fs/clean-up.ts';
+import { retryWhileHeld } from '#base/held-file.ts';
 import { isSecure } from './certificates.ts';
 import { type ClusterDefinition, type NodeDefinition, readDefinition } from './definition.ts';
 import { nodePaths } from './layout.ts';
-import { APP_BASE_PORT, findFreeBlock } from './ports.ts';
-import { requireStopped } from './require-stopped.ts';
+import { APP_BASE_PORT, findFreeBlock } from './ports/ports.ts';
+import { requireStopped } from './processes/require-stopped.ts';
 
 /**
  * Deletes the folder of a removed node, or renames it so that no later node reuses it. It is safe to repeat after a

@@ -1,5 +1,5 @@
-import type { LogLine } from '../contract/logs/logs.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+import type { LogLine } from '#contract/logs/logs.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 
 /**
  * - stopped: the node was stopped on request or never started.

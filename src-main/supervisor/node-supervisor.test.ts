@@ -5,17 +5,17 @@ import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { isAlive } from '../base/fs/process-stat.ts';
-import { FakeClock } from '../base/testing/fake-clock.ts';
-import { freePorts } from '../base/testing/free-ports.ts';
+import { isAlive } from '#base/fs/process-stat.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
 import { ClusterSupervisor, type ClusterSupervisorOptions } from './cluster-supervisor.ts';
 import { composeDefinition, type Engine } from './definition.ts';
 import { type NodePaths, nodePaths } from './layout.ts';
 import { describeExit, type NodeSnapshot } from './node-state.ts';
-import { findOrphan } from './orphans.ts';
-import { writeLaunchMark, writePidFile } from './pid-file.ts';
-import { requireStopped } from './require-stopped.ts';
-import { DEFAULT_RESTART_LIMITS } from './restart-policy.ts';
+import { findOrphan } from './processes/orphans.ts';
+import { writeLaunchMark, writePidFile } from './processes/pid-file.ts';
+import { requireStopped } from './processes/require-stopped.ts';
+import { DEFAULT_RESTART_LIMITS } from './processes/restart-policy.ts';
 import { type FakeMode, type FakeNode, fakeNode, tempDir } from './testing/fixtures.ts';
 
 /** Short delays keep five restarts fast. The backoff has its own test. */

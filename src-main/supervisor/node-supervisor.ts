@@ -1,19 +1,18 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { type Clock, settlesWithin } from '../base/clock.ts';
-import { CodedError, errorMessage } from '../base/errors.ts';
-import { rotateIfLarger, sizeOf } from '../base/fs/log-rotation.ts';
-import type { Logger } from '../base/logger.ts';
-import { CONTROL_FLAG } from '../base/node-control.ts';
-import { Sequencer } from '../base/sequencer.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
-import { AdoptedChild } from './adopted-child.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { rotateIfLarger, sizeOf } from '#base/fs/log-rotation.ts';
+import type { Logger } from '#base/logger.ts';
+import { CONTROL_FLAG } from '#base/node-control.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
-import { lastLines } from './last-lines.ts';
 import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts';
 import { clientUrl, type NodePaths, peerUrl } from './layout.ts';
-import type { LogTail } from './log-tail.ts';
+import { lastLines } from './logs/last-lines.ts';
+import type { LogTail } from './logs/log-tail.ts';
 import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
 import { type NodeProcess, pause, prepareControl, requestStop, resume } from './node-commands.ts';
 import {
@@ -23,11 +22,12 @@ import {
   type NodeSnapshot,
   type NodeState,
 } from './node-state.ts';
-import { findOrphan, type Orphan, stateUnknown } from './orphans.ts';
-import { removePidFile, writeLaunchMark, writePidFile } from './pid-file.ts';
-import { checkPorts } from './ports.ts';
+import { checkPorts } from './ports/ports.ts';
+import { AdoptedChild } from './processes/adopted-child.ts';
+import { findOrphan, type Orphan, stateUnknown } from './processes/orphans.ts';
+import { removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
+import type { RestartPolicy } from './processes/restart-policy.ts';
 import { whenListening } from './readiness.ts';
-import type { RestartPolicy } from './restart-policy.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;

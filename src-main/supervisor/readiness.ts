@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { Clock } from '../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import { LOOPBACK } from './layout.ts';
 
 /** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */

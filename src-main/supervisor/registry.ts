@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
-import { cleanUp, sweepDiscarded } from '../base/fs/clean-up.ts';
-import { retryWhileHeld } from '../base/held-file.ts';
-import { Sequencer } from '../base/sequencer.ts';
-import { supervisorMessage } from '../messages/supervisor.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { cleanUp, sweepDiscarded } from '#base/fs/clean-up.ts';
+import { retryWhileHeld } from '#base/held-file.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
 import { prepareDataDir } from './data-dir.ts';
 import {
   type ClusterDefinition,
@@ -20,8 +20,8 @@ import type { SupervisorErrorCode } from './errors.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { nodePaths } from './layout.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { APP_BASE_PORT, checkPorts, findFreeBlock } from './ports.ts';
-import { requireStopped } from './require-stopped.ts';
+import { APP_BASE_PORT, checkPorts, findFreeBlock } from './ports/ports.ts';
+import { requireStopped } from './processes/require-stopped.ts';
 
 const CLUSTERS_FOLDER = 'clusters';
 /** The definition's name after a cluster was removed without its data. */

@@ -1,4 +1,4 @@
-import { CodedError } from '../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import { isSecure } from './certificates.ts';
 import { prepareDataDir } from './data-dir.ts';
 import {
@@ -11,7 +11,7 @@ import {
 import type { SupervisorErrorCode } from './errors.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { DEFAULT_NODES } from './limits.ts';
-import { checkPorts, findFreeBlock, UP_BASE_PORT } from './ports.ts';
+import { checkPorts, findFreeBlock, UP_BASE_PORT } from './ports/ports.ts';
 
 /**
  * The timing that earlier releases stored for `--timing local`. The same command must still restart

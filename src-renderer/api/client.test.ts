@@ -1,9 +1,5 @@
 import { describe, expect, it, test, vi } from 'vitest';
-import {
-  type ClientFrame,
-  type ServerFrame,
-  STREAM_CREDITS,
-} from '../../src-main/contract/wire.ts';
+import { type ClientFrame, type ServerFrame, STREAM_CREDITS } from '#contract/wire.ts';
 import { ContractCallError, ContractClient, errorText, MAX_PENDING_CALLS } from './client.ts';
 
 /** A fake of the main process's end of the transport. */

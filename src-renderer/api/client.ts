@@ -1,8 +1,8 @@
-import type { Message } from '../../src-main/base/message.ts';
-import type { CallInput, CallName, CallOutput } from '../../src-main/contract/calls.ts';
-import type { StreamInput, StreamItem, StreamName } from '../../src-main/contract/streams.ts';
-import { type ServerFrame, STREAM_CREDITS, type Transport } from '../../src-main/contract/wire.ts';
-import { rendererMessage } from '../../src-main/messages/renderer.ts';
+import type { Message } from '#base/message.ts';
+import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
+import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
+import { type ServerFrame, STREAM_CREDITS, type Transport } from '#contract/wire.ts';
+import { rendererMessage } from '#messages/renderer.ts';
 import { ContractCallError } from './errors.ts';
 
 export {

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { ClientFrame, ServerFrame } from '../../src-main/contract/wire.ts';
+import type { ClientFrame, ServerFrame } from '#contract/wire.ts';
 import { ContractClient } from './client.ts';
 import { ConfirmingTransport, type PromptForName } from './confirming-transport.ts';
 

@@ -1,5 +1,5 @@
-import type { ClientFrame, ServerFrame, Transport } from '../../src-main/contract/wire.ts';
-import { rendererMessage } from '../../src-main/messages/renderer.ts';
+import type { ClientFrame, ServerFrame, Transport } from '#contract/wire.ts';
+import { rendererMessage } from '#messages/renderer.ts';
 
 type Request = Extract<ClientFrame, { t: 'call' | 'open' }>;
 type Rejection = Extract<ServerFrame, { t: 'error' | 'end' }>;

@@ -1,7 +1,7 @@
-import type { MessageRef } from '../../src-main/base/message.ts';
-import type { ContractError, ContractErrorCode } from '../../src-main/contract/errors.ts';
-import { joinSentences } from '../lib/format.ts';
-import { refInChinese, startsWithOwnWord, textInChinese } from '../lib/i18n/main-messages.ts';
+import type { MessageRef } from '#base/message.ts';
+import type { ContractError, ContractErrorCode } from '#contract/errors.ts';
+import { joinSentences } from '#lib/format.ts';
+import { refInChinese, startsWithOwnWord, textInChinese } from '#lib/i18n/main-messages.ts';
 
 type Refs = Pick<ContractError, 'messageRef' | 'hintRef'>;
 

@@ -1,4 +1,4 @@
-import type { StreamInput, StreamItem, StreamName } from '../../src-main/contract/streams.ts';
+import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
 import type { ContractCallError, ContractClient, StreamHandle } from './client.ts';
 
 /** The delay before a stream that ended is reopened. */

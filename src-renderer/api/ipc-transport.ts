@@ -1,4 +1,4 @@
-import type { Transport } from '../../src-main/contract/wire.ts';
+import type { Transport } from '#contract/wire.ts';
 
 declare global {
   interface Window {

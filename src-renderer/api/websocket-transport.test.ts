@@ -1,6 +1,6 @@
 import { decode, encode } from '@msgpack/msgpack';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { ServerFrame } from '../../src-main/contract/wire.ts';
+import type { ServerFrame } from '#contract/wire.ts';
 import {
   FIRST_RETRY_MS,
   MAX_RETRY_MS,

@@ -1,6 +1,6 @@
 import { decode, encode } from '@msgpack/msgpack';
-import type { ClientFrame, ServerFrame, Transport } from '../../src-main/contract/wire.ts';
-import { rendererMessage } from '../../src-main/messages/renderer.ts';
+import type { ClientFrame, ServerFrame, Transport } from '#contract/wire.ts';
+import { rendererMessage } from '#messages/renderer.ts';
 
 /** The first reconnect delay. It doubles after each failed attempt. */
 export const FIRST_RETRY_MS = 250;

@@ -1,8 +1,8 @@
 <script lang="ts">
-import Button from '../components/Button.svelte';
-import Notice from '../components/Notice.svelte';
-import { useT } from '../lib/context.ts';
-import { formatDuration } from '../lib/format.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import { useT } from '#lib/context.ts';
+import { formatDuration } from '#lib/format.ts';
 import type { AppState } from './app-state.svelte.ts';
 
 const { app }: { app: AppState } = $props();

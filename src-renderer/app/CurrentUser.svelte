@@ -1,11 +1,12 @@
 <script lang="ts">
 // Shows who the app is logged in as, and links to that user's permissions.
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import ExactText from '../components/ExactText.svelte';
-import Icon from '../components/Icon.svelte';
-import { followAccess } from '../lib/access.svelte.ts';
-import { displayText } from '../lib/bytes.ts';
-import { useMessages } from '../lib/context.ts';
+
+import ExactText from '#components/ExactText.svelte';
+import Icon from '#components/Icon.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { followAccess } from '#lib/access.svelte.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
 import { userMessages } from './user-messages.ts';
 

@@ -1,12 +1,13 @@
 <script lang="ts">
 // Shows in the title bar that faults are injected, so that nobody leaves them on by mistake.
-import { can } from '../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../api/client.ts';
-import Button from '../components/Button.svelte';
-import { useMessages, useT } from '../lib/context.ts';
-import { raftMessages } from '../views/raft/messages.ts';
-import { faultTexts } from '../views/raft/status-text.ts';
+
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { raftMessages } from '#views/raft/messages.ts';
+import { faultTexts } from '#views/raft/status-text.ts';
 import type { AppState } from './app-state.svelte.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();

@@ -1,8 +1,9 @@
 <script lang="ts">
 // Pauses lease expiry for debugging. It is in the title bar, so that nobody leaves it paused by mistake.
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import Icon from '../components/Icon.svelte';
-import { useT } from '../lib/context.ts';
+
+import Icon from '#components/Icon.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useT } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
 import { toggleLeaseExpiry } from './clusters/cluster-menu.ts';
 

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { MediaQuery } from 'svelte/reactivity';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { CheckId, FindingSummary } from '../../src-main/contract/diagnosis/findings.ts';
-import Icon from '../components/Icon.svelte';
-import { useT } from '../lib/context.ts';
-import { formatBytes, formatInteger } from '../lib/format.ts';
-import { findingsTone, findingTexts } from '../lib/health.ts';
-import { formatRoute, type ViewName } from '../stores/router.svelte.ts';
+import Icon from '#components/Icon.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { CheckId, FindingSummary } from '#contract/diagnosis/findings.ts';
+import { useT } from '#lib/context.ts';
+import { formatBytes, formatInteger } from '#lib/format.ts';
+import { findingsTone, findingTexts } from '#lib/health.ts';
+import { formatRoute, type ViewName } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import { SECTION_ICONS, sectionName, sectionsOf, viewOf } from './sections.ts';
 

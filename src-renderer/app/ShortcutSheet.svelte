@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '../components/Button.svelte';
-import Dialog from '../components/Dialog.svelte';
-import { useT } from '../lib/context.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import { useT } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
 
 const { app }: { app: AppState } = $props();

@@ -1,6 +1,6 @@
 <script lang="ts">
-import Icon from '../components/Icon.svelte';
-import { useT } from '../lib/context.ts';
+import Icon from '#components/Icon.svelte';
+import { useT } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
 import ClusterList from './clusters/ClusterList.svelte';
 import SectionNav from './SectionNav.svelte';

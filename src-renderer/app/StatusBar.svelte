@@ -1,12 +1,12 @@
 <script lang="ts">
-import { can } from '../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { isServed } from '../../src-main/contract/overview/served.ts';
-import RoleMark from '../components/RoleMark.svelte';
-import { useT } from '../lib/context.ts';
-import { formatBytes, formatInteger, formatLatency } from '../lib/format.ts';
-import { findingsTone, findingTexts, outOfReachKey, startingKey } from '../lib/health.ts';
-import { formatRoute } from '../stores/router.svelte.ts';
+import RoleMark from '#components/RoleMark.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { isServed } from '#contract/overview/served.ts';
+import { useT } from '#lib/context.ts';
+import { formatBytes, formatInteger, formatLatency } from '#lib/format.ts';
+import { findingsTone, findingTexts, outOfReachKey, startingKey } from '#lib/health.ts';
+import { formatRoute } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import NewVersion from './settings/NewVersion.svelte';
 

@@ -1,12 +1,12 @@
 <script lang="ts">
-import { can } from '../../src-main/contract/clusters/capabilities.ts';
-import ExactText from '../components/ExactText.svelte';
-import Icon from '../components/Icon.svelte';
-import Menu from '../components/Menu.svelte';
-import { displayText } from '../lib/bytes.ts';
-import { clusterLabel } from '../lib/cluster-label.ts';
-import { useT } from '../lib/context.ts';
-import { clusterTone, kindText, statusDetails, statusText } from '../lib/health.ts';
+import ExactText from '#components/ExactText.svelte';
+import Icon from '#components/Icon.svelte';
+import Menu from '#components/Menu.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import { displayText } from '#lib/bytes.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useT } from '#lib/context.ts';
+import { clusterTone, kindText, statusDetails, statusText } from '#lib/health.ts';
 import type { AppState } from './app-state.svelte.ts';
 import CurrentUser from './CurrentUser.svelte';
 import ClusterBadges from './clusters/ClusterBadges.svelte';

@@ -1,16 +1,16 @@
 <script lang="ts">
 import { type Component, onMount } from 'svelte';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { ClusterOverview } from '../../src-main/contract/overview/overview.ts';
-import { errorText } from '../api/client.ts';
-import Button from '../components/Button.svelte';
-import CopyButton from '../components/CopyButton.svelte';
-import EmptyState from '../components/EmptyState.svelte';
-import Skeleton from '../components/Skeleton.svelte';
-import { setAccess } from '../lib/access.svelte.ts';
-import { setVia, useMessages, useT } from '../lib/context.ts';
-import type { ViewParams, ViewProps } from '../lib/view.ts';
-import type { ViewName } from '../stores/router.svelte.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { setAccess } from '#lib/access.svelte.ts';
+import { setVia, useMessages, useT } from '#lib/context.ts';
+import type { ViewParams, ViewProps } from '#lib/view.ts';
+import type { ViewName } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import { aboutAppMessages } from './settings/messages.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FakeClient, summary } from '../testing/fake-client.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { AppState } from './app-state.svelte.ts';
 
 test('a dialog stays bound to the cluster that it was opened for after navigation', () => {

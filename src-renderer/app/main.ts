@@ -1,9 +1,9 @@
 import '../styles/index.ts';
 import { mount } from 'svelte';
-import { ContractClient } from '../api/client.ts';
-import { ConfirmingTransport } from '../api/confirming-transport.ts';
-import { ipcTransport } from '../api/ipc-transport.ts';
-import { socketUrl, WebSocketTransport } from '../api/websocket-transport.ts';
+import { ContractClient } from '#api/client.ts';
+import { ConfirmingTransport } from '#api/confirming-transport.ts';
+import { ipcTransport } from '#api/ipc-transport.ts';
+import { socketUrl, WebSocketTransport } from '#api/websocket-transport.ts';
 import App from './App.svelte';
 import { AppState } from './app-state.svelte.ts';
 

@@ -1,4 +1,4 @@
-import { focusPart } from '../lib/lost-focus.ts';
+import { focusPart } from '#lib/lost-focus.ts';
 
 /** The regions that F6 moves the focus through, in layout order. */
 const REGIONS = ['.cluster-list', '.nav', '.main', '.status'] as const;

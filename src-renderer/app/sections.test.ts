@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { summary } from '../testing/fake-client.ts';
+import { summary } from '#testing/fake-client.ts';
 import { sectionsOf, viewOf } from './sections.ts';
 
 const members = summary();

@@ -1,7 +1,7 @@
-import { type Capability, can } from '../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { IconName } from '../components/icons.ts';
-import { VIEWS, type ViewName } from '../stores/router.svelte.ts';
+import type { IconName } from '#components/icons.ts';
+import { type Capability, can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { VIEWS, type ViewName } from '#stores/router.svelte.ts';
 
 export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   overview: 'overview',

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { summary } from '../testing/fake-client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { summary } from '#testing/fake-client.ts';
 import { TroubleNotifier, troubleIn } from './trouble-notifier.ts';
 
 const dev = summary({ id: 'dev' });

@@ -1,5 +1,5 @@
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { notificationPermission, notify } from '../lib/notifications.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { notificationPermission, notify } from '#lib/notifications.ts';
 
 export interface Trouble {
   /** `quorum` includes an unavailable database. `finding` is any other new critical finding. */

@@ -1,7 +1,7 @@
 <script lang="ts">
-import { SHELLS } from '../../src-main/contract/shell/command.ts';
-import { type ShellText } from '../lib/code/command.ts';
-import { useApp, useT } from '../lib/context.ts';
+import { SHELLS } from '#contract/shell/command.ts';
+import { type ShellText } from '#lib/code/command.ts';
+import { useApp, useT } from '#lib/context.ts';
 import Button from './Button.svelte';
 import CodeLine from './CodeLine.svelte';
 import CommandLine from './CommandLine.svelte';

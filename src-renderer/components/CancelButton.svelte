@@ -1,6 +1,6 @@
 <!-- Closes a dialog. The label changes to Close once the operation has started, because closing does not cancel it. -->
 <script lang="ts">
-import { useT } from '../lib/context.ts';
+import { useT } from '#lib/context.ts';
 import Button from './Button.svelte';
 
 interface Props {

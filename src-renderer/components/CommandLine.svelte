@@ -1,6 +1,6 @@
 <script lang="ts">
-import { SHELL_NAMES, type ShellText } from '../lib/code/command.ts';
-import { useApp, useT, useVia } from '../lib/context.ts';
+import { SHELL_NAMES, type ShellText } from '#lib/code/command.ts';
+import { useApp, useT, useVia } from '#lib/context.ts';
 import CodeLine from './CodeLine.svelte';
 import ShellMenu from './ShellMenu.svelte';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onDestroy } from 'svelte';
-import { COPIED_MS, copyText } from '../lib/clipboard.ts';
-import { useT } from '../lib/context.ts';
+import { COPIED_MS, copyText } from '#lib/clipboard.ts';
+import { useT } from '#lib/context.ts';
 import Button from './Button.svelte';
 import IconButton from './IconButton.svelte';
 

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { type Snippet, tick, untrack } from 'svelte';
-import { isFocusLost } from '../lib/lost-focus.ts';
+import { isFocusLost } from '#lib/lost-focus.ts';
 
 interface Props {
   open: boolean;

@@ -1,12 +1,12 @@
 <script lang="ts">
-import { useT } from '../lib/context.ts';
+import { useT } from '#lib/context.ts';
 import {
   type DiffGap,
   type DiffRow,
   type MarkedLine,
   type MarkLimits,
   markLine,
-} from '../lib/line-diff.ts';
+} from '#lib/line-diff.ts';
 
 interface Props {
   rows: readonly (DiffRow | DiffGap)[];

@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import { useT } from '../lib/context.ts';
+import { useT } from '#lib/context.ts';
 import IconButton from './IconButton.svelte';
 
 interface Props {

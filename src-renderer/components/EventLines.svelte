@@ -11,7 +11,7 @@ export interface EventLine {
 </script>
 
 <script lang="ts">
-import { formatClockMs, formatDateTime } from '../lib/format.ts';
+import { formatClockMs, formatDateTime } from '#lib/format.ts';
 
 interface Props {
   events: readonly EventLine[];

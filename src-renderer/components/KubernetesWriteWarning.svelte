@@ -1,10 +1,10 @@
 <!-- Warns about a write below the prefix of a Kubernetes store. It renders nothing for other writes. -->
 <script lang="ts">
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { storePrefixOf, touchedPrefix } from '../../src-main/contract/kubernetes/store.ts';
-import type { KeyPlace } from '../../src-main/contract/users/spans.ts';
-import { displayText } from '../lib/bytes.ts';
-import { useApp, useMessages } from '../lib/context.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { storePrefixOf, touchedPrefix } from '#contract/kubernetes/store.ts';
+import type { KeyPlace } from '#contract/users/spans.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { kubernetesMessages } from './kubernetes-messages.ts';
 import Notice from './Notice.svelte';
 

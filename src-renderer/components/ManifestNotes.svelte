@@ -1,10 +1,10 @@
 <!-- Lists what an export as manifests skipped or changed. Each note unfolds to its objects. -->
 <script lang="ts">
-import { LOSSES, type ManifestNote } from '../../src-main/contract/kubernetes/manifests.ts';
-import { kubernetesMessage } from '../../src-main/messages/kubernetes.ts';
-import { localize } from '../api/errors.ts';
-import { useMessages } from '../lib/context.ts';
-import { formatInteger } from '../lib/format.ts';
+import { localize } from '#api/errors.ts';
+import { LOSSES, type ManifestNote } from '#contract/kubernetes/manifests.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { kubernetesMessages } from './kubernetes-messages.ts';
 
 const { notes }: { notes: readonly ManifestNote[] } = $props();

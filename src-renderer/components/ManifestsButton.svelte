@@ -1,11 +1,11 @@
 <!-- The recommended way to bring Kubernetes objects back. It renders nothing for other keys. -->
 <script lang="ts">
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { ManifestScope } from '../../src-main/contract/kubernetes/kubernetes-store.ts';
-import { touchedPrefix } from '../../src-main/contract/kubernetes/store.ts';
-import type { KeyPlace } from '../../src-main/contract/users/spans.ts';
-import { type ContractClient, errorText } from '../api/client.ts';
-import { useApp, useMessages } from '../lib/context.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
+import { touchedPrefix } from '#contract/kubernetes/store.ts';
+import type { KeyPlace } from '#contract/users/spans.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import Button from './Button.svelte';
 import { kubernetesMessages } from './kubernetes-messages.ts';
 import ManifestsDialog from './ManifestsDialog.svelte';

@@ -1,15 +1,15 @@
 <!-- Exports Kubernetes objects as YAML for kubectl apply, and shows what the export changes. -->
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { ManifestScope } from '../../src-main/contract/kubernetes/kubernetes-store.ts';
-import { applyCommand, type ManifestNote } from '../../src-main/contract/kubernetes/manifests.ts';
-import type { ContractClient } from '../api/client.ts';
-import { errorText } from '../api/errors.ts';
-import { displayBytes } from '../lib/bytes.ts';
-import { inShell } from '../lib/code/command.ts';
-import { useApp, useMessages } from '../lib/context.ts';
-import { fileName, saveBlob } from '../lib/save-file.ts';
+import type { ContractClient } from '#api/client.ts';
+import { errorText } from '#api/errors.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
+import { applyCommand, type ManifestNote } from '#contract/kubernetes/manifests.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { inShell } from '#lib/code/command.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { fileName, saveBlob } from '#lib/save-file.ts';
 import Button from './Button.svelte';
 import Checkbox from './Checkbox.svelte';
 import CommandLine from './CommandLine.svelte';

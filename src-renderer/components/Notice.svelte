@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import { reveal } from '../lib/reveal.ts';
+import { reveal } from '#lib/reveal.ts';
 import Icon from './Icon.svelte';
 
 interface Props {

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import type { UserTable } from '../../src-main/contract/users/users.ts';
-import { displayBytes } from '../lib/bytes.ts';
-import { useT } from '../lib/context.ts';
-import { readableBy } from '../lib/permissions.ts';
+import type { UserTable } from '#contract/users/users.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useT } from '#lib/context.ts';
+import { readableBy } from '#lib/permissions.ts';
 import Button from './Button.svelte';
 
 interface Props {

@@ -1,5 +1,5 @@
 <script lang="ts" module>
-import type { NodeRole } from '../../src-main/contract/overview/overview.ts';
+import type { NodeRole } from '#contract/overview/overview.ts';
 
 /** A period in which a node had one role, as fractions of the lane's width. */
 export interface RoleStretch {

@@ -1,7 +1,7 @@
 <script lang="ts" generics="Lane extends { name: string; stretches: readonly RoleStretch[]; label: string }">
 import type { Snippet } from 'svelte';
-import { useApp, useT } from '../lib/context.ts';
-import { formatDuration } from '../lib/format.ts';
+import { useApp, useT } from '#lib/context.ts';
+import { formatDuration } from '#lib/format.ts';
 import RoleLane, { type RoleStretch } from './RoleLane.svelte';
 
 interface Props {

@@ -1,6 +1,6 @@
 <script lang="ts">
-import type { NodeRole } from '../../src-main/contract/overview/overview.ts';
-import { useT } from '../lib/context.ts';
+import type { NodeRole } from '#contract/overview/overview.ts';
+import { useT } from '#lib/context.ts';
 
 interface Props {
   role: NodeRole;

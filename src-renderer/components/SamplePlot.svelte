@@ -1,6 +1,6 @@
 <script lang="ts" generics="S extends { atMs: number }">
-import { useT } from '../lib/context.ts';
-import { formatClock } from '../lib/format.ts';
+import { useT } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
 import Plot from './Plot.svelte';
 import { type Metric, points } from './samples.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
-import { SHELLS } from '../../src-main/contract/shell/command.ts';
-import { SHELL_NAMES, type ShellText } from '../lib/code/command.ts';
-import { useApp, useT } from '../lib/context.ts';
+import { SHELLS } from '#contract/shell/command.ts';
+import { SHELL_NAMES, type ShellText } from '#lib/code/command.ts';
+import { useApp, useT } from '#lib/context.ts';
 import Icon from './Icon.svelte';
 import Menu, { type MenuItem } from './Menu.svelte';
 

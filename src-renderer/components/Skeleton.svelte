@@ -1,6 +1,6 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import { useT } from '../lib/context.ts';
+import { useT } from '#lib/context.ts';
 
 interface Props {
   rows?: number | undefined;

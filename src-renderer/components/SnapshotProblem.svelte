@@ -1,8 +1,8 @@
 <!-- Shows why a snapshot cannot be read. For an archive with several databases, it offers them instead. -->
 <script lang="ts">
-import { ContractCallError, errorText } from '../api/client.ts';
-import { displayText } from '../lib/bytes.ts';
-import { useT } from '../lib/context.ts';
+import { ContractCallError, errorText } from '#api/client.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useT } from '#lib/context.ts';
 import Button from './Button.svelte';
 import Notice from './Notice.svelte';
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { useApp, useT } from '../lib/context.ts';
+import { useApp, useT } from '#lib/context.ts';
 import Button from './Button.svelte';
 import Icon from './Icon.svelte';
 import IconButton from './IconButton.svelte';

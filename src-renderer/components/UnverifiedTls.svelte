@@ -1,5 +1,5 @@
 <script lang="ts">
-import { useT } from '../lib/context.ts';
+import { useT } from '#lib/context.ts';
 import Badge from './Badge.svelte';
 import Icon from './Icon.svelte';
 

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { type Snippet, tick, untrack } from 'svelte';
-import { useApp } from '../lib/context.ts';
+import { useApp } from '#lib/context.ts';
 import {
   MAX_HEIGHT_PX,
   OVERSCAN_ROWS,
   STREAM_OVERSCAN_ROWS,
   VirtualWindow,
-} from '../lib/virtual-window.ts';
+} from '#lib/virtual-window.ts';
 
 export interface RowState {
   /** True for the row that has the cursor. */

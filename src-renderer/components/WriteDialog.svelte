@@ -1,10 +1,10 @@
 <script lang="ts">
 // A dialog that changes a cluster. It names the cluster, so that nobody writes to production by mistake.
 import type { ComponentProps } from 'svelte';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { KeyPlace } from '../../src-main/contract/users/spans.ts';
-import { displayText } from '../lib/bytes.ts';
-import { useApp, useMessages } from '../lib/context.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { KeyPlace } from '#contract/users/spans.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import Dialog from './Dialog.svelte';
 import ExactText from './ExactText.svelte';
 import Icon from './Icon.svelte';

@@ -1,7 +1,7 @@
-import type { ManifestItem, ManifestReport } from '../../src-main/contract/kubernetes/manifests.ts';
-import type { StreamInput } from '../../src-main/contract/streams.ts';
-import { kubernetesMessage } from '../../src-main/messages/kubernetes.ts';
-import type { ContractClient, StreamHandle } from '../api/client.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ManifestItem, ManifestReport } from '#contract/kubernetes/manifests.ts';
+import type { StreamInput } from '#contract/streams.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
 
 const MAX_PREVIEW_CHARS = 40_000;
 const SECRET_MARK = `# ${kubernetesMessage('clearSecret')}.\n`;

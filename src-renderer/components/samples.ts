@@ -1,6 +1,6 @@
 /** Converts a cluster's samples to the points of a plot. */
-import type { ClusterSample } from '../../src-main/contract/storage/view.ts';
-import { formatInteger } from '../lib/format.ts';
+import type { ClusterSample } from '#contract/storage/view.ts';
+import { formatInteger } from '#lib/format.ts';
 import type { PlotPoint } from './plot.ts';
 
 /** A pause of this many median sample intervals is drawn as a gap. */

@@ -1,5 +1,5 @@
 import { getContext, setContext } from 'svelte';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import {
   contains,
   intersect,
@@ -8,8 +8,8 @@ import {
   readablePlaces,
   spanOf,
   spansWith,
-} from '../../src-main/contract/users/spans.ts';
-import type { CurrentUser } from '../../src-main/contract/users/users.ts';
+} from '#contract/users/spans.ts';
+import type { CurrentUser } from '#contract/users/users.ts';
 import type { ViewProps } from './view.ts';
 
 /** An administrator can change a role at any time, and etcd has no way to watch that. */

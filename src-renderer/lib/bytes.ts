@@ -2,10 +2,10 @@
  * Converts between bytes and the text that the UI shows and accepts. \xNN is a byte that cannot be shown or typed. Any
  * other backslash is literal, so `SHOP\tom` contains no tab.
  */
-import * as escapes from '../../src-main/contract/escapes.ts';
+import * as escapes from '#contract/escapes.ts';
 
-export { compareBytes, equalBytes, prefixRangeEnd } from '../../src-main/contract/bytes.ts';
-export { utf8Decode, utf8Encode } from '../../src-main/contract/escapes.ts';
+export { compareBytes, equalBytes, prefixRangeEnd } from '#contract/bytes.ts';
+export { utf8Decode, utf8Encode } from '#contract/escapes.ts';
 
 const { utf8Decode, utf8Encode } = escapes;
 

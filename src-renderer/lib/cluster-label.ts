@@ -1,4 +1,4 @@
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
 
 /**

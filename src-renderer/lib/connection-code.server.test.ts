@@ -1,11 +1,11 @@
 /** Runs the copied connection snippets against a real etcd with TLS and authentication. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Reach } from '../../src-main/contract/clusters/summary.ts';
-import { hasOpenssl } from '../../src-main/remote/testing/certificates.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
-import { has, programPath } from '../../test/support/programs/find.mjs';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { hasOpenssl } from '#remote/testing/certificates.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
+import { has, programPath } from '#test/support/programs/find.mjs';
 import { type ConnectionForm, connectionText } from './connection-code.ts';
 
 const plain: Reach = { endpoints: ['http://a:1', 'http://b:2'] };

@@ -1,8 +1,8 @@
 import { createContext, getContext, setContext } from 'svelte';
-import type { AppInfo } from '../../src-main/contract/app/app.ts';
-import type { ClusterSummary, Reach } from '../../src-main/contract/clusters/summary.ts';
-import type { NodeFaults } from '../../src-main/contract/raft/raft.ts';
-import type { Shell } from '../../src-main/contract/shell/command.ts';
+import type { AppInfo } from '#contract/app/app.ts';
+import type { ClusterSummary, Reach } from '#contract/clusters/summary.ts';
+import type { NodeFaults } from '#contract/raft/raft.ts';
+import type { Shell } from '#contract/shell/command.ts';
 import type { Messages, ParamsOf } from './i18n/catalogue.ts';
 import type { en } from './i18n/en.ts';
 import type { AppKey, I18n, MessageLookup } from './i18n/i18n.svelte.ts';

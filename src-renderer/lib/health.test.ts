@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FindingSummary } from '../../src-main/contract/diagnosis/findings.ts';
-import { summary } from '../testing/fake-client.ts';
+import type { FindingSummary } from '#contract/diagnosis/findings.ts';
+import { summary } from '#testing/fake-client.ts';
 import { clusterTone, quorumOf, statusDetails, statusText } from './health.ts';
 import { I18n } from './i18n/i18n.svelte.ts';
 

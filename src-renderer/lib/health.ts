@@ -1,8 +1,8 @@
-import { can } from '../../src-main/contract/clusters/capabilities.ts';
-import { PRODUCT_NAMES } from '../../src-main/contract/clusters/store-address.ts';
-import type { ClusterHealth, ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { type FindingSummary, isProblem } from '../../src-main/contract/diagnosis/findings.ts';
-import { isUnreliable } from '../../src-main/contract/snapshots/info.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
+import type { ClusterHealth, ClusterSummary } from '#contract/clusters/summary.ts';
+import { type FindingSummary, isProblem } from '#contract/diagnosis/findings.ts';
+import { isUnreliable } from '#contract/snapshots/info.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
 import { inLanguage } from './i18n/main-messages.ts';
 

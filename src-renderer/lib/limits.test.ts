@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import * as contract from '../../src-main/contract/calls.ts';
-import { MAX_GROUP_CHARS } from '../../src-main/contract/clusters/looks.ts';
-import * as profiles from '../../src-main/contract/clusters/profiles.ts';
-import { MAX_KEY_BYTES } from '../../src-main/contract/fields.ts';
-import * as operations from '../../src-main/contract/keys/operations.ts';
-import * as transfer from '../../src-main/contract/keys/transfer.ts';
-import * as txn from '../../src-main/contract/keys/txn.ts';
-import * as leases from '../../src-main/contract/leases/leases.ts';
-import * as notes from '../../src-main/contract/notes/notes.ts';
+import * as contract from '#contract/calls.ts';
+import { MAX_GROUP_CHARS } from '#contract/clusters/looks.ts';
+import * as profiles from '#contract/clusters/profiles.ts';
+import { MAX_KEY_BYTES } from '#contract/fields.ts';
+import * as operations from '#contract/keys/operations.ts';
+import * as transfer from '#contract/keys/transfer.ts';
+import * as txn from '#contract/keys/txn.ts';
+import * as leases from '#contract/leases/leases.ts';
+import * as notes from '#contract/notes/notes.ts';
 import * as limits from './limits.ts';
 
 it('the limits in the renderer equal those of the contract', () => {

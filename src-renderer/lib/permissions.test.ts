@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Right } from '../../src-main/contract/users/rights.ts';
-import type { Permission, UserTable } from '../../src-main/contract/users/users.ts';
+import type { Right } from '#contract/users/rights.ts';
+import type { Permission, UserTable } from '#contract/users/users.ts';
 import { utf8Decode, utf8Encode } from './bytes.ts';
 import {
   allow,

@@ -1,5 +1,5 @@
 // Interprets etcd's permissions: their ranges, and the access that they give to users.
-import { type Right, ROOT } from '../../src-main/contract/users/rights.ts';
+import { type Right, ROOT } from '#contract/users/rights.ts';
 import {
   contains,
   overlaps,
@@ -8,8 +8,8 @@ import {
   spanOf,
   spansWith,
   toSpan,
-} from '../../src-main/contract/users/spans.ts';
-import type { Permission, UserTable } from '../../src-main/contract/users/users.ts';
+} from '#contract/users/spans.ts';
+import type { Permission, UserTable } from '#contract/users/users.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from './bytes.ts';
 
 export { ROOT };

@@ -1,5 +1,5 @@
 /** Passes a selection of keys and ranges to the diff view, as route parameters. */
-import type { BulkRange, BulkScope } from '../../src-main/contract/keys/bulk.ts';
+import type { BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { displayBytes, fromHex, toHex } from './bytes.ts';
 
 const SLASH = 0x2f;

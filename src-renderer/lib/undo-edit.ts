@@ -1,6 +1,6 @@
-import type { BulkProgress } from '../../src-main/contract/keys/bulk.ts';
-import { storePrefixOf } from '../../src-main/contract/kubernetes/store.ts';
-import { asCallError, type ContractClient, errorText } from '../api/client.ts';
+import { asCallError, type ContractClient, errorText } from '#api/client.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import { storePrefixOf } from '#contract/kubernetes/store.ts';
 import type { AppContext } from './context.ts';
 import type { Toast } from './toasts.svelte.ts';
 import { undoMessages } from './undo-messages.ts';

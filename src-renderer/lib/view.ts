@@ -1,6 +1,6 @@
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { ClusterOverview } from '../../src-main/contract/overview/overview.ts';
-import type { ContractClient } from '../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 
 /** From the route: `#/c/<id>/keys?prefix=%2Fconfig%2F`. */
 export type ViewParams = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { ContractCallError, ContractClient, StreamHandle } from '../api/client.ts';
-import { followNewest } from '../api/follow.ts';
+import type { ContractCallError, ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 
 /** The list of all clusters, in the main process's order. */
 export class ClustersStore {

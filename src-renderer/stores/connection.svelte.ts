@@ -1,4 +1,4 @@
-import type { ConnectionState, ContractClient } from '../api/client.ts';
+import type { ConnectionState, ContractClient } from '#api/client.ts';
 
 /** The idle time after which the main process is pinged. */
 const PING_INTERVAL_SECONDS = 3;

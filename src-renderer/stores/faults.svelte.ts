@@ -1,8 +1,8 @@
-import { can } from '../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import type { NodeFaults } from '../../src-main/contract/raft/raft.ts';
-import type { ContractClient, StreamHandle } from '../api/client.ts';
-import { followNewest } from '../api/follow.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { NodeFaults } from '#contract/raft/raft.ts';
 
 /** The injected faults of the current cluster, shared by the title bar and the views. */
 export class FaultsStore {

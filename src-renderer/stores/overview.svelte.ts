@@ -1,7 +1,7 @@
-import type { ClusterOverview } from '../../src-main/contract/overview/overview.ts';
-import { isServed } from '../../src-main/contract/overview/served.ts';
-import type { ContractCallError, ContractClient, StreamHandle } from '../api/client.ts';
-import { followNewest } from '../api/follow.ts';
+import type { ContractCallError, ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { isServed } from '#contract/overview/served.ts';
 
 /** The minimum interval between key counts. A count also needs a new revision. */
 export const COUNT_KEYS_MS = 250;

@@ -1,5 +1,5 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { ViewParams } from '../lib/view.ts';
+import type { ViewParams } from '#lib/view.ts';
 
 export const VIEWS = [
   'overview',

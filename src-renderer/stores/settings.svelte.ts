@@ -1,6 +1,6 @@
-import type { Settings } from '../../src-main/contract/app/app.ts';
-import { DEFAULT_SETTINGS } from '../../src-main/contract/app/shared.ts';
-import type { ContractClient } from '../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { Settings } from '#contract/app/app.ts';
+import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
 
 const COPY_KEY = 'raftdeck.settings';
 

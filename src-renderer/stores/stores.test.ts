@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { DEFAULT_SETTINGS } from '../../src-main/contract/app/shared.ts';
-import { ContractCallError } from '../api/client.ts';
-import { FakeClient, node, overview, summary } from '../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
+import { FakeClient, node, overview, summary } from '#testing/fake-client.ts';
 import { ClustersStore } from './clusters.svelte.ts';
 import { ConnectionStore } from './connection.svelte.ts';
 import { COUNT_KEYS_MS, OverviewStore } from './overview.svelte.ts';

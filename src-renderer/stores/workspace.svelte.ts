@@ -1,8 +1,8 @@
-import type { WorkspaceEntry } from '../../src-main/contract/app/app.ts';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { asCallError, type ContractClient, type StreamHandle } from '../api/client.ts';
-import { followNewest } from '../api/follow.ts';
-import type { TextStorage } from '../lib/text-storage.ts';
+import { asCallError, type ContractClient, type StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import type { WorkspaceEntry } from '#contract/app/app.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
 
 interface Change {
   clusterId: string;

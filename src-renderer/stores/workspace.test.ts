@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ContractCallError } from '../api/client.ts';
-import { REOPEN_MS } from '../api/follow.ts';
-import { FakeClient, summary } from '../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { REOPEN_MS } from '#api/follow.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { WorkspaceStore } from './workspace.svelte.ts';
 
 function setup(earlier: Record<string, string> = {}) {

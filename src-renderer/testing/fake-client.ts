@@ -1,10 +1,11 @@
 /** A client whose responses and streams the test controls. */
-import type { CallInput, CallName, CallOutput } from '../../src-main/contract/calls.ts';
-import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
-import { quorumOf } from '../../src-main/contract/members/quorum.ts';
-import type { ClusterOverview, NodeView } from '../../src-main/contract/overview/overview.ts';
-import type { StreamName } from '../../src-main/contract/streams.ts';
-import type { ContractCallError, ContractClient, StreamHandlers } from '../api/client.ts';
+
+import type { ContractCallError, ContractClient, StreamHandlers } from '#api/client.ts';
+import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { quorumOf } from '#contract/members/quorum.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import type { StreamName } from '#contract/streams.ts';
 
 export interface OpenedStream {
   name: StreamName;

@@ -1,13 +1,7 @@
 /** Builds the findings of a diagnosis for tests. */
-import type { Message } from '../../src-main/base/message.ts';
-import type {
-  Check,
-  CheckId,
-  Diagnosis,
-  Finding,
-  Phrase,
-} from '../../src-main/contract/diagnosis/findings.ts';
-import { diagnosisMessage } from '../../src-main/messages/diagnosis.ts';
+import type { Message } from '#base/message.ts';
+import type { Check, CheckId, Diagnosis, Finding, Phrase } from '#contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 
 export function phrase({ text, ref }: Message): Phrase {
   return { text, ref };

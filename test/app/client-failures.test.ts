@@ -1,8 +1,8 @@
 /** Tests the five injectable failures with a third-party client. */
 import { Etcd3 } from 'etcd3';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Cluster } from '../../src-main/hosts/testing/api.d.ts';
-import { startCluster } from '../../src-main/hosts/testing/index.ts';
+import type { Cluster } from '#hosts/testing/api.d.ts';
+import { startCluster } from '#hosts/testing/index.ts';
 import { inFull } from '../support/full.ts';
 import { SCENARIOS } from './failure-clients.ts';
 

@@ -1,10 +1,10 @@
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { passes, until } from '../../src-main/base/testing/wait.ts';
-import { prepareDataDir } from '../../src-main/supervisor/data-dir.ts';
-import { InstanceLock } from '../../src-main/supervisor/instance-lock.ts';
-import { processInfo } from '../../src-main/supervisor/process-info.ts';
+import { passes, until } from '#base/testing/wait.ts';
+import { prepareDataDir } from '#supervisor/data-dir.ts';
+import { InstanceLock } from '#supervisor/instance-lock.ts';
+import { processInfo } from '#supervisor/processes/process-info.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';

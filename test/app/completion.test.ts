@@ -4,7 +4,7 @@ import { symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { said } from '../../src-main/hosts/cli/testing/in-process.ts';
+import { said } from '#hosts/cli/testing/in-process.ts';
 import { inFull } from '../support/full.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { appEnv, removeDir, tempDir } from '../support/tools.ts';

@@ -1,8 +1,8 @@
 /** For each failure, a small application on the `etcd3` package, written once correctly and once naively. */
 import { once } from 'node:events';
 import type { Etcd3, IWatchResponse } from 'etcd3';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { Cluster, Failure } from '../../src-main/hosts/testing/api.d.ts';
+import { until } from '#base/testing/wait.ts';
+import type { Cluster, Failure } from '#hosts/testing/api.d.ts';
 
 interface Trial {
   cluster: Cluster;

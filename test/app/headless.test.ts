@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
-import { hasSshd, startSshd } from '../../src-main/remote/testing/sshd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
+import { hasSshd, startSshd } from '#remote/testing/sshd.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { programPath } from '../support/programs/find.mjs';

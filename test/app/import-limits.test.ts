@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ANY_ENGINE } from '../../src-main/remote/testing/etcd.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';

@@ -1,7 +1,7 @@
 /** Pausing lease expiry, in saved and in test clusters, and test clusters in the app's list. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { startCluster } from '../../src-main/hosts/testing/index.ts';
+import { startCluster } from '#hosts/testing/index.ts';
 import { inFull } from '../support/full.ts';
 import { post, put } from './gateway-calls.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { TestServer } from '../../src-main/remote/testing/server.ts';
+import type { TestServer } from '#remote/testing/server.ts';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, freeBasePort, runNode, url } from '../support/cluster.ts';
 import { has } from '../support/programs/find.mjs';

@@ -4,22 +4,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { silentLogger } from '../../src-main/base/logger.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { ExperimentItem } from '../../src-main/contract/notes/experiments.ts';
-import { type App, createApp } from '../../src-main/services/app/app.ts';
+import { silentLogger } from '#base/logger.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ExperimentItem } from '#contract/notes/experiments.ts';
+import { type App, createApp } from '#services/app/app.ts';
 import {
   EXPERIMENT_PREFIX,
   EXPERIMENT_TIMEOUT_MS,
-} from '../../src-main/services/notes/experiments/experiment-run.ts';
-import {
-  EXPERIMENT_IDS,
-  experimentOf,
-} from '../../src-main/services/notes/experiments/experiments.ts';
-import { MAX_EXPERIMENTS } from '../../src-main/services/notes/experiments/service.ts';
-import { bytes, TestClient } from '../../src-main/services/testing/client.ts';
-import { ChildProcessLauncher, type Launcher } from '../../src-main/supervisor/launcher.ts';
-import { APP_BASE_PORT } from '../../src-main/supervisor/ports.ts';
+} from '#services/notes/experiments/experiment-run.ts';
+import { EXPERIMENT_IDS, experimentOf } from '#services/notes/experiments/experiments.ts';
+import { MAX_EXPERIMENTS } from '#services/notes/experiments/service.ts';
+import { bytes, TestClient } from '#services/testing/client.ts';
+import { ChildProcessLauncher, type Launcher } from '#supervisor/launcher.ts';
+import { APP_BASE_PORT } from '#supervisor/ports/ports.ts';
 import { builtNodes } from '../support/built-nodes.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';

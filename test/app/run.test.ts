@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { processStat } from '../../src-main/base/fs/process-stat.ts';
+import { processStat } from '#base/fs/process-stat.ts';
 import { inFull } from '../support/full.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { etcdctl } from '../support/tools.ts';

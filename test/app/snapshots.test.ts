@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { connectToApp } from '../../src-main/hosts/control/client.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
+import { until } from '#base/testing/wait.ts';
+import { connectToApp } from '#hosts/control/client.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { freeBasePort, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';

@@ -1,8 +1,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { passes, until } from '../../src-main/base/testing/wait.ts';
-import { processInfo } from '../../src-main/supervisor/process-info.ts';
+import { passes, until } from '#base/testing/wait.ts';
+import { processInfo } from '#supervisor/processes/process-info.ts';
 import { inFull } from '../support/full.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, type Server } from 'node:net';
 import { Etcd3 } from 'etcd3';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Cluster, ClusterOptions } from '../../src-main/hosts/testing/api.d.ts';
-import { startCluster } from '../../src-main/hosts/testing/index.ts';
-import { holdPorts } from '../../src-main/hosts/testing/node.ts';
+import type { Cluster, ClusterOptions } from '#hosts/testing/api.d.ts';
+import { startCluster } from '#hosts/testing/index.ts';
+import { holdPorts } from '#hosts/testing/node.ts';
 import { inFull } from '../support/full.ts';
 import { tempDir } from './raftdeck.ts';
 

@@ -1,9 +1,9 @@
 /** `raftdeck/testing`: acting on single nodes, deadlines, and `reset` from broken states. */
 import type { AddressInfo, Server } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import type { Cluster, ClusterNode, ClusterOptions } from '../../src-main/hosts/testing/api.d.ts';
-import { startCluster } from '../../src-main/hosts/testing/index.ts';
-import { holdPorts } from '../../src-main/hosts/testing/node.ts';
+import type { Cluster, ClusterNode, ClusterOptions } from '#hosts/testing/api.d.ts';
+import { startCluster } from '#hosts/testing/index.ts';
+import { holdPorts } from '#hosts/testing/node.ts';
 import { inFull } from '../support/full.ts';
 import { post, put } from './gateway-calls.ts';
 

@@ -2,11 +2,11 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { ETCD_RELEASE } from '../../src-main/base/etcd-release.ts';
-import { passes, until } from '../../src-main/base/testing/wait.ts';
-import { PutRequest, RangeRequest } from '../../src-main/proto/etcd/rpc.ts';
-import { KVClient, MaintenanceClient } from '../../src-main/remote/clients.ts';
-import { processInfo } from '../../src-main/supervisor/process-info.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { passes, until } from '#base/testing/wait.ts';
+import { PutRequest, RangeRequest } from '#proto/etcd/rpc.ts';
+import { KVClient, MaintenanceClient } from '#remote/clients.ts';
+import { processInfo } from '#supervisor/processes/process-info.ts';
 import { inFull } from '../support/full.ts';
 import { type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 

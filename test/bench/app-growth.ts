@@ -1,16 +1,16 @@
 /** Measures how the app's operations on all keys and leases scale with the size of the cluster's data. */
 
-import { systemClock } from '../../src-main/base/clock.ts';
-import type { BulkProgress } from '../../src-main/contract/keys/bulk.ts';
-import type { ImportCheck } from '../../src-main/contract/keys/transfer.ts';
-import type { OrphanCheck } from '../../src-main/contract/leases/leases.ts';
-import { LeaseGrantRequest, PutRequest } from '../../src-main/proto/etcd/rpc.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { searchKeys } from '../../src-main/services/keys/key-search.ts';
-import { LeaseInspector } from '../../src-main/services/leases/leases.ts';
-import { inParallel } from '../../src-main/services/shared/parallel.ts';
-import { newBulk } from '../../src-main/services/testing/bulk.ts';
-import { lastItem } from '../../src-main/services/testing/last-item.ts';
+import { systemClock } from '#base/clock.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { ImportCheck } from '#contract/keys/transfer.ts';
+import type { OrphanCheck } from '#contract/leases/leases.ts';
+import { LeaseGrantRequest, PutRequest } from '#proto/etcd/rpc.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { searchKeys } from '#services/keys/search/key-search.ts';
+import { LeaseInspector } from '#services/leases/leases.ts';
+import { inParallel } from '#services/shared/parallel.ts';
+import { newBulk } from '#services/testing/bulk.ts';
+import { lastItem } from '#services/testing/last-item.ts';
 import { type Address, authority, callOn } from './client/call.ts';
 import { ClientConnection } from './client/connection.ts';
 import { framed, keyOf, Path } from './client/messages.ts';

@@ -1,8 +1,8 @@
 /** Compares our node on PostgreSQL with kine on the same server and with a node that uses its own storage. */
 import { totalmem } from 'node:os';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { Connections } from '../../src-main/node/database/connections.ts';
-import type { SqlRow, Statement } from '../../src-main/node/database/session.ts';
+import { until } from '#base/testing/wait.ts';
+import { Connections } from '#node/database/connections.ts';
+import type { SqlRow, Statement } from '#node/database/session.ts';
 import { createDatabaseOn, ENGINE_URL, type TestDatabase } from '../support/database-engines.ts';
 import { ensureKine } from '../support/kine.mjs';
 import { TestPostgres } from '../support/postgres.ts';

@@ -1,7 +1,7 @@
 /** Measures and plots how a server's speed changes with the amount of data and the number of clients. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CompactionRequest } from '../../src-main/proto/etcd/rpc.ts';
+import { CompactionRequest } from '#proto/etcd/rpc.ts';
 import { APP_FIGURES, useApp } from './app-growth.ts';
 import { type Address, callOnce } from './client/call.ts';
 import { framed, headerRevision, Path } from './client/messages.ts';

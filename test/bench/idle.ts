@@ -1,8 +1,8 @@
 /** Measures the cost of an idle cluster, and how long it takes to elect a new leader after losing one. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { StatusRequest, StatusResponse } from '../../src-main/proto/etcd/rpc.ts';
-import { FaultSet } from '../../src-main/proto/raftdeck/inspect.ts';
-import { LOCAL_TIMING } from '../../src-main/supervisor/definition.ts';
+import { StatusRequest, StatusResponse } from '#proto/etcd/rpc.ts';
+import { FaultSet } from '#proto/raftdeck/inspect.ts';
+import { LOCAL_TIMING } from '#supervisor/definition.ts';
 import { type Address, callOn, callOnce } from './client/call.ts';
 import { ClientConnection } from './client/connection.ts';
 import { framed, Path } from './client/messages.ts';

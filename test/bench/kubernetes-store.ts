@@ -6,10 +6,10 @@
  * The objects are copies of the stored samples, in 500 namespaces. A fifth of them is written twice.
  */
 import { readFileSync } from 'node:fs';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { inParallel } from '../../src-main/services/shared/parallel.ts';
-import { openApp, TestClient } from '../../src-main/services/testing/client.ts';
+import { until } from '#base/testing/wait.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { inParallel } from '#services/shared/parallel.ts';
+import { openApp, TestClient } from '#services/testing/client.ts';
 import { removeDir, startMember, tempDir } from '../support/cluster.ts';
 
 const SAMPLES = 'src-main/services/kubernetes-codec/testing/objects.jsonl';

@@ -1,5 +1,5 @@
 /** The load generator's process. It runs each load that it receives and sends back the result. */
-import { errorMessage } from '../../src-main/base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { runClosedLoop } from './client/closed-loop.ts';
 import { runFanOut } from './client/fan-out.ts';
 import { runFill } from './client/fill.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
-import { errorMessage } from '../../src-main/base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { installFromConda } from '../support/programs/install.mjs';
 import { runAbuse } from './abuse/run.ts';
 import { HELP, parseArguments } from './arguments.ts';

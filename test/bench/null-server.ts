@@ -2,9 +2,9 @@
  * Responds to every put with the same bytes, using the node's HTTP/2 server. The load generator's throughput against
  * this server is the upper limit of what it can measure.
  */
-import { silentLogger } from '../../src-main/base/logger.ts';
-import { createH2Server } from '../../src-main/node/rpc/h2/server.ts';
-import { PutResponse } from '../../src-main/proto/etcd/rpc.ts';
+import { silentLogger } from '#base/logger.ts';
+import { createH2Server } from '#node/rpc/h2/server.ts';
+import { PutResponse } from '#proto/etcd/rpc.ts';
 import { Path } from './client/messages.ts';
 
 const header = { clusterId: 1n << 63n, memberId: 1n << 62n, revision: 1_000_000, raftTerm: 2 };

@@ -1,9 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  RecorderService,
-  RequestsRequest,
-  RequestsResponse,
-} from '../../src-main/proto/raftdeck/recorder.ts';
+import { RecorderService, RequestsRequest, RequestsResponse } from '#proto/raftdeck/recorder.ts';
 import { type Address, callOnce } from './client/call.ts';
 import { framed } from './client/messages.ts';
 

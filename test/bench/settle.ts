@@ -1,4 +1,4 @@
-import { LeaseGrantRequest } from '../../src-main/proto/etcd/rpc.ts';
+import { LeaseGrantRequest } from '#proto/etcd/rpc.ts';
 import { type Address, callOnce } from './client/call.ts';
 import { framed, Path } from './client/messages.ts';
 

@@ -6,8 +6,8 @@ import {
   AuthRoleGrantPermissionRequest,
   AuthUserAddRequest,
   AuthUserGrantRoleRequest,
-} from '../../src-main/proto/etcd/auth.ts';
-import { Permission_Type } from '../../src-main/proto/etcd/authpb.ts';
+} from '#proto/etcd/auth.ts';
+import { Permission_Type } from '#proto/etcd/authpb.ts';
 import { type Address, callOnce } from './client/call.ts';
 import { framed } from './client/messages.ts';
 import { Histogram } from './measure/histogram.ts';
@@ -70,8 +70,8 @@ function pauses(id: string, title: string, logins: number): Workload {
       const names = Array.from({ length: logins }, (_, i) => `user-${round}-${i}`);
       await addUsers(address, names);
       const load = {
-        kind: 'closedLoop',
-        operation: 'put',
+        kind: 'closedLoop' as const,
+        operation: 'put' as const,
         clients: 1,
         connections: 1,
         addresses: [address],

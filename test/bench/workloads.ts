@@ -1,4 +1,4 @@
-import { RangeRequest } from '../../src-main/proto/etcd/rpc.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
 import { callOnce } from './client/call.ts';
 import { framed, headerRevision, keyOf, Path } from './client/messages.ts';
 import { Cluster, type Engine } from './cluster.ts';

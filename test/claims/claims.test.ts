@@ -5,11 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  CLAIM_IDS,
-  RESULTS_FILE,
-  type TestResults,
-} from '../../src-main/services/notes/test-results.ts';
+import { CLAIM_IDS, RESULTS_FILE, type TestResults } from '#services/notes/test-results.ts';
 import { hasConsul } from '../support/consul.ts';
 import { inFull } from '../support/full.ts';
 import { ROOT } from '../support/tools.ts';

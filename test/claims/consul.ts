@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { onTestFinished } from 'vitest';
-import { passes, until } from '../../src-main/base/testing/wait.ts';
-import type { Observations } from '../../src-main/services/notes/test-results.ts';
+import { passes, until } from '#base/testing/wait.ts';
+import type { Observations } from '#services/notes/test-results.ts';
 import { TestConsul } from '../support/consul.ts';
 import {
   CONTENDERS,

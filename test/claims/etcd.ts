@@ -1,11 +1,11 @@
 import { Metadata } from '@grpc/grpc-js';
 import { onTestFinished } from 'vitest';
-import { prefixEnd } from '../../src-main/base/bytes.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { KeyValue } from '../../src-main/proto/etcd/kv.ts';
-import { WatchRequest, type WatchResponse } from '../../src-main/proto/etcd/rpc.ts';
-import { modRevisionIs, putOp } from '../../src-main/services/notes/experiments/requests.ts';
-import type { Observations } from '../../src-main/services/notes/test-results.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { until } from '#base/testing/wait.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { WatchRequest, type WatchResponse } from '#proto/etcd/rpc.ts';
+import { modRevisionIs, putOp } from '#services/notes/experiments/requests.ts';
+import type { Observations } from '#services/notes/test-results.ts';
 import { TestClient } from '../support/client.ts';
 import { startMember, TestCluster } from '../support/cluster.ts';
 import { builtEtcd } from '../support/etcd-versions.mjs';

@@ -1,14 +1,10 @@
 import { once } from 'node:events';
 import zookeeper, { type Client, type Event } from 'node-zookeeper-client';
 import { onTestFinished } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import {
-  closedAfterTest,
-  optionsFor,
-  values,
-} from '../../src-main/remote/stores/testing/helpers.ts';
-import { ZooKeeperStore } from '../../src-main/remote/stores/zookeeper.ts';
-import type { Observations } from '../../src-main/services/notes/test-results.ts';
+import { until } from '#base/testing/wait.ts';
+import { closedAfterTest, optionsFor, values } from '#remote/stores/testing/helpers.ts';
+import { ZooKeeperStore } from '#remote/stores/zookeeper.ts';
+import type { Observations } from '#services/notes/test-results.ts';
 import { TestZooKeeper, type ZooKeeperServer } from '../support/zookeeper.ts';
 import {
   CONTENDERS,

@@ -1,15 +1,15 @@
 /** Sends the same inputs to our node and to the etcd release that it reports, where older releases behave differently. */
 import { Metadata, status as Status } from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ETCD_RELEASE } from '../../src-main/base/etcd-release.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   type DowngradeResponse,
   PutRequest,
   RangeRequest_SortTarget,
   type StatusResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
+} from '#proto/etcd/rpc.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import {
   addLearner,
   type ClusterOptions,

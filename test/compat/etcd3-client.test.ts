@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Etcd3, type IOptions, type Watcher } from 'etcd3';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { type Engine, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { etcdWanted, raftdeckWanted } from './support/compat.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { type AlarmResponse, AlarmType } from '../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import { type AlarmResponse, AlarmType } from '#proto/etcd/rpc.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { type Compat, compatSuite } from './support/compat.ts';

@@ -1,10 +1,5 @@
 import { expect } from 'vitest';
-import {
-  DeleteRangeResponse,
-  PutResponse,
-  RangeResponse,
-  TxnResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
+import { DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse } from '#proto/etcd/rpc.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { type Compat, compatSuite } from './support/compat.ts';

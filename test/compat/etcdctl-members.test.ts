@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   type Engine,
   type Ran,

@@ -1,6 +1,6 @@
 /** Tests what a follower's client sees right after a write through the leader. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { call, failure, type GrpcClients, WatchCall } from './support/grpc.ts';

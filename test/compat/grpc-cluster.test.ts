@@ -1,7 +1,7 @@
 import { type ServiceError, status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
-import { closedEndpoint } from '../../src-main/base/testing/free-ports.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
 import type {
   Member,
   MemberAddResponse,
@@ -10,7 +10,7 @@ import type {
   MemberRemoveResponse,
   MemberUpdateResponse,
   MoveLeaderResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, failure, type GrpcClients, withClients } from './support/grpc.ts';

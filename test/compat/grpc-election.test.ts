@@ -1,7 +1,7 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { LeaderKey, LeaderResponse } from '../../src-main/proto/etcd/v3election.ts';
+import { until } from '#base/testing/wait.ts';
+import type { LeaderKey, LeaderResponse } from '#proto/etcd/v3election.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type ConcurrencyClients, withConcurrency } from './support/concurrency.ts';
 import { failure, ranOutOfTime } from './support/grpc.ts';

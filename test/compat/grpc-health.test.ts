@@ -1,8 +1,8 @@
 import { credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { HealthCheckResponse } from '../../src-main/proto/grpc/health.ts';
-import { HealthClient } from '../../src-main/remote/clients.ts';
+import { until } from '#base/testing/wait.ts';
+import type { HealthCheckResponse } from '#proto/grpc/health.ts';
+import { HealthClient } from '#remote/clients.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, failure } from './support/grpc.ts';

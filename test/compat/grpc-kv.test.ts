@@ -5,7 +5,7 @@ import {
   Compare_CompareResult as Result,
   RangeRequest_SortTarget as Sort,
   type TxnRequest,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type GrpcClients, withClients } from './support/grpc.ts';

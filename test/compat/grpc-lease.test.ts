@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   AlarmRequest,
   type AlarmResponse,
@@ -10,7 +10,7 @@ import {
   type MemberListResponse,
   type MoveLeaderResponse,
   type StatusResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';

@@ -1,7 +1,7 @@
 import { status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { LeaseTimeToLiveResponse, StatusResponse } from '../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import type { LeaseTimeToLiveResponse, StatusResponse } from '#proto/etcd/rpc.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type ConcurrencyClients, withConcurrency } from './support/concurrency.ts';

@@ -5,7 +5,7 @@ import {
   AlarmType,
   type DefragmentResponse,
   type StatusResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, failure, type GrpcClients, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { WatchResponse } from '../../src-main/proto/etcd/rpc.ts';
+import type { WatchResponse } from '#proto/etcd/rpc.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { HashRequest, RequestOp } from '../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import { HashRequest, RequestOp } from '#proto/etcd/rpc.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';

@@ -1,8 +1,8 @@
 /** Tests the JSON gateway by sending the same requests to Raftdeck and to real etcd, and comparing each response. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { HTTP_ROUTES } from '../../src-main/proto/etcd/http.ts';
-import { ETCD, hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import type { Command } from '../../src-main/remote/testing/server.ts';
+import { HTTP_ROUTES } from '#proto/etcd/http.ts';
+import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
+import type { Command } from '#remote/testing/server.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { builtEtcd } from '../support/etcd-versions.mjs';
 import { inFull } from '../support/full.ts';

@@ -5,20 +5,17 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { prefixEnd } from '../../src-main/base/bytes.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { KeyValue } from '../../src-main/proto/etcd/kv.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { OPENSSL } from '../../src-main/remote/testing/certificates.ts';
-import { hasKubernetes, TestKubernetes } from '../../src-main/remote/testing/kubernetes.ts';
-import { type DecodedObject, loadCodec } from '../../src-main/services/kubernetes-codec/codec.ts';
-import {
-  DecryptionKeys,
-  describeEncryption,
-} from '../../src-main/services/kubernetes-codec/encryption.ts';
-import { type JsonObject, parseJson } from '../../src-main/services/kubernetes-codec/json.ts';
-import { withoutManagedFields } from '../../src-main/services/kubernetes-codec/objects.ts';
-import { toYaml } from '../../src-main/services/kubernetes-codec/yaml.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { until } from '#base/testing/wait.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { OPENSSL } from '#remote/testing/certificates.ts';
+import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
+import { type DecodedObject, loadCodec } from '#services/kubernetes-codec/codec.ts';
+import { DecryptionKeys, describeEncryption } from '#services/kubernetes-codec/encryption.ts';
+import { type JsonObject, parseJson } from '#services/kubernetes-codec/json.ts';
+import { withoutManagedFields } from '#services/kubernetes-codec/objects.ts';
+import { toYaml } from '#services/kubernetes-codec/yaml.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has, programPath } from '../support/programs/find.mjs';

@@ -1,7 +1,7 @@
 /** Runs a real Kubernetes API server on Raftdeck nodes. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { hasKubernetes, TestKubernetes } from '../../src-main/remote/testing/kubernetes.ts';
+import { until } from '#base/testing/wait.ts';
+import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres } from '../support/postgres.ts';

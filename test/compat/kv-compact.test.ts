@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
-import { Event_EventType } from '../../src-main/proto/etcd/kv.ts';
+import { Event_EventType } from '#proto/etcd/kv.ts';
 import { compatSuite } from './support/compat.ts';
 import { failure, type GrpcClients, outcome, WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, get, grpcCases, prefix, put } from './support/ops.ts';

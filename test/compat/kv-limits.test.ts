@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
-import { PutRequest, TxnRequest } from '../../src-main/proto/etcd/rpc.ts';
+import { PutRequest, TxnRequest } from '#proto/etcd/rpc.ts';
 import { compatSuite } from './support/compat.ts';
 import { failure, type GrpcClients } from './support/grpc.ts';
 import {

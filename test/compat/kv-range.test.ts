@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import {
   RangeRequest_SortOrder as Order,
   RangeRequest_SortTarget as Sort,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { failure, type GrpcClients } from './support/grpc.ts';

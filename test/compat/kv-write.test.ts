@@ -1,8 +1,5 @@
 import { expect } from 'vitest';
-import {
-  Compare_CompareTarget as Of,
-  Compare_CompareResult as Result,
-} from '../../src-main/proto/etcd/rpc.ts';
+import { Compare_CompareTarget as Of, Compare_CompareResult as Result } from '#proto/etcd/rpc.ts';
 import { compatSuite } from './support/compat.ts';
 import { failure, type GrpcClients, outcome, WatchCall } from './support/grpc.ts';
 import {

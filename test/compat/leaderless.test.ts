@@ -1,7 +1,7 @@
 import { Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { LeaseKeepAliveResponse } from '../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import type { LeaseKeepAliveResponse } from '#proto/etcd/rpc.ts';
 import { type Engine, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { etcdWanted, NOT_COMPARED, raftdeckWanted } from './support/compat.ts';

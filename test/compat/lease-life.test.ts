@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import type {
   LeaseKeepAliveResponse,
   LeaseLeasesResponse,
   LeaseTimeToLiveResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, type GrpcClients, outcome, WatchCall, withClients } from './support/grpc.ts';

@@ -1,6 +1,6 @@
 /** Causes events, and checks that /metrics counts them. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Metrics } from '../../src-main/services/shared/prometheus-text.ts';
+import { Metrics } from '#services/shared/prometheus-text.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';

@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { restoreState } from '../../src-main/node/bolt/from-etcd.ts';
-import { LmdbStateStore } from '../../src-main/node/storage/lmdb-store.ts';
-import { META_APPLIED } from '../../src-main/node/storage/schema/meta.ts';
+import { restoreState } from '#node/bolt/from-etcd.ts';
+import { LmdbStateStore } from '#node/storage/lmdb-store.ts';
+import { META_APPLIED } from '#node/storage/schema/meta.ts';
 import {
   addLearner,
   type ClusterOptions,

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Etcd3, Range } from 'etcd3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { makeCertificate } from '../../src-main/certificates/certificate.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { makeCertificate } from '#certificates/certificate.ts';
 import {
   type Engine,
   removeDir,

@@ -3,17 +3,17 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import type { SecureContextOptions, SecureVersion } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CodedError } from '../../src-main/base/errors.ts';
-import { silentLogger } from '../../src-main/base/logger.ts';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { makeCertificate } from '../../src-main/certificates/certificate.ts';
-import { revocationList } from '../../src-main/certificates/testing/revocation-list.ts';
-import { type NodeConfig, parseNodeFlags } from '../../src-main/node/config.ts';
-import { CredentialFiles } from '../../src-main/node/tls/credentials.ts';
-import { Access } from '../../src-main/remote/access.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { ETCD } from '../../src-main/remote/testing/etcd.ts';
-import { TestServer } from '../../src-main/remote/testing/server.ts';
+import { CodedError } from '#base/errors.ts';
+import { silentLogger } from '#base/logger.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { makeCertificate } from '#certificates/certificate.ts';
+import { revocationList } from '#certificates/testing/revocation-list.ts';
+import { type NodeConfig, parseNodeFlags } from '#node/config.ts';
+import { CredentialFiles } from '#node/tls/credentials.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ETCD } from '#remote/testing/etcd.ts';
+import { TestServer } from '#remote/testing/server.ts';
 import {
   type Engine,
   removeDir,

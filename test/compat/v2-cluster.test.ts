@@ -1,6 +1,6 @@
 /** Tests the v2 API on a multi-member cluster. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { raftdeckWanted } from './support/compat.ts';

@@ -1,8 +1,8 @@
 /** Tests the v2 API by sending the same requests to Raftdeck and to a real etcd, and comparing each response. */
 import { execFile } from 'node:child_process';
 import { it } from 'vitest';
-import { seededRandom } from '../../src-main/base/prng.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { seededRandom } from '#base/prng.ts';
+import { until } from '#base/testing/wait.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';

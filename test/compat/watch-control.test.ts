@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { WatchResponse } from '../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import type { WatchResponse } from '#proto/etcd/rpc.ts';
 import { compatSuite } from './support/compat.ts';
 import { WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, grpcCases, prefix } from './support/ops.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import type { Engine } from '../support/cluster.ts';
 import { compatSuite } from './support/compat.ts';
 import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';

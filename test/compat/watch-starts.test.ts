@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { WatchResponse } from '../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import type { WatchResponse } from '#proto/etcd/rpc.ts';
 import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';

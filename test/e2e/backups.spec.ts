@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { removeDir, TestCluster, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { freeBasePort, RAFTDECK } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

@@ -1,7 +1,7 @@
 import type { Locator, Page } from '@playwright/test';
-import type { CallInput } from '../../src-main/contract/calls.ts';
-import { connectToApp } from '../../src-main/hosts/control/client.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import type { CallInput } from '#contract/calls.ts';
+import { connectToApp } from '#hosts/control/client.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';

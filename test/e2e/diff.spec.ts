@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, removeDir, startMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { test as base, expect, type Page } from '@playwright/test';
 import { Etcd3 } from 'etcd3';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { ROOT, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

@@ -1,6 +1,6 @@
 import { decode } from '@msgpack/msgpack';
 import type { Page } from '@playwright/test';
-import type { ClientFrame, ServerFrame } from '../../src-main/contract/wire.ts';
+import type { ClientFrame, ServerFrame } from '#contract/wire.ts';
 import { inFull } from '../support/full.ts';
 import { expect, goTo, healthy, onEachKind, putMany, screenshots, test } from './fixtures.ts';
 

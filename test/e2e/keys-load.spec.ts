@@ -1,6 +1,6 @@
 import { loadavg } from 'node:os';
 import type { Page } from '@playwright/test';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { inFull } from '../support/full.ts';
 import { expect, ownApp, putMany, test } from './fixtures.ts';
 import { FREEZE_MS, type Task, tell, traceTasks } from './page-tasks.ts';

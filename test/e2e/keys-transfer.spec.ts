@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { Page } from '@playwright/test';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '../support/cluster.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, putMany, runCode, screenshots, test } from './fixtures.ts';

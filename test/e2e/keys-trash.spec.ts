@@ -1,4 +1,4 @@
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { copied, expect, goTo, inShell, screenshots, test } from './fixtures.ts';

@@ -1,4 +1,4 @@
-import { storedObjects } from '../../src-main/services/kubernetes-codec/testing/stored-objects.ts';
+import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects.ts';
 import { inFull } from '../support/full.ts';
 import { hasSqliteKine } from '../support/kine.mjs';
 import { TestKine } from '../support/kine-server.ts';

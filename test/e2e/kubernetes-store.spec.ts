@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { fillStore, storedValue } from '../../src-main/services/kubernetes/testing/fill-store.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { fillStore, storedValue } from '#services/kubernetes/testing/fill-store.ts';
 import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible, stumbles } from './a11y.ts';

@@ -1,14 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { hasKubernetes, TestKubernetes } from '../../src-main/remote/testing/kubernetes.ts';
-import {
-  kubeadmEtcd,
-  NODE_ADDRESS,
-  vclusterEtcd,
-} from '../../src-main/remote/testing/kubernetes-pods.ts';
-import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
+import { kubeadmEtcd, NODE_ADDRESS, vclusterEtcd } from '#remote/testing/kubernetes-pods.ts';
+import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test } from './fixtures.ts';

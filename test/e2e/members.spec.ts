@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';

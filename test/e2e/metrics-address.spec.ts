@@ -1,4 +1,4 @@
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
 import { findServer } from '../matrix/servers.ts';
 import { startMember, type TestMember, url } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

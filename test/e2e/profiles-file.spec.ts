@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { addRemote, expect, healthy, screenshots, test } from './fixtures.ts';

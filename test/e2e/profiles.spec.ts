@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasOpenssl } from '../../src-main/remote/testing/certificates.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
+import { hasOpenssl } from '#remote/testing/certificates.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { inFull } from '../support/full.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 

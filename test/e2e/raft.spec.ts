@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';

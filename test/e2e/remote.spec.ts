@@ -1,4 +1,4 @@
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, freeBasePort, startMember, type TestMember } from '../support/cluster.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 

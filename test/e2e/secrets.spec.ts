@@ -1,6 +1,6 @@
-import { connectToApp } from '../../src-main/hosts/control/client.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { enableAuth } from '../../src-main/remote/testing/etcdctl.ts';
+import { connectToApp } from '#hosts/control/client.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth } from '#remote/testing/etcdctl.ts';
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';

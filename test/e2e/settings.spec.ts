@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { unzip } from '../../src-main/services/testing/unzip.ts';
+import { unzip } from '#services/testing/unzip.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test } from './fixtures.ts';

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
-import { connectToApp } from '../../src-main/hosts/control/client.ts';
-import { ClusterRegistry } from '../../src-main/supervisor/registry.ts';
+import { connectToApp } from '#hosts/control/client.ts';
+import { ClusterRegistry } from '#supervisor/registry.ts';
 import { freeBasePort, removeDir, tempDir } from '../support/cluster.ts';
 import { closeChromium, launchApp, openInBrowser, type RunningApp, serve } from './hosts.ts';
 

@@ -1,7 +1,7 @@
 /** Simulates a distant user: a 200 ms round trip at 1 Mbit/s. The results are in docs/benchmarks.md. */
 import { setTimeout as after } from 'node:timers/promises';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { SlowLink } from '../../src-main/remote/testing/slow-link.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { SlowLink } from '#remote/testing/slow-link.ts';
 import { TestClient } from '../support/client.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

@@ -1,5 +1,5 @@
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { hasSshd, startSshd, type TestSshd } from '../../src-main/remote/testing/sshd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { hasSshd, startSshd, type TestSshd } from '#remote/testing/sshd.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';

@@ -1,7 +1,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, startMember, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

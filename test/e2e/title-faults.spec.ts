@@ -1,4 +1,4 @@
-import { connectToApp } from '../../src-main/hosts/control/client.ts';
+import { connectToApp } from '#hosts/control/client.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test, withNode } from './fixtures.ts';

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { makeSocketFolder } from '../../src-main/base/fs/socket-folder.ts';
+import { makeSocketFolder } from '#base/fs/socket-folder.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { addRemote, expect, goTo, screenshots, test } from './fixtures.ts';

@@ -1,11 +1,7 @@
 import type { Page } from '@playwright/test';
-import { field } from '../../src-main/services/kubernetes-codec/testing/protobuf.ts';
-import { storedObject } from '../../src-main/services/kubernetes-codec/testing/stored-objects.ts';
-import {
-  ENCRYPTION_CONFIGURATION,
-  encrypt,
-  secret,
-} from '../../src-main/services/values/testing/secrets.ts';
+import { field } from '#services/kubernetes-codec/testing/protobuf.ts';
+import { storedObject } from '#services/kubernetes-codec/testing/stored-objects.ts';
+import { ENCRYPTION_CONFIGURATION, encrypt, secret } from '#services/values/testing/secrets.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, ownApp, screenshots, test } from './fixtures.ts';

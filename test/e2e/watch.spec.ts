@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';

@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { ElectronApplication, Page } from '@playwright/test';
 import type { Menu, MenuItem } from 'electron';
-import { connectToApp } from '../../src-main/hosts/control/client.ts';
+import { connectToApp } from '#hosts/control/client.ts';
 import { appEnv, ROOT } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { addRemote, expect, goTo, healthy, ownApp, test } from './fixtures.ts';

@@ -1,7 +1,7 @@
 /** The workspace keeps the user's place, and the open key follows the cluster. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { connectToApp } from '../../src-main/hosts/control/client.ts';
+import { connectToApp } from '#hosts/control/client.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
 import { expect, goTo, putMany, screenshots, test } from './fixtures.ts';

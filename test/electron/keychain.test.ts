@@ -3,10 +3,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { silentLogger } from '../../src-main/base/logger.ts';
-import { systemKeychain } from '../../src-main/hosts/electron/keychain.ts';
-import { ProfileSecrets } from '../../src-main/services/clusters/secrets/profile-secrets.ts';
-import type { Keychain } from '../../src-main/services/clusters/secrets/vault.ts';
+import { silentLogger } from '#base/logger.ts';
+import { systemKeychain } from '#hosts/electron/keychain.ts';
+import { ProfileSecrets } from '#services/clusters/secrets/profile-secrets.ts';
+import type { Keychain } from '#services/clusters/secrets/vault.ts';
 import { app } from './app.ts';
 import { life } from './life.ts';
 

@@ -1,4 +1,4 @@
-import type { Random } from '../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 
 /** Boundary values that break parsers when used as lengths, counts, indexes or ids. */
 export const ODD_NUMBERS: readonly bigint[] = [

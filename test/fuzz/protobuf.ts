@@ -1,4 +1,4 @@
-import type { Random } from '../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import { ODD_NUMBERS, oneOf, randomBytes, varint } from './mutate.ts';
 
 /** One field of an encoded message: its number, wire type and payload. */

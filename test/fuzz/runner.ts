@@ -1,5 +1,5 @@
-import { errorMessage } from '../../src-main/base/errors.ts';
-import { type Random, seededRandom } from '../../src-main/base/prng.ts';
+import { errorMessage } from '#base/errors.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
 import { Meter } from './meter.ts';
 import { mutated, randomBytes } from './mutate.ts';
 import { MAX_INPUT_BYTES, type MakeTarget, type Target } from './target.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 
 /** An entry point of the product that accepts untrusted bytes. */
 export interface Target {

@@ -1,4 +1,4 @@
-import type { Random } from '../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import { oneOf } from './mutate.ts';
 
 const ODD_TEXTS: readonly string[] = [

@@ -1,8 +1,8 @@
 /** The diagnosis with limited access: older versions, restricted users, and metrics on another port. */
 import { describe, expect, test } from 'vitest';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { enableAuth, etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
-import { causesOf } from '../../src-main/services/diagnosis/testing/recordings.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
+import { causesOf } from '#services/diagnosis/testing/recordings.ts';
 import { findServer } from '../matrix/servers.ts';
 import { inFull } from '../support/full.ts';
 import { url } from '../support/tools.ts';

@@ -1,8 +1,8 @@
 /** `TRIALS=20 npx vitest run false-alarms` runs `doctor` 20 times on each cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { hasKubernetes, TestKubernetes } from '../../src-main/remote/testing/kubernetes.ts';
-import { SlowLink } from '../../src-main/remote/testing/slow-link.ts';
+import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
+import { SlowLink } from '#remote/testing/slow-link.ts';
 import { inFull } from '../support/full.ts';
 import { record } from './record.ts';
 import { ETCD_3_7, Scene } from './scene.ts';

@@ -1,12 +1,12 @@
 /** The diagnosis does not read which faults are injected, so it must find each from what the nodes report. */
 import { expect, onTestFinished, test } from 'vitest';
-import { silentLogger } from '../../src-main/base/logger.ts';
-import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
-import type { CallInput } from '../../src-main/contract/calls.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { createApp } from '../../src-main/services/app/app.ts';
-import { causesOf } from '../../src-main/services/diagnosis/testing/recordings.ts';
-import { TestClient } from '../../src-main/services/testing/client.ts';
+import { silentLogger } from '#base/logger.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
+import type { CallInput } from '#contract/calls.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { createApp } from '#services/app/app.ts';
+import { causesOf } from '#services/diagnosis/testing/recordings.ts';
+import { TestClient } from '#services/testing/client.ts';
 import { builtNodes } from '../support/built-nodes.ts';
 import { inFull } from '../support/full.ts';
 import { folder } from './incidents.ts';

@@ -1,7 +1,7 @@
 /** The guards and the lasting findings, through the calls that the UI makes. */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { causesOf } from '../../src-main/services/diagnosis/testing/recordings.ts';
-import { openApp, TestClient } from '../../src-main/services/testing/client.ts';
+import { causesOf } from '#services/diagnosis/testing/recordings.ts';
+import { openApp, TestClient } from '#services/testing/client.ts';
 import { inFull } from '../support/full.ts';
 import { damageFollower, folder, hangDisk, repairFollower } from './incidents.ts';
 import { canDelaySyncs, ETCD_3_7, raftdeckJson, Scene } from './scene.ts';

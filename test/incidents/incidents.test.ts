@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { causesOf } from '../../src-main/services/diagnosis/testing/recordings.ts';
+import { causesOf } from '#services/diagnosis/testing/recordings.ts';
 import { inFull } from '../support/full.ts';
 import { INCIDENTS } from './incidents.ts';
 import { record } from './record.ts';

@@ -1,9 +1,9 @@
 /** Records the observations of an incident for the unit tests of the rules. */
-import { systemClock } from '../../src-main/base/clock.ts';
-import { Access } from '../../src-main/remote/access.ts';
-import { Cluster } from '../../src-main/services/clusters/cluster.ts';
-import { diagnosisHandlers } from '../../src-main/services/diagnosis/handlers.ts';
-import { writeRecording } from '../../src-main/services/diagnosis/testing/recordings.ts';
+import { systemClock } from '#base/clock.ts';
+import { Access } from '#remote/access.ts';
+import { Cluster } from '#services/clusters/cluster.ts';
+import { diagnosisHandlers } from '#services/diagnosis/handlers.ts';
+import { writeRecording } from '#services/diagnosis/testing/recordings.ts';
 import { folder } from './incidents.ts';
 import type { Scene } from './scene.ts';
 

@@ -1,12 +1,12 @@
 /** Checks of cluster and member status, and of maintenance operations. */
 import { expect } from 'vitest';
-import { idToHex } from '../../src-main/base/bytes.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { ClusterOverview, NodeView } from '../../src-main/contract/overview/overview.ts';
-import type { WatchItem } from '../../src-main/contract/watch/watch.ts';
-import { Access } from '../../src-main/remote/access.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { bytes, text } from '../../src-main/services/testing/client.ts';
+import { idToHex } from '#base/bytes.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import type { WatchItem } from '#contract/watch/watch.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { bytes, text } from '#services/testing/client.ts';
 import type { TestMember } from '../support/cluster.ts';
 import type { Check } from './checks.ts';
 import { below, ROOT, type Scene } from './scene.ts';

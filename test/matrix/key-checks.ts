@@ -1,7 +1,7 @@
 /** Checks of key and lease operations. */
 import { expect } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { bytes, text } from '../../src-main/services/testing/client.ts';
+import { until } from '#base/testing/wait.ts';
+import { bytes, text } from '#services/testing/client.ts';
 import type { Check } from './checks.ts';
 import { below, ROOT, type Scene } from './scene.ts';
 

@@ -1,6 +1,6 @@
 /** Runs versions × connection setups × checks, with one cluster for each version and setup. */
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import { inFull } from '../support/full.ts';
 import { type Check, isFor } from './checks.ts';
 import { CLUSTER_CHECKS } from './cluster-checks.ts';

@@ -1,7 +1,7 @@
 /** The servers that the matrix runs against: the Raftdeck node and every etcd version on this machine. */
 
-import { ETCD } from '../../src-main/remote/testing/etcd.ts';
-import type { Command } from '../../src-main/remote/testing/server.ts';
+import { ETCD } from '#remote/testing/etcd.ts';
+import type { Command } from '#remote/testing/server.ts';
 import { NODE_MAIN } from '../support/cluster.ts';
 import { builtEtcd, installedEtcd } from '../support/etcd-versions.mjs';
 

@@ -1,9 +1,9 @@
 /** The setups through which users connect to a cluster, each with the status that the app must report. */
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { enableAuth, etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
-import { TestFront } from '../../src-main/remote/testing/front.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
+import { TestFront } from '#remote/testing/front.ts';
 import { PeerProxy } from '../robustness/history/peer-proxy.ts';
 import {
   addLearner,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Arch, build, Platform } from 'electron-builder';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { APP_ID } from '../../src-main/hosts/desktop/app-id.ts';
+import { APP_ID } from '#hosts/desktop/app-id.ts';
 import { inFull } from '../support/full.ts';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { fromLib } from './from-builder.ts';

@@ -1,8 +1,8 @@
 // Takes the manual's screenshots, one for each view, with a small example data set.
 import { join } from 'node:path';
 import { expect, type Locator, type Page, test } from '@playwright/test';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { fillStore } from '../../src-main/services/kubernetes/testing/fill-store.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { Examples } from '../e2e/examples.ts';
 import { addRemote } from '../e2e/fixtures.ts';
 import { closeChromium, openInBrowser, type RunningApp, serve } from '../e2e/hosts.ts';

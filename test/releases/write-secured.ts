@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { makeCertificate } from '../../src-main/certificates/certificate.ts';
+import { makeCertificate } from '#certificates/certificate.ts';
 import { writeLaterOperations } from './later-data.ts';
 import { type Answer, type AppProgram, command } from './program.ts';
 import { started } from './questions.ts';

@@ -1,7 +1,7 @@
 /** Runs nodes on one data folder, each as process 1 of its own pid, network and UTS namespaces, as containers do. */
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import type { TestServer } from '../../src-main/remote/testing/server.ts';
+import type { TestServer } from '#remote/testing/server.ts';
 import { OUR_NODE, READY, Workplace } from '../compat/support/started.ts';
 import { inFull } from '../support/full.ts';
 

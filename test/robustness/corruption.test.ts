@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { LmdbStateStore } from '../../src-main/node/storage/lmdb-store.ts';
+import { until } from '#base/testing/wait.ts';
+import { LmdbStateStore } from '#node/storage/lmdb-store.ts';
 import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';

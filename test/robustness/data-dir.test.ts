@@ -13,8 +13,8 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { open as openLmdb } from 'lmdb';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { TestServer } from '../../src-main/remote/testing/server.ts';
+import { until } from '#base/testing/wait.ts';
+import type { TestServer } from '#remote/testing/server.ts';
 import { TestClient } from '../support/client.ts';
 import { freeBasePort, removeDir, runNode, tempDir, url } from '../support/cluster.ts';
 

@@ -3,8 +3,8 @@ import { execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { DatabaseProxy } from '../../src-main/node/database/testing/proxy.ts';
+import { until } from '#base/testing/wait.ts';
+import { DatabaseProxy } from '#node/database/testing/proxy.ts';
 import {
   removeDir,
   runNode,

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { passes, until } from '../../src-main/base/testing/wait.ts';
+import { passes, until } from '#base/testing/wait.ts';
 import { inFull } from '../support/full.ts';
 import { Network } from './history/network.ts';
 import { SERVERS } from './support/servers.ts';

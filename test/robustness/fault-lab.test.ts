@@ -1,12 +1,7 @@
 import { status as grpcStatus } from '@grpc/grpc-js';
 import { afterEach, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import {
-  DiskError,
-  EventKind,
-  ProgressState,
-  Role,
-} from '../../src-main/proto/raftdeck/inspect.ts';
+import { until } from '#base/testing/wait.ts';
+import { DiskError, EventKind, ProgressState, Role } from '#proto/raftdeck/inspect.ts';
 import { runNode, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { removeDir, startMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 

@@ -1,14 +1,14 @@
 /** Kills all members immediately after an administrative change. test/sim/kills.test.ts controls the exact moment. */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { passes, until } from '../../src-main/base/testing/wait.ts';
-import { AuthService, AuthUserAddRequest } from '../../src-main/proto/etcd/auth.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { passes, until } from '#base/testing/wait.ts';
+import { AuthService, AuthUserAddRequest } from '#proto/etcd/auth.ts';
 import {
   AlarmRequest_AlarmAction,
   AlarmType,
   ClusterService,
   MaintenanceService,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { AnyCaller, type Method } from '../compat/access/caller.ts';
 import { type ClusterOptions, TestCluster, type TestMember, url } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { startCluster } from '../../src-main/hosts/testing/index.ts';
+import { until } from '#base/testing/wait.ts';
+import { startCluster } from '#hosts/testing/index.ts';
 import { TestClient } from '../support/client.ts';
 import { freeBasePort, removeDir, tempDir, type Up, up } from '../support/cluster.ts';
 

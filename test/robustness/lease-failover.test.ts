@@ -1,10 +1,7 @@
 import { join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type {
-  LeaseKeepAliveResponse,
-  LeaseTimeToLiveResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import type { LeaseKeepAliveResponse, LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import { call, type GrpcClients } from '../compat/support/grpc.ts';
 import { bytes } from '../compat/support/ops.ts';
 import { type ClusterOptions, ROOT, TestCluster, type TestMember } from '../support/cluster.ts';

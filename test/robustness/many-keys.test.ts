@@ -3,9 +3,9 @@
  * the right place.
  */
 import { afterEach, describe, expect, it } from 'vitest';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { Cable } from '../../src-main/services/testing/cable.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { Cable } from '#services/testing/cable.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { trials } from '../support/trials.ts';

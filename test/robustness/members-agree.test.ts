@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../src-main/base/prng.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { seededRandom } from '#base/prng.ts';
+import { until } from '#base/testing/wait.ts';
 import { type GrpcClients, outcome, WatchCall } from '../compat/support/grpc.ts';
 import { bytes, del, get, nested, type Op, put, versionIs } from '../compat/support/ops.ts';
 import { inFull } from '../support/full.ts';

@@ -1,22 +1,18 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { systemClock } from '../../src-main/base/clock.ts';
-import { silentLogger } from '../../src-main/base/logger.ts';
-import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
-import type { ConsistencyView } from '../../src-main/contract/raft/reads.ts';
-import type { ScenarioProgress } from '../../src-main/contract/raft/scenarios.ts';
-import { type App, createApp } from '../../src-main/services/app/app.ts';
-import { packageRoot } from '../../src-main/services/app/package-root.ts';
-import { loadScenarios } from '../../src-main/services/raft/scenarios/load.ts';
-import type { Scenario } from '../../src-main/services/raft/scenarios/schema.ts';
-import { ScenarioService } from '../../src-main/services/raft/scenarios/service.ts';
-import { TestClient, text } from '../../src-main/services/testing/client.ts';
-import {
-  ChildProcessLauncher,
-  type Launcher,
-  type LaunchSpec,
-} from '../../src-main/supervisor/launcher.ts';
+import { systemClock } from '#base/clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ConsistencyView } from '#contract/raft/reads.ts';
+import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
+import { type App, createApp } from '#services/app/app.ts';
+import { packageRoot } from '#services/app/package-root.ts';
+import { loadScenarios } from '#services/raft/scenarios/load.ts';
+import type { Scenario } from '#services/raft/scenarios/schema.ts';
+import { ScenarioService } from '#services/raft/scenarios/service.ts';
+import { TestClient, text } from '#services/testing/client.ts';
+import { ChildProcessLauncher, type Launcher, type LaunchSpec } from '#supervisor/launcher.ts';
 import { NODE_MAIN, removeDir, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { DEFAULT_STOP_DEADLINE_MS } from '../../src-main/supervisor/node-supervisor.ts';
+import { until } from '#base/testing/wait.ts';
+import { DEFAULT_STOP_DEADLINE_MS } from '#supervisor/node-supervisor.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 

@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { afterEach, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { ConcurrencyClients } from '../compat/support/concurrency.ts';
 import { failure } from '../compat/support/grpc.ts';
 import { startMember, TestCluster, type TestMember } from '../support/cluster.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { GrpcClients, WatchCall } from '../compat/support/grpc.ts';
 import { bytes, prefix } from '../compat/support/ops.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';

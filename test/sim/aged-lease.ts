@@ -1,4 +1,4 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
+import { idToHex } from '#base/bytes.ts';
 import type { SimCluster } from './cluster.ts';
 import type { Operations } from './operations.ts';
 import type { SimMember } from './sim-member.ts';

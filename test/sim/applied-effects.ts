@@ -1,12 +1,12 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
-import { currentLease, versionValue } from '../../src-main/node/storage/schema/current.ts';
+import { idToHex } from '#base/bytes.ts';
+import { currentLease, versionValue } from '#node/storage/schema/current.ts';
 import {
   isDelete,
   revisionKey,
   revisionUserKey,
   versionOf,
-} from '../../src-main/node/storage/schema/revisions.ts';
-import type { StateStore } from '../../src-main/node/storage/types.ts';
+} from '#node/storage/schema/revisions.ts';
+import type { StateStore } from '#node/storage/types.ts';
 import type { AppliedWrite } from './history.ts';
 
 /** Returns the changes of a revision according to a member's own history. */

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { errorMessage } from '../../src-main/base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import type { RunOptions } from './run.ts';
 
 const DEFAULT_STEPS = 20_000;

@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../src-main/base/prng.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
 
 /**
  * A seeded random source. Each part of the simulator has its own, so that disabling one part does not change the

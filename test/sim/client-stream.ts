@@ -1,10 +1,5 @@
-import { iterate } from '../../src-main/node/rpc/iterate.ts';
-import type {
-  BidiHandler,
-  CallContext,
-  RequestStream,
-  ResponseSink,
-} from '../../src-main/node/rpc/service.ts';
+import { iterate } from '#node/rpc/iterate.ts';
+import type { BidiHandler, CallContext, RequestStream, ResponseSink } from '#node/rpc/service.ts';
 import type { SimClient } from './sim-client.ts';
 import type { SimMember } from './sim-member.ts';
 

@@ -1,11 +1,11 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
-import { type NodeConfig, parseNodeFlags } from '../../src-main/node/config.ts';
+import { idToHex } from '#base/bytes.ts';
+import { type NodeConfig, parseNodeFlags } from '#node/config.ts';
 import { Chance } from './chance.ts';
 import { count } from './coverage.ts';
 import type { History } from './history.ts';
+import { SimNetwork } from './io/sim-network.ts';
 import { Recorder } from './recorder.ts';
 import { SimMember } from './sim-member.ts';
-import { SimNetwork } from './sim-network.ts';
 import { World } from './world.ts';
 
 /** The cluster settings that a seed selects. */

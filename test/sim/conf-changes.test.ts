@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Entry, EntryType } from '../../src-main/proto/raftdeck/raft.ts';
+import { type Entry, EntryType } from '#proto/raftdeck/raft.ts';
 import { ConfChanges, configurationConflict } from './conf-changes.ts';
 
 const entry = (index: number, term: number, type: EntryType): Entry => {

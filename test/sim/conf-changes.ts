@@ -1,5 +1,5 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
-import { type ConfState, type Entry, EntryType } from '../../src-main/proto/raftdeck/raft.ts';
+import { idToHex } from '#base/bytes.ts';
+import { type ConfState, type Entry, EntryType } from '#proto/raftdeck/raft.ts';
 
 /** The log that receives the entries, before the append. */
 export interface TakenBy {

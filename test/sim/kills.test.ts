@@ -1,9 +1,9 @@
 /** Kills all members at the moment an administrative change is acknowledged, before any of them has flushed its state. */
 import { describe, expect, test } from 'vitest';
-import { MEMBER } from '../../src-main/node/auth/types.ts';
-import type { NodeServer } from '../../src-main/node/server/node-server.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../src-main/proto/etcd/rpc.ts';
-import { InternalRequest } from '../../src-main/proto/raftdeck/internal.ts';
+import { MEMBER } from '#node/auth/types.ts';
+import type { NodeServer } from '#node/server/node-server.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
+import { InternalRequest } from '#proto/raftdeck/internal.ts';
 import { Chance } from './chance.ts';
 import { drawSettings, peerUrl, SimCluster } from './cluster.ts';
 import type { SimMember } from './sim-member.ts';

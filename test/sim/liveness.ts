@@ -1,11 +1,11 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
-import type { RangeResponse } from '../../src-main/proto/etcd/rpc.ts';
-import { RangeRequest } from '../../src-main/proto/etcd/rpc.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { RangeResponse } from '#proto/etcd/rpc.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
 import { type Administrator, UNSURE_MS } from './administrator.ts';
 import { checkAgedLease } from './aged-lease.ts';
 import { Chance } from './chance.ts';
 import type { SimCluster } from './cluster.ts';
-import type { Nemesis } from './nemesis.ts';
+import type { Nemesis } from './faults/nemesis.ts';
 import { Operations } from './operations.ts';
 import { hashOf } from './run.ts';
 import { SimClient } from './sim-client.ts';

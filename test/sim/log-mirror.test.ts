@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EntryType } from '../../src-main/proto/raftdeck/raft.ts';
+import { EntryType } from '#proto/raftdeck/raft.ts';
 import { LogMirror } from './log-mirror.ts';
 
 const confState = {

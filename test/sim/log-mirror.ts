@@ -1,6 +1,6 @@
-import type { RaftRestore } from '../../src-main/node/raft/types.ts';
-import type { WalBatch } from '../../src-main/node/wal/types.ts';
-import type { Entry } from '../../src-main/proto/raftdeck/raft.ts';
+import type { RaftRestore } from '#node/raft/types.ts';
+import type { WalBatch } from '#node/wal/types.ts';
+import type { Entry } from '#proto/raftdeck/raft.ts';
 import type { LogEntry } from './history.ts';
 
 /** A copy of what a member has passed to its write-ahead log: at least what it would recover after a crash. */

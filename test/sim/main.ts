@@ -1,4 +1,4 @@
-import { errorMessage } from '../../src-main/base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { parseArguments, USAGE } from './arguments.ts';
 import { add, describeCoverage, emptyCoverage } from './coverage.ts';
 import { runPlanted } from './planted/command.ts';

@@ -1,5 +1,5 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
-import type { UnaryDescriptor } from '../../src-main/node/rpc/service.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { UnaryDescriptor } from '#node/rpc/service.ts';
 import {
   AlarmRequest_AlarmAction,
   AlarmType,
@@ -16,7 +16,7 @@ import {
   type ResponseOp,
   TxnRequest,
   type TxnResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type {
   Administer,
   AlarmDisarm,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Message, MessageType } from '../../src-main/proto/raftdeck/raft.ts';
+import { Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { Promises } from './promises.ts';
 
 const { VOTE, VOTE_RESPONSE, APPEND, APPEND_RESPONSE } = MessageType;

@@ -1,4 +1,4 @@
-import { type Message, MessageType } from '../../src-main/proto/raftdeck/raft.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 
 /** What a member's log held when its process opened it. */
 export interface Restored {

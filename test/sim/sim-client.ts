@@ -1,7 +1,7 @@
-import { CodedError, errorMessage } from '../../src-main/base/errors.ts';
-import { joined } from '../../src-main/node/rpc/response-bytes.ts';
-import type { BidiDescriptor, UnaryDescriptor } from '../../src-main/node/rpc/service.ts';
-import { RpcError } from '../../src-main/node/rpc/status.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { joined } from '#node/rpc/response-bytes.ts';
+import type { BidiDescriptor, UnaryDescriptor } from '#node/rpc/service.ts';
+import { RpcError } from '#node/rpc/status.ts';
 import type { Chance } from './chance.ts';
 import { ClientStream, contextOf } from './client-stream.ts';
 import type { Failure, Outcome } from './history.ts';

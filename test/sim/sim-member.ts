@@ -1,21 +1,21 @@
-import { CodedError, errorMessage } from '../../src-main/base/errors.ts';
-import type { Logger } from '../../src-main/base/logger.ts';
-import { createServices } from '../../src-main/node/api/services.ts';
-import { TEST_SECRETS } from '../../src-main/node/api/testing/secrets.ts';
-import type { NodeConfig } from '../../src-main/node/config.ts';
-import type { NodeIo } from '../../src-main/node/io.ts';
-import type { MethodImplementation } from '../../src-main/node/rpc/service.ts';
-import { NodeServer } from '../../src-main/node/server/node-server.ts';
-import { openNode } from '../../src-main/node/server/start/bootstrap.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { createServices } from '#node/api/services.ts';
+import { TEST_SECRETS } from '#node/api/testing/secrets.ts';
+import type { NodeConfig } from '#node/config.ts';
+import type { NodeIo } from '#node/io.ts';
+import type { MethodImplementation } from '#node/rpc/service.ts';
+import { NodeServer } from '#node/server/node-server.ts';
+import { openNode } from '#node/server/start/bootstrap.ts';
 import { Chance } from './chance.ts';
 import { count } from './coverage.ts';
+import { SimClock } from './io/sim-clock.ts';
+import { SimDisk } from './io/sim-disk.ts';
+import { SimEndpoint } from './io/sim-endpoint.ts';
+import type { SimNetwork } from './io/sim-network.ts';
+import { DurableState, SimStore } from './io/sim-store.ts';
 import type { Recorder } from './recorder.ts';
-import { SimClock } from './sim-clock.ts';
-import { SimDisk } from './sim-disk.ts';
-import { SimEndpoint } from './sim-endpoint.ts';
-import type { SimNetwork } from './sim-network.ts';
 import { SimProcess } from './sim-process.ts';
-import { DurableState, SimStore } from './sim-store.ts';
 import type { World } from './world.ts';
 
 /** Log segments are small, so that they are rotated and released. */

@@ -1,11 +1,11 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
-import { type Event, Event_EventType, type KeyValue as Kv } from '../../src-main/proto/etcd/kv.ts';
+import { idToHex } from '#base/bytes.ts';
+import { type Event, Event_EventType, type KeyValue as Kv } from '#proto/etcd/kv.ts';
 import {
   WatchCreateRequest_FilterType as Filter,
   WatchRequest,
   type WatchResponse,
   WatchService,
-} from '../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { ClientStream } from './client-stream.ts';
 import type { KeyValue, WatchedEvent, WatchStream } from './history.ts';
 import type { SimClient } from './sim-client.ts';

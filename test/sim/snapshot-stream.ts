@@ -1,6 +1,6 @@
-import { CodedError } from '../../src-main/base/errors.ts';
-import { SNAPSHOT_IDLE_TIMEOUT_MS } from '../../src-main/node/peer/types.ts';
-import type { Lane, SimNetwork } from './sim-network.ts';
+import { CodedError } from '#base/errors.ts';
+import { SNAPSHOT_IDLE_TIMEOUT_MS } from '#node/peer/types.ts';
+import type { Lane, SimNetwork } from './io/sim-network.ts';
 import type { SimProcess } from './sim-process.ts';
 
 interface Side {

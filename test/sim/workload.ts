@@ -1,4 +1,4 @@
-import { idToHex } from '../../src-main/base/bytes.ts';
+import { idToHex } from '#base/bytes.ts';
 import { Chance } from './chance.ts';
 import type { SimCluster } from './cluster.ts';
 import type { KeyValue, TxnStep, WatchStream } from './history.ts';

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../src-main/base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 
 /** The owner of an event. A dead process receives no events, and a paused one receives them when it resumes. */
 export interface Owner {

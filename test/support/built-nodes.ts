@@ -1,4 +1,4 @@
-import { ChildProcessLauncher, type Launcher } from '../../src-main/supervisor/launcher.ts';
+import { ChildProcessLauncher, type Launcher } from '#supervisor/launcher.ts';
 import { NODE_MAIN } from './tools.ts';
 
 /** Launches the built nodes for an app that runs from source. */

@@ -23,8 +23,8 @@ import {
   type TxnResponse,
   WatchRequest,
   type WatchResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
-import { FaultSet, type RaftResponse } from '../../src-main/proto/raftdeck/inspect.ts';
+} from '#proto/etcd/rpc.ts';
+import { FaultSet, type RaftResponse } from '#proto/raftdeck/inspect.ts';
 import {
   ClusterClient,
   FaultLabClient,
@@ -33,7 +33,7 @@ import {
   LeaseClient,
   MaintenanceClient,
   WatchClient,
-} from '../../src-main/remote/clients.ts';
+} from '#remote/clients.ts';
 
 /** Long enough for a busy machine. A test that expects no response passes its own timeout. */
 const PATIENCE_MS = 30_000;

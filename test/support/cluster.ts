@@ -11,15 +11,11 @@
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { until } from '../../src-main/base/testing/wait.ts';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { ETCD } from '../../src-main/remote/testing/etcd.ts';
-import {
-  type Command,
-  type ServerOptions,
-  TestServer,
-} from '../../src-main/remote/testing/server.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ETCD } from '#remote/testing/etcd.ts';
+import { type Command, type ServerOptions, TestServer } from '#remote/testing/server.ts';
 import { DEFAULT_ENGINE, type TestDatabase } from './database-engines.ts';
 import { type Engine, TestMember } from './member.ts';
 import type { TestPostgres } from './postgres.ts';

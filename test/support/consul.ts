@@ -8,10 +8,10 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { passes, until } from '../../src-main/base/testing/wait.ts';
-import { makeCertificate } from '../../src-main/certificates/certificate.ts';
-import { TestServer } from '../../src-main/remote/testing/server.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { passes, until } from '#base/testing/wait.ts';
+import { makeCertificate } from '#certificates/certificate.ts';
+import { TestServer } from '#remote/testing/server.ts';
 import { has, programPath } from './programs/find.mjs';
 import { removeDir, tempDir } from './tools.ts';
 

@@ -1,7 +1,7 @@
 /* The engines that database tests run on: PostgreSQL, shards over postgres_fdw, or the one in TEST_DATABASE_URL. */
 import { randomBytes } from 'node:crypto';
-import { Connections } from '../../src-main/node/database/connections.ts';
-import { openSchema } from '../../src-main/node/database/schema.ts';
+import { Connections } from '#node/database/connections.ts';
+import { openSchema } from '#node/database/schema.ts';
 import { psql, sharedPostgres } from './postgres.ts';
 
 /** A server on which the user may create databases. On Citus, the database that it names must know the workers. */

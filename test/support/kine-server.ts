@@ -1,17 +1,17 @@
 /** Runs a real kine on a unix socket, as k3s does. */
 import { join } from 'node:path';
 import { credentials } from '@grpc/grpc-js';
-import { until } from '../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   PutRequest,
   RangeRequest,
   type RequestOp,
   TxnRequest,
   type TxnResponse,
-} from '../../src-main/proto/etcd/rpc.ts';
-import { KVClient } from '../../src-main/remote/clients.ts';
-import { TestServer } from '../../src-main/remote/testing/server.ts';
-import { compareMod, deleteOp } from '../../src-main/services/keys/keys.ts';
+} from '#proto/etcd/rpc.ts';
+import { KVClient } from '#remote/clients.ts';
+import { TestServer } from '#remote/testing/server.ts';
+import { compareMod, deleteOp } from '#services/keys/keys.ts';
 import { ensureKine } from './kine.mjs';
 import { removeDir, tempDir } from './tools.ts';
 

@@ -1,5 +1,5 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { PeerHello } from '../../src-main/proto/raftdeck/raft.ts';
+import { PeerHello } from '#proto/raftdeck/raft.ts';
 
 /** A peer frame is a 32-bit big-endian length followed by that many bytes. The first frame is a hello. */
 const LENGTH_BYTES = 4;

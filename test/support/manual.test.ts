@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { CONTRACT_ERROR_CODES } from '../../src-main/contract/errors.ts';
-import { FLAGS } from '../../src-main/node/config/flags.ts';
-import { parseNodeFlags } from '../../src-main/node/config.ts';
+import { CONTRACT_ERROR_CODES } from '#contract/errors.ts';
+import { FLAGS } from '#node/config/flags.ts';
+import { parseNodeFlags } from '#node/config.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const page = (name: string) => readFileSync(join(ROOT, 'docs', name), 'utf8');

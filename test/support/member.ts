@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import { type Command, type ServerExit, TestServer } from '../../src-main/remote/testing/server.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { type Command, type ServerExit, TestServer } from '#remote/testing/server.ts';
 import { GrpcClients } from '../compat/support/grpc.ts';
 import { TestClient } from './client.ts';
 

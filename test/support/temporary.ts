@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import { startCluster } from '../../src-main/hosts/testing/index.ts';
+import { startCluster } from '#hosts/testing/index.ts';
 import { GrpcClients } from '../compat/support/grpc.ts';
 
 /** Starts three nodes for the current test, and returns raw clients for each. A long timeout prevents elections. */

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ownPorts } from '../../src-main/base/testing/free-ports.ts';
-import { withTimeToLogIn } from '../../src-main/remote/testing/etcdctl.ts';
+import { ownPorts } from '#base/testing/free-ports.ts';
+import { withTimeToLogIn } from '#remote/testing/etcdctl.ts';
 import { addProgramsToPath, programPath } from './programs/find.mjs';
 
 /** Outside the ranges of `freeBasePort` and `raftdeck up`, and below the ephemeral ports. */
@@ -14,7 +14,7 @@ const APP_PORTS_STEP = 10;
 /** The most clusters that one app has in a test. */
 const CLUSTERS_PER_APP = 4;
 
-export { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
+export { freeBasePort } from '#base/testing/free-ports.ts';
 
 // Every test, benchmark and script that starts a server imports this file.
 addProgramsToPath();

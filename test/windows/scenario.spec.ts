@@ -3,7 +3,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'no
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test as base, expect, type Page } from '@playwright/test';
-import { TEST_FOLDER_PREFIX } from '../../src-main/base/test-cluster-record.ts';
+import { TEST_FOLDER_PREFIX } from '#base/test-cluster-record.ts';
 import { Machine } from './machine.ts';
 
 interface NodeStatus {

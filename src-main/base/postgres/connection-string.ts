@@ -1,5 +1,5 @@
 /* The two syntaxes of libpq's connection strings. The node, the app and the renderer share this parser. */
-import { connectionStringMessage as message } from '../../messages/connection-string.ts';
+import { connectionStringMessage as message } from '#messages/connection-string.ts';
 import {
   type ConnectionParameters,
   ConnectionStringError,

@@ -1,5 +1,5 @@
 /* The connection parameters of libpq, and which of their values a node can honour. */
-import { connectionStringMessage as message } from '../../messages/connection-string.ts';
+import { connectionStringMessage as message } from '#messages/connection-string.ts';
 import { CodedError } from '../errors.ts';
 import type { Text } from '../message.ts';
 

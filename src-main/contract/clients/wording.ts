@@ -1,6 +1,6 @@
 // Describes recorded requests, for the Clients view and `raftdeck requests` alike.
-import type { Message, Text } from '../../base/message.ts';
-import { clientsMessage } from '../../messages/clients.ts';
+import type { Message, Text } from '#base/message.ts';
+import { clientsMessage } from '#messages/clients.ts';
 import { equalBytes, prefixRangeEnd } from '../bytes.ts';
 import { displayBytes, displayText } from '../escapes.ts';
 import { PREVIEW_LENGTH, plainPreview } from '../values/preview.ts';

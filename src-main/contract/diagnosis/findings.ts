@@ -1,5 +1,5 @@
 /** The result of a diagnosis. It is separate from the calls because the renderer uses it and cannot load zod. */
-import type { MessageRef } from '../../base/message.ts';
+import type { MessageRef } from '#base/message.ts';
 
 /** Each check has the id of the finding that it produces. Findings of equal severity are listed in this order. */
 export const CHECK_IDS = [

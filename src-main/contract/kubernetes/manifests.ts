@@ -1,5 +1,5 @@
 /** The result of an export as manifests. Each note is the id of a message in messages/kubernetes.ts. */
-import { kubernetesMessage } from '../../messages/kubernetes.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
 
 /** Why an object was not exported. */
 export type SkipNote =

@@ -5,8 +5,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findProgram } from '../../../test/support/programs/find.mjs';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
+import { findProgram } from '#test/support/programs/find.mjs';
 import { utf8Encode } from '../escapes.ts';
 import { type Command, commandFor, type Shell, settingFor, type Word } from './command.ts';
 

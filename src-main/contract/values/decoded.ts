@@ -1,5 +1,5 @@
 // The results of decoding values. This file does not load zod, so the renderer may import its functions.
-import type { MessageRef } from '../../base/message.ts';
+import type { MessageRef } from '#base/message.ts';
 
 /** A value with its key, which selects the protobuf type and authenticates an encrypted value. */
 export interface StoredValue {

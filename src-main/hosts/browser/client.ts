@@ -1,8 +1,8 @@
 import { encode } from '@msgpack/msgpack';
 import type { WebSocket } from 'ws';
-import type { Logger } from '../../base/logger.ts';
-import type { ServerFrame } from '../../contract/wire.ts';
-import type { App } from '../../services/app/app.ts';
+import type { Logger } from '#base/logger.ts';
+import type { ServerFrame } from '#contract/wire.ts';
+import type { App } from '#services/app/app.ts';
 import { decodeFrame } from './frame-codec.ts';
 
 /** Backpressure: above this much unsent data, the client's calls and credits are not read until it catches up. */

@@ -1,5 +1,5 @@
 import { decode } from '@msgpack/msgpack';
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 
 /** Far deeper than any input of the contract. */
 const MAX_DEPTH = 64;

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { decode, encode } from '@msgpack/msgpack';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import type { ServerFrame } from '../../contract/wire.ts';
-import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
-import { processInfo } from '../../supervisor/process-info.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ServerFrame } from '#contract/wire.ts';
+import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
+import { processInfo } from '#supervisor/processes/process-info.ts';
 import { startBrowserHost } from './main.ts';
 
 let dir: string;

@@ -11,9 +11,9 @@
  * work), data from other origins, and Trusted Types policies other than Svelte's.
  */
 import { join } from 'node:path';
-import { createApp } from '../../services/app/app.ts';
-import { packageRoot } from '../../services/app/package-root.ts';
-import type { Engine } from '../../supervisor/definition.ts';
+import { createApp } from '#services/app/app.ts';
+import { packageRoot } from '#services/app/package-root.ts';
+import type { Engine } from '#supervisor/definition.ts';
 import { ControlServer } from '../control/server.ts';
 import { streamLogger } from '../security/logger.ts';
 import { StaticFiles } from '../security/static-files.ts';

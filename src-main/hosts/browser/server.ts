@@ -2,12 +2,12 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
-import { CodedError, systemErrorCode } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { MAX_FRAME_BYTES } from '../../contract/wire.ts';
-import type { App } from '../../services/app/app.ts';
-import { findPeerUser } from '../../supervisor/port-owner.ts';
+import { CodedError, systemErrorCode } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { MAX_FRAME_BYTES } from '#contract/wire.ts';
+import type { App } from '#services/app/app.ts';
+import { findPeerUser } from '#supervisor/ports/port-owner.ts';
 import { securityHeaders } from '../security/policy.ts';
 import type { StaticFiles } from '../security/static-files.ts';
 import { Access, isLoopbackHost, isSameOrigin } from './access.ts';

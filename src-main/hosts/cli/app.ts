@@ -1,9 +1,9 @@
-import { defaultDataDir } from '../../supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
 import { openAppWindow } from '../browser/app-window.ts';
 import { hasDisplay } from './display.ts';
 import { findElectron, whyNoWindow } from './electron-binary.ts';
 import { openAgain } from './open-again.ts';
-import { EXIT_OK, type Output } from './output.ts';
+import { EXIT_OK, type Output } from './output/output.ts';
 import { runServe } from './serve.ts';
 import { Shutdown } from './shutdown.ts';
 

@@ -1,9 +1,9 @@
 /** Finds the completions of a partly typed command line, from the command definitions and the saved clusters. */
 import type { Argument, Command, Option } from 'commander';
-import { hasHidden } from '../../contract/escapes.ts';
-import { ALL_PROFILE_FILES, readProfiles } from '../../services/clusters/profiles.ts';
-import { defaultDataDir } from '../../supervisor/data-dir.ts';
-import { readClusters } from '../../supervisor/registry.ts';
+import { hasHidden } from '#contract/escapes.ts';
+import { ALL_PROFILE_FILES, readProfiles } from '#services/clusters/connections/profiles.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { readClusters } from '#supervisor/registry.ts';
 
 const CLUSTER_VALUES = ['cluster', 'to-cluster', 'confirm', 'distinct-from'];
 

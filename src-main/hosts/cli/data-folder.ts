@@ -1,10 +1,10 @@
 /** Connects a command to a data folder, through the running app if there is one. */
 
-import { CodedError } from '../../base/errors.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import type { AppOptions } from '../../services/app/app.ts';
-import { defaultDataDir } from '../../supervisor/data-dir.ts';
-import type { SupervisorErrorCode } from '../../supervisor/errors.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { AppOptions } from '#services/app/app.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
+import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 import { type ContractClient, clientOf, connectToApp } from '../control/client.ts';
 import { ControlServer } from '../control/server.ts';
 import { lineLogger } from '../security/logger.ts';
@@ -73,7 +73,7 @@ async function open({
     if (running !== null) return { client: running, isOwn: false, close: async () => {} };
     try {
       // Imported lazily, because it is not needed if an app is running.
-      const { createApp } = await import('../../services/app/app.ts');
+      const { createApp } = await import('#services/app/app.ts');
       const logger = lineLogger('error', (line) => process.stderr.write(line));
       const own = keepsSecrets === undefined ? {} : { keepsSecrets };
       const app = await createApp({ dataDir, hostKind: 'cli', logger, protectedElsewhere, ...own });

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { hasDisplay } from './display.ts';
-import type { Output } from './output.ts';
+import type { Output } from './output/output.ts';
 
 /** Enough for about 110 MB over a slow connection. Without a network, only the probe's timeout applies. */
 const FETCH_TIMEOUT_MS = 5 * 60_000;

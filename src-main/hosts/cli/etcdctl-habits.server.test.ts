@@ -1,10 +1,10 @@
 /** Commands as an etcdctl user types them. Each has etcdctl's effect, or fails with the equivalent. */
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { removeDir, startMember, type TestMember, tempDir } from '../../../test/support/cluster.ts';
-import { programPath } from '../../../test/support/programs/find.mjs';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
-import { etcdctl } from '../../remote/testing/etcdctl.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
+import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
+import { programPath } from '#test/support/programs/find.mjs';
 import { said } from './testing/in-process.ts';
 
 describe.skipIf(!hasEtcd)("a command line in etcdctl's style", () => {

@@ -1,13 +1,13 @@
 /** Implements `raftdeck exec`. */
 import { readFile, rm } from 'node:fs/promises';
-import { CodedError } from '../../base/errors.ts';
-import type { ClientAccess } from '../../contract/clusters/client-access.ts';
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { withChildCommand } from './child-command.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ClientAccess } from '#contract/clusters/client-access.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
 import { shellQuote } from './environment.ts';
-import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
-import type { Output } from './output.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
+import type { Output } from './output/output.ts';
+import { withChildCommand } from './run/child-command.ts';
 
 /** The variables that select a server or an identity. Inherited ones could be meant for another cluster. */
 const REPLACED =

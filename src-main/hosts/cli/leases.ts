@@ -1,14 +1,14 @@
 /** Implements `raftdeck leases`. */
-import { startsWith } from '../../base/bytes.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { Lock, LockList } from '../../contract/leases/locks.ts';
-import { asText } from '../../services/keys/files/as-text.ts';
-import { inParallel } from '../../services/shared/parallel.ts';
-import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
+import { startsWith } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Lock, LockList } from '#contract/leases/locks.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { inParallel } from '#services/shared/parallel.ts';
 import { jsonLine } from './keys/read.ts';
 import { formatBytes, parseArgument, type Spelling } from './keys/spelling.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
-import { table } from './table.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
+import { table } from './output/table.ts';
 
 const CONCURRENCY = 16;
 

@@ -1,10 +1,10 @@
 import { CommanderError } from 'commander';
-import { CodedError } from '../../base/errors.ts';
-import { BUNDLED_NODE_ENTRY } from '../../supervisor/launcher.ts';
-import { replaceWithNode } from '../../supervisor/node-runtime.ts';
+import { CodedError } from '#base/errors.ts';
+import { BUNDLED_NODE_ENTRY } from '#supervisor/launcher.ts';
+import { replaceWithNode } from '#supervisor/node-runtime.ts';
 import { requestsJson, withCommandFirst } from './conventions.ts';
-import { escaped } from './escaped-output.ts';
-import { markable } from './marked-output.ts';
+import { escaped } from './output/escaped-output.ts';
+import { markable } from './output/marked-output.ts';
 import {
   EXIT_FAILURE,
   EXIT_OK,
@@ -13,7 +13,7 @@ import {
   printError,
   processOutput,
   UsageError,
-} from './output.ts';
+} from './output/output.ts';
 import { buildProgram } from './program.ts';
 
 /** Runs one command line, given without the program name. Resolves with the exit code and never throws. */
@@ -24,7 +24,7 @@ export async function run(given: string[], plain: Output = processOutput()): Pro
     // A node parses its own etcd-style flags, and starts without loading the rest of the command line.
     if (args[0] === 'node') {
       replaceWithNode(BUNDLED_NODE_ENTRY, args.slice(1));
-      const { runNode } = await import('../../node/main.ts');
+      const { runNode } = await import('#node/main.ts');
       process.exit(await runNode(args.slice(1)));
     }
     let exitCode = EXIT_OK;

@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
 
 /**
  * Creates and fills a file. It never overwrites an existing file, and removes an incomplete one. Throws AlreadyExists,

@@ -1,6 +1,6 @@
 /** Shows the running app when the user starts it a second time. */
 import { connectToApp, runningAddress } from '../control/client.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 
 export interface OpenRequest {
   /** An absolute path. */

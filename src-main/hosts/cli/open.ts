@@ -1,16 +1,16 @@
 /** Implements `raftdeck open FILE`. */
 
 import { resolve } from 'node:path';
-import { sleep, systemClock } from '../../base/clock.ts';
-import { expandHome } from '../../base/fs/home.ts';
-import { openFile } from '../../services/snapshots/files.ts';
-import { defaultDataDir } from '../../supervisor/data-dir.ts';
+import { sleep, systemClock } from '#base/clock.ts';
+import { expandHome } from '#base/fs/home.ts';
+import { openFile } from '#services/snapshots/files.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
 import { openAppWindow } from '../browser/app-window.ts';
 import { connectToApp, runningAddress } from '../control/client.ts';
 import { type AppOptions, runApp } from './app.ts';
 import { hasDisplay } from './display.ts';
-import { openSnapshotFile, type SnapshotFlags } from './keys/snapshot.ts';
-import { EXIT_OK, type Output, printError } from './output.ts';
+import { openSnapshotFile, type SnapshotFlags } from './keys/target/snapshot.ts';
+import { EXIT_OK, type Output, printError } from './output/output.ts';
 
 const RETRY_MS = 200;
 

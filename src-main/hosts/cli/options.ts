@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { expandHome } from '../../base/fs/home.ts';
-import { readAddress } from '../../contract/clusters/address.ts';
+import { expandHome } from '#base/fs/home.ts';
+import { readAddress } from '#contract/clusters/address.ts';
 
 export const DATA_DIR_HELP =
   "data folder (default: $RAFTDECK_DATA_DIR, else the system's application data folder)";

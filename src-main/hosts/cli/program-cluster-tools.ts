@@ -1,6 +1,6 @@
 /** Defines the flags of `raftdeck exec`, `raftdeck leases` and `raftdeck storage`. */
 import type { Command } from 'commander';
-import type { ClusterFlags } from './keys/cluster.ts';
+import type { ClusterFlags } from './keys/target/cluster.ts';
 import type { LeasesFlags } from './leases.ts';
 import {
   addConnection,
@@ -12,7 +12,7 @@ import {
   integer,
   nonEmpty,
 } from './options.ts';
-import type { Output } from './output.ts';
+import type { Output } from './output/output.ts';
 import type { ReclaimFlags } from './reclaim.ts';
 import type { RequestsFlags } from './requests.ts';
 

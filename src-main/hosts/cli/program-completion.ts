@@ -1,6 +1,6 @@
 /** Defines `raftdeck completion`. Each script passes the typed words to a hidden command, which reads the definitions. */
 import { Argument, type Command } from 'commander';
-import { EXIT_OK, type Output } from './output.ts';
+import { EXIT_OK, type Output } from './output/output.ts';
 
 const HELP = `
 To enable it, add this line to the shell's start-up file:

@@ -1,8 +1,8 @@
 /** Defines `raftdeck open` and the --snapshot flag of `raftdeck keys`. */
 import { type Command, Option } from 'commander';
 import { DATA_DIR_HELP, folder, nonEmpty } from './options.ts';
-import type { Output } from './output.ts';
-import { UsageError } from './output.ts';
+import type { Output } from './output/output.ts';
+import { UsageError } from './output/output.ts';
 
 const FILE_HELP = "a snapshot or a member's database, also in a .gz, .zip or .tar.gz file";
 

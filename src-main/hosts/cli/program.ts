@@ -1,19 +1,19 @@
 import type { Command } from 'commander';
-import { DEFAULT_NODES, MAX_NODES } from '../../supervisor/limits.ts';
+import { DEFAULT_NODES, MAX_NODES } from '#supervisor/limits.ts';
+import { addBackup } from './backup/program.ts';
+import { addClusters, addNodes } from './clusters/program.ts';
+import { addClusterOptions, type ClusterFlags, clusterSettings } from './clusters/up-options.ts';
 import { addConnections } from './connections/program.ts';
 import { applyConventions } from './conventions.ts';
+import { addDoctor } from './doctor/program.ts';
 import { addKeys } from './keys/program.ts';
 import { DATA_DIR_HELP, folder, integer } from './options.ts';
-import type { Output } from './output.ts';
-import { addBackup } from './program-backup.ts';
+import type { Output } from './output/output.ts';
 import { addExec, addLeases, addRequests, addStorage } from './program-cluster-tools.ts';
-import { addClusters, addNodes } from './program-clusters.ts';
 import { addCompletion } from './program-completion.ts';
-import { addDoctor } from './program-doctor.ts';
 import { addOpen } from './program-open.ts';
-import { addRun } from './program-run.ts';
+import { addRun } from './run/program.ts';
 import { StrictCommand } from './strict-command.ts';
-import { addClusterOptions, type ClusterFlags, clusterSettings } from './up-options.ts';
 import { usageError } from './usage-hints.ts';
 import { packageVersion } from './version.ts';
 
@@ -176,7 +176,7 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
   addClusterOptions(command);
   command.action(async (options: UpFlags) => {
     const settings = await clusterSettings(options);
-    const { runUp } = await import('./up.ts');
+    const { runUp } = await import('./clusters/up.ts');
     report(await runUp({ ...options, settings, json: options.json === true }, output));
   });
 }

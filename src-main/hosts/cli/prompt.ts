@@ -1,7 +1,7 @@
 /** Prompts on the terminal. */
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
-import type { Output } from './output.ts';
+import type { Output } from './output/output.ts';
 
 export function canPrompt(): boolean {
   // On Windows, Electron is a GUI program, which receives no input from the console.

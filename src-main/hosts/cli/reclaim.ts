@@ -1,15 +1,15 @@
 /** Implements `raftdeck storage reclaim`. */
-import { CodedError } from '../../base/errors.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { formatSize } from '../../contract/sizes.ts';
-import { defragOrder } from '../../contract/storage/defrag-order.ts';
-import { WARN_SHARE } from '../../contract/storage/quota-warning.ts';
-import type { StorageMember, StorageView } from '../../contract/storage/view.ts';
-import { maintenanceEffect } from '../../services/members/quorum-guard.ts';
-import { currentOverview } from './cluster-state.ts';
-import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { formatSize } from '#contract/sizes.ts';
+import { defragOrder } from '#contract/storage/defrag-order.ts';
+import { WARN_SHARE } from '#contract/storage/quota-warning.ts';
+import type { StorageMember, StorageView } from '#contract/storage/view.ts';
+import { maintenanceEffect } from '#services/members/quorum-guard.ts';
+import { currentOverview } from './clusters/cluster-state.ts';
 import { jsonLine } from './keys/read.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 import { canPrompt, confirmOnTerminal } from './prompt.ts';
 
 /** The members report a disarmed alarm with their next status. */

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import {
   removeDir,
   startMember,
   TestCluster,
   type TestMember,
   tempDir,
-} from '../../../test/support/cluster.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+} from '#test/support/cluster.ts';
 import { run } from './main.ts';
 
 /** Signals only the command, and not the test runner. */

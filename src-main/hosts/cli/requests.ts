@@ -1,16 +1,16 @@
 /** Implements `raftdeck requests`. */
-import { settlesWithin } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { RecordingState, RequestRow } from '../../contract/clients/rows.ts';
-import { clientText, reasonText, resultText, spanText } from '../../contract/clients/wording.ts';
-import { displayText } from '../../contract/escapes.ts';
-import { formatSize } from '../../contract/sizes.ts';
-import { HTTP_ROUTES } from '../../proto/etcd/http.ts';
-import { requestJsonLine } from '../../services/clients/json-lines.ts';
-import { matchesMethod } from '../../services/clients/request-log.ts';
-import { type ClusterFlags, type Target, withCluster } from './keys/cluster.ts';
+import { settlesWithin } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import type { RecordingState, RequestRow } from '#contract/clients/rows.ts';
+import { clientText, reasonText, resultText, spanText } from '#contract/clients/wording.ts';
+import { displayText } from '#contract/escapes.ts';
+import { formatSize } from '#contract/sizes.ts';
+import { HTTP_ROUTES } from '#proto/etcd/http.ts';
+import { requestJsonLine } from '#services/clients/json-lines.ts';
+import { matchesMethod } from '#services/clients/request-log.ts';
 import { parseArgument, type Spelling } from './keys/spelling.ts';
-import { EXIT_OK, type Output } from './output.ts';
+import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
+import { EXIT_OK, type Output } from './output/output.ts';
 import { Shutdown } from './shutdown.ts';
 
 /** Waiting does not solve these problems. */

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultDataDir } from '../../supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
 import type { BrowserHost } from '../browser/main.ts';
 import { openUrl } from '../browser/open-url.ts';
 import { isInUse } from './data-folder.ts';
 import { hasDisplay } from './display.ts';
 import { openAgain } from './open-again.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 import { Shutdown } from './shutdown.ts';
 
 /** An app that has just locked the folder accepts connections within this time. */

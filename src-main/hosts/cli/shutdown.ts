@@ -1,5 +1,5 @@
-import type { Disposable } from '../../base/disposable.ts';
-import { EXIT_FAILURE } from './output.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { EXIT_FAILURE } from './output/output.ts';
 
 /** SIGHUP is sent when the terminal is closed. */
 const SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];

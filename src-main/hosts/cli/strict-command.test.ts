@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { FLAGS } from '../../node/config/flags.ts';
-import { parseNodeFlags } from '../../node/config.ts';
+import { FLAGS } from '#node/config/flags.ts';
+import { parseNodeFlags } from '#node/config.ts';
 import { withCommandFirst } from './conventions.ts';
-import { UsageError } from './output.ts';
+import { UsageError } from './output/output.ts';
 import { buildProgram } from './program.ts';
 
 const build = (): Command =>

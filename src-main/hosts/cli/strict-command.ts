@@ -1,6 +1,6 @@
 /** A command whose options never take another option as their value. Commander's would take any next argument. */
 import { Command, type Option, type ParseOptionsResult } from 'commander';
-import { UsageError } from './output.ts';
+import { UsageError } from './output/output.ts';
 
 const PREFIX = '--prefix';
 /** Matches unknown options too, so that a misspelled --dry-run does not become a value. */

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 
 /** Reads the version from package.json, whether this runs from dist or from the sources. */
 export function packageVersion(): string {

@@ -8,10 +8,10 @@ import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { systemErrorCode } from '../../base/errors.ts';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import { privateSocketPath, removePrivateSocket } from '../../base/fs/socket-folder.ts';
-import { writeFileAtomic } from '../../supervisor/atomic-file.ts';
+import { systemErrorCode } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { privateSocketPath, removePrivateSocket } from '#base/fs/socket-folder.ts';
+import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 
 const FILE = 'control.json';
 const TOKEN_BYTES = 32;

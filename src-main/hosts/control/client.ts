@@ -5,18 +5,18 @@ import { connect as connectSocket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { encode } from '@msgpack/msgpack';
 import { WebSocket } from 'ws';
-import { CodedError } from '../../base/errors.ts';
-import type { CallInput, CallName, CallOutput } from '../../contract/calls.ts';
-import { type Declared, isWrite } from '../../contract/define.ts';
-import type { ContractError, ContractErrorCode } from '../../contract/errors.ts';
-import type { StreamInput, StreamItem, StreamName } from '../../contract/streams.ts';
+import { CodedError } from '#base/errors.ts';
+import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
+import { type Declared, isWrite } from '#contract/define.ts';
+import type { ContractError, ContractErrorCode } from '#contract/errors.ts';
+import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
 import {
   type ClientFrame,
   MAX_FRAME_BYTES,
   type ServerFrame,
   STREAM_CREDITS,
-} from '../../contract/wire.ts';
-import type { App } from '../../services/app/app.ts';
+} from '#contract/wire.ts';
+import type { App } from '#services/app/app.ts';
 import { decodeFrame } from '../browser/frame-codec.ts';
 import { type AppAddress, type ControlAddress, parseAppAddress, readAddress } from './address.ts';
 
@@ -50,8 +50,8 @@ export class ContractClient {
   /** Permanently rejects everything that the contract declares to change a cluster. */
   async forbidWrites(): Promise<void> {
     // Imported lazily, because the schemas are slow to load.
-    const { CALLS } = await import('../../contract/calls.ts');
-    const { STREAMS } = await import('../../contract/streams.ts');
+    const { CALLS } = await import('#contract/calls.ts');
+    const { STREAMS } = await import('#contract/streams.ts');
     const declared = [...Object.entries<Declared>(CALLS), ...Object.entries<Declared>(STREAMS)];
     this.#forbidden = new Set(
       declared.flatMap(([name, { effect }]) => (isWrite(effect) ? name : [])),

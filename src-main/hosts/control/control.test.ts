@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { type App, createApp } from '../../services/app/app.ts';
+import { silentLogger } from '#base/logger.ts';
+import { type App, createApp } from '#services/app/app.ts';
 import { newAddress, readAddress, writeAddress } from './address.ts';
 import { clientOf, connectToApp, runningAddress } from './client.ts';
 import { ControlServer } from './server.ts';

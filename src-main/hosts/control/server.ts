@@ -7,10 +7,10 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocketServer } from 'ws';
-import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import { MAX_FRAME_BYTES } from '../../contract/wire.ts';
-import type { App } from '../../services/app/app.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { MAX_FRAME_BYTES } from '#contract/wire.ts';
+import type { App } from '#services/app/app.ts';
 import { serveClient } from '../browser/client.ts';
 import {
   type AppAddress,

@@ -1,4 +1,4 @@
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 
 export type BadgeSeverity = 'critical' | 'warning';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { AppCommand } from '../../contract/app/app.ts';
-import { APP_SHORTCUTS } from '../../contract/app/shared.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
+import type { AppCommand } from '#contract/app/app.ts';
+import { APP_SHORTCUTS } from '#contract/app/shared.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 import { appMenu, type MenuItem, toAccelerator, trayMenu } from './menus.ts';
 import { nativeMessages } from './messages.ts';
 import { PageRecovery } from './page-recovery.ts';

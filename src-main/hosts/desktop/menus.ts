@@ -1,9 +1,9 @@
 /** The native menus as plain data, in the format of Electron's menu templates. */
 
-import type { AppCommand } from '../../contract/app/app.ts';
-import { APP_SHORTCUTS } from '../../contract/app/shared.ts';
-import { can } from '../../contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import type { AppCommand } from '#contract/app/app.ts';
+import { APP_SHORTCUTS } from '#contract/app/shared.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { severityOf } from './badge.ts';
 import { findingLabel, healthLabel, type NativeMessages } from './messages.ts';
 

@@ -1,8 +1,8 @@
-import { fillTemplate } from '../../base/message.ts';
-import type { Settings } from '../../contract/app/app.ts';
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import type { FindingSummary } from '../../contract/diagnosis/findings.ts';
-import { inChinese } from '../../messages/index.ts';
+import { fillTemplate } from '#base/message.ts';
+import type { Settings } from '#contract/app/app.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { FindingSummary } from '#contract/diagnosis/findings.ts';
+import { inChinese } from '#messages/index.ts';
 
 /** The messages of native menus and dialogs. The renderer's catalogues are not available in the main process. */
 const en = {

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { APP_URL } from '../security/window-policy.ts';
 import { badgeDot, badgeOf, type Diagnosed } from './badge.ts';
 import { nativeMessages } from './messages.ts';

@@ -2,8 +2,8 @@ import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { packageRoot } from '../../services/app/package-root.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { packageRoot } from '#services/app/package-root.ts';
 import { type FrontWindow, GROUND, WindowFront } from './window-front.ts';
 
 /** A fake window that records its calls. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 
 /** The window is shown after this time even if it never paints, for example without a working GPU. */
 const PAINT_MS = 5_000;

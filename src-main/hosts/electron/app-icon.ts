@@ -1,6 +1,6 @@
 import { app, BrowserWindow, Menu, nativeImage } from 'electron';
-import type { AppCommand } from '../../contract/app/app.ts';
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
+import type { AppCommand } from '#contract/app/app.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type BadgeSeverity, badgeDot, badgeOf } from '../desktop/badge.ts';
 import type { NativeMessages } from '../desktop/messages.ts';
 import { dockMenu, jumpList } from '../desktop/recent-clusters.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import type { ServerFrame } from '../../contract/wire.ts';
-import type { App } from '../../services/app/app.ts';
-import { type Handlers, Session } from '../../services/session/dispatcher.ts';
+import { silentLogger } from '#base/logger.ts';
+import type { ServerFrame } from '#contract/wire.ts';
+import type { App } from '#services/app/app.ts';
+import { type Handlers, Session } from '#services/session/dispatcher.ts';
 import { APP_URL, CHANNELS } from '../security/window-policy.ts';
 import { Bridge } from './bridge.ts';
 import { toCloneable } from './cloneable.ts';

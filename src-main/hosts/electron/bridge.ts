@@ -1,7 +1,7 @@
-import type { Logger } from '../../base/logger.ts';
-import type { ServerFrame } from '../../contract/wire.ts';
-import type { App } from '../../services/app/app.ts';
-import type { Session } from '../../services/session/dispatcher.ts';
+import type { Logger } from '#base/logger.ts';
+import type { ServerFrame } from '#contract/wire.ts';
+import type { App } from '#services/app/app.ts';
+import type { Session } from '#services/session/dispatcher.ts';
 import { CHANNELS, type IpcSender, isTrustedSender } from '../security/window-policy.ts';
 import { toCloneable } from './cloneable.ts';
 

@@ -1,5 +1,5 @@
 import { safeStorage } from 'electron';
-import type { Keychain } from '../../services/clusters/secrets/vault.ts';
+import type { Keychain } from '#services/clusters/secrets/vault.ts';
 
 /**
  * Without a running secret service, Chromium on Linux falls back to a key that is the same on every computer, and

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { packageRoot } from '../../services/app/package-root.ts';
+import { packageRoot } from '#services/app/package-root.ts';
 import { startApp } from './launch.ts';
 
 let dir: string;

@@ -1,6 +1,6 @@
 /** Starts the desktop app from plain Node, because the command line must not load Electron itself. */
 import { spawn } from 'node:child_process';
-import { packageRoot } from '../../services/app/package-root.ts';
+import { packageRoot } from '#services/app/package-root.ts';
 
 export interface LaunchOptions {
   /** Electron's executable. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { app } from 'electron';
-import type { Logger } from '../../base/logger.ts';
-import type { App } from '../../services/app/app.ts';
-import { JsonFile } from '../../services/shared/json-file.ts';
+import type { Logger } from '#base/logger.ts';
+import type { App } from '#services/app/app.ts';
+import { JsonFile } from '#services/shared/json-file.ts';
 import { type NativeMessages, nativeMessages } from '../desktop/messages.ts';
 import type { RecentClusters } from '../desktop/recent-clusters.ts';
 import { type WindowState, windowStateSchema } from '../desktop/window-state.ts';

@@ -11,10 +11,10 @@ import {
   shell,
   type WebContents,
 } from 'electron';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import { createApp } from '../../services/app/app.ts';
-import { packageRoot } from '../../services/app/package-root.ts';
-import { defaultDataDir, prepareDataDir } from '../../supervisor/data-dir.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { createApp } from '#services/app/app.ts';
+import { packageRoot } from '#services/app/package-root.ts';
+import { defaultDataDir, prepareDataDir } from '#supervisor/data-dir.ts';
 import { ControlServer } from '../control/server.ts';
 import { APP_ID } from '../desktop/app-id.ts';
 import { nativeMessages } from '../desktop/messages.ts';

@@ -1,5 +1,5 @@
 import { app, Menu } from 'electron';
-import type { AppCommand } from '../../contract/app/app.ts';
+import type { AppCommand } from '#contract/app/app.ts';
 import { appMenu } from '../desktop/menus.ts';
 import type { NativeMessages } from '../desktop/messages.ts';
 import { openExternal } from './window.ts';

@@ -1,7 +1,7 @@
 import { app, dialog } from 'electron';
-import { errorMessage } from '../../base/errors.ts';
-import type { AppCommand } from '../../contract/app/app.ts';
-import type { App } from '../../services/app/app.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { AppCommand } from '#contract/app/app.ts';
+import type { App } from '#services/app/app.ts';
 import { trayMenu } from '../desktop/menus.ts';
 import type { RecentClusters } from '../desktop/recent-clusters.ts';
 import { updateAppIcon } from './app-icon.ts';

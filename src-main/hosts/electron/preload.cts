@@ -2,9 +2,7 @@
  * The preload script. It runs in the renderer's sandbox, so it is CommonJS and imports only
  * Electron. It exposes the Transport of contract/wire.ts as window.raftdeck, and no Electron API.
  */
-type Transport = import('../../contract/wire.ts', { with: {
-  'resolution-mode': 'import',
-}}).Transport;
+type Transport = import('#contract/wire.ts', { with: { 'resolution-mode': 'import' }}).Transport;
 
 const { contextBridge, ipcRenderer } = require('electron') as typeof import('electron');
 

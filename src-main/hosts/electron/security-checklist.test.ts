@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { packageRoot } from '../../services/app/package-root.ts';
+import { packageRoot } from '#services/app/package-root.ts';
 import { contentSecurityPolicy } from '../security/policy.ts';
 import {
   APP_URL,

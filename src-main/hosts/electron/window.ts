@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { BrowserWindow, nativeTheme, screen, shell } from 'electron';
-import { systemClock } from '../../base/clock.ts';
-import { packageRoot } from '../../services/app/package-root.ts';
+import { systemClock } from '#base/clock.ts';
+import { packageRoot } from '#services/app/package-root.ts';
 import { GROUND, WindowFront } from '../desktop/window-front.ts';
 import { MIN_SIZE, placeWindow, type WindowState } from '../desktop/window-state.ts';
 import {

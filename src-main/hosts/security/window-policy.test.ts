@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { packageRoot } from '../../services/app/package-root.ts';
+import { packageRoot } from '#services/app/package-root.ts';
 import { contentSecurityPolicy } from './policy.ts';
 import { StaticFiles } from './static-files.ts';
 import {

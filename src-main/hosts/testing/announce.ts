@@ -1,9 +1,9 @@
 /** Makes a temporary cluster appear in the app. */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { pidNamespace, processStat } from '../../base/fs/process-stat.ts';
-import { RECORD_FILE, type TestClusterRecord } from '../../base/test-cluster-record.ts';
-import { defaultDataDir } from '../../supervisor/default-data-dir.ts';
+import { pidNamespace, processStat } from '#base/fs/process-stat.ts';
+import { RECORD_FILE, type TestClusterRecord } from '#base/test-cluster-record.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { Cluster } from './api.d.ts';
 
 export function announce(cluster: Cluster, folder: string, dataDir: string | undefined): void {

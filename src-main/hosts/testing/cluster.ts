@@ -4,15 +4,15 @@ import { randomUUID } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { CodedError } from '../../base/errors.ts';
-import { cleanUpSync } from '../../base/fs/clean-up.ts';
-import { leasePauseFile, setLeaseExpiryPaused } from '../../base/lease-pause.ts';
-import { newLossLease } from '../../base/loss-lease.ts';
-import { Sequencer } from '../../base/sequencer.ts';
-import type { Guarded } from '../../base/temporary-node.ts';
-import { TEST_FOLDER_PREFIX } from '../../base/test-cluster-record.ts';
-import { failuresMessage } from '../../messages/failures.ts';
-import type { FailureTarget } from '../../services/raft/failures.ts';
+import { CodedError } from '#base/errors.ts';
+import { cleanUpSync } from '#base/fs/clean-up.ts';
+import { leasePauseFile, setLeaseExpiryPaused } from '#base/lease-pause.ts';
+import { newLossLease } from '#base/loss-lease.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import type { Guarded } from '#base/temporary-node.ts';
+import { TEST_FOLDER_PREFIX } from '#base/test-cluster-record.ts';
+import { failuresMessage } from '#messages/failures.ts';
+import type { FailureTarget } from '#services/raft/failures.ts';
 import { announce } from './announce.ts';
 import type * as Api from './api.d.ts';
 import { ownerClock } from './deadline.ts';
@@ -27,7 +27,7 @@ import { sweepAbandoned } from './sweep.ts';
 import { variablesOf } from './variables.ts';
 
 /** Loaded on first use, because the codecs would slow down every start. */
-const failures = () => import('../../services/raft/failures.ts');
+const failures = () => import('#services/raft/failures.ts');
 
 /** The default deadline, which grows with the seed because a start and a reset may read all of it. */
 const TIMEOUT_MS = 30_000;

@@ -1,7 +1,7 @@
 /** Time limits that keep working in a test process, which may fake its timers or stop at a breakpoint. */
 import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 
 const { setTimeout, clearTimeout, setImmediate } = timers;
 /** A wait is counted in steps of this length, so a stall of this process uses up only one of them. */

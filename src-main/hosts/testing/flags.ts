@@ -1,7 +1,7 @@
 /** Combines the user's node flags with those that a temporary cluster sets itself. */
-import { CodedError } from '../../base/errors.ts';
-import { leasePauseFile } from '../../base/lease-pause.ts';
-import { failuresMessage } from '../../messages/failures.ts';
+import { CodedError } from '#base/errors.ts';
+import { leasePauseFile } from '#base/lease-pause.ts';
+import { failuresMessage } from '#messages/failures.ts';
 import type { ClusterOptions } from './api.d.ts';
 import type { TemporaryNode } from './node.ts';
 

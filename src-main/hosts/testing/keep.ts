@@ -5,11 +5,11 @@
 import { copyFile, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import { failuresMessage } from '../../messages/failures.ts';
-import { RequestsResponse } from '../../proto/raftdeck/recorder.ts';
-import { responsesJsonLines } from '../../services/clients/json-lines.ts';
+import { errorMessage } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { failuresMessage } from '#messages/failures.ts';
+import { RequestsResponse } from '#proto/raftdeck/recorder.ts';
+import { responsesJsonLines } from '#services/clients/json-lines.ts';
 import type { Kept } from './api.d.ts';
 import type { TemporaryNode } from './node.ts';
 import type { Recovery } from './recovery.ts';

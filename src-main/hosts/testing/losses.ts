@@ -1,8 +1,8 @@
 /** Tracks the responses that a test has asked to lose, so that it cannot pass without the loss. */
-import { sleep } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { PendingLoss } from '../../base/temporary-node.ts';
-import { failuresMessage } from '../../messages/failures.ts';
+import { sleep } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import type { PendingLoss } from '#base/temporary-node.ts';
+import { failuresMessage } from '#messages/failures.ts';
 import type { WaitOptions } from './api.d.ts';
 import { ownerClock, within } from './deadline.ts';
 import { invalidOption } from './options.ts';

@@ -2,12 +2,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Server, Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { settlesWithin } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { ControlRequest, ControlResponse } from '../../base/node-control.ts';
-import { type LossNotice, TEMPORARY_MODE, type TemporaryCalls } from '../../base/temporary-node.ts';
-import { failuresMessage } from '../../messages/failures.ts';
-import { nodeRuntimeEnvironment } from '../../supervisor/node-runtime.ts';
+import { settlesWithin } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ControlRequest, ControlResponse } from '#base/node-control.ts';
+import { type LossNotice, TEMPORARY_MODE, type TemporaryCalls } from '#base/temporary-node.ts';
+import { failuresMessage } from '#messages/failures.ts';
+import { nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
 import { ownerClock, within } from './deadline.ts';
 
 /** The path is the same from the sources and from the bundle. */

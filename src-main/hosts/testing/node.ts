@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
-import { processStat } from '../../base/fs/process-stat.ts';
-import type { Guarded, PendingLoss } from '../../base/temporary-node.ts';
-import { failuresMessage } from '../../messages/failures.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { processStat } from '#base/fs/process-stat.ts';
+import type { Guarded, PendingLoss } from '#base/temporary-node.ts';
+import { failuresMessage } from '#messages/failures.ts';
 import { NodeProcess, type ProcessOwner } from './node-process.ts';
 
 /** A node that does not respond to `rejoin` within this time is hung, and is restarted. */

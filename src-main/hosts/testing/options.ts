@@ -1,8 +1,8 @@
 /** Checks the options of a temporary cluster. JavaScript callers have no compiler that would. */
-import { CodedError } from '../../base/errors.ts';
-import { FAILURES, takesPrefix } from '../../contract/raft/failures.ts';
-import { failuresMessage } from '../../messages/failures.ts';
-import { MAX_NODES } from '../../supervisor/limits.ts';
+import { CodedError } from '#base/errors.ts';
+import { FAILURES, takesPrefix } from '#contract/raft/failures.ts';
+import { failuresMessage } from '#messages/failures.ts';
+import { MAX_NODES } from '#supervisor/limits.ts';
 import type { ClusterOptions, Failure, FailureOptions } from './api.d.ts';
 
 export type Warn = (message: string) => void;

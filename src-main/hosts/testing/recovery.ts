@@ -1,10 +1,10 @@
 /** Returns the nodes of a temporary cluster to its baseline, from any state. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sleep } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { NodeReport } from '../../base/temporary-node.ts';
-import { failuresMessage } from '../../messages/failures.ts';
+import { sleep } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import type { NodeReport } from '#base/temporary-node.ts';
+import { failuresMessage } from '#messages/failures.ts';
 import { ownerClock } from './deadline.ts';
 import type { TemporaryNode } from './node.ts';
 import type { ProcessOwner } from './node-process.ts';

@@ -1,16 +1,16 @@
 /** Reads the seed of a temporary cluster with the app's importer, or recognises it as a snapshot. */
 import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { CodedError } from '../../base/errors.ts';
-import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
-import { formatOf, HEAD_BYTES } from '../../contract/snapshots/formats.ts';
-import { failuresMessage } from '../../messages/failures.ts';
-import { questionText } from '../../services/keys/files/question-text.ts';
-import { readKeyFile } from '../../services/keys/files/read-file.ts';
-import { readStaged } from '../../services/keys/files/staged-entries.ts';
-import { verifyChecksum } from '../../services/snapshots/checksum.ts';
-import { openFile, readAt, unusable } from '../../services/snapshots/files.ts';
-import { isArchive, unpack } from '../../services/snapshots/unpack.ts';
+import { CodedError } from '#base/errors.ts';
+import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import { formatOf, HEAD_BYTES } from '#contract/snapshots/formats.ts';
+import { failuresMessage } from '#messages/failures.ts';
+import { questionText } from '#services/keys/files/detect/question-text.ts';
+import { readKeyFile } from '#services/keys/files/read-file.ts';
+import { readStaged } from '#services/keys/files/staged-entries.ts';
+import { verifyChecksum } from '#services/snapshots/checksum.ts';
+import { openFile, readAt, unusable } from '#services/snapshots/files.ts';
+import { isArchive, unpack } from '#services/snapshots/unpack.ts';
 import type { ClusterOptions } from './api.d.ts';
 
 export interface Seed {

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { pidNamespace } from '../../base/fs/process-stat.ts';
-import { tempDir } from '../../supervisor/testing/fixtures.ts';
+import { pidNamespace } from '#base/fs/process-stat.ts';
+import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { sweepAbandoned } from './sweep.ts';
 
 it('deletes a folder only if its owner is known to have exited', async () => {

@@ -1,13 +1,13 @@
 /** Deletes the folders of test clusters whose nodes could not, because they were killed together with their owner. */
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import { isAlive, pidNamespace } from '../../base/fs/process-stat.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { isAlive, pidNamespace } from '#base/fs/process-stat.ts';
 import {
   RECORD_FILE,
   TEST_FOLDER_PREFIX,
   type TestClusterRecord,
-} from '../../base/test-cluster-record.ts';
+} from '#base/test-cluster-record.ts';
 
 export async function sweepAbandoned(parent: string): Promise<void> {
   for (const name of await readdir(parent).catch(() => [])) {

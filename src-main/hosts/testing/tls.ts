@@ -1,5 +1,5 @@
 /** Issues the certificates of a temporary cluster, except those that the user's flags provide. */
-import { certificateFiles, issueCertificates } from '../../supervisor/certificates.ts';
+import { certificateFiles, issueCertificates } from '#supervisor/certificates.ts';
 import type { Certificates } from './api.d.ts';
 import type { NodeFlags } from './flags.ts';
 

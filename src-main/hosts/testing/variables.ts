@@ -1,6 +1,6 @@
 /** Builds the environment variables that point a child process at a temporary cluster. */
-import { CodedError } from '../../base/errors.ts';
-import { failuresMessage } from '../../messages/failures.ts';
+import { CodedError } from '#base/errors.ts';
+import { failuresMessage } from '#messages/failures.ts';
 import type { Certificates } from './api.d.ts';
 
 const DEFAULTS: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import { type AlarmMember, AlarmType } from '../../proto/etcd/rpc.ts';
+import { type AlarmMember, AlarmType } from '#proto/etcd/rpc.ts';
 import { alarmKey, decodeAlarmKey, PRESENT } from '../storage/schema/small-tables.ts';
 import type { StateStore } from '../storage/types.ts';
 

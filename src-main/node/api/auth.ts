@@ -13,9 +13,9 @@ import {
   type AuthUserGetRequest,
   type AuthUserGetResponse,
   type AuthUserListResponse,
-} from '../../proto/etcd/auth.ts';
-import { type Permission, Permission_Type } from '../../proto/etcd/authpb.ts';
-import type { ResponseHeader } from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/auth.ts';
+import { type Permission, Permission_Type } from '#proto/etcd/authpb.ts';
+import type { ResponseHeader } from '#proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 import { type Passwords, ROOT } from '../auth/types.ts';
 import { isNodeError } from '../errors.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { SignedTokens } from '../auth/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { Authenticator } from './authenticator.ts';

@@ -1,4 +1,4 @@
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { SignedTokens } from '../auth/types.ts';
 import type { CallContext } from '../rpc/service.ts';

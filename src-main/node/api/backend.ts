@@ -1,4 +1,4 @@
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import type {
   Member,
   RangeRequest,
@@ -6,9 +6,9 @@ import type {
   ResponseHeader,
   TxnRequest,
   TxnResponse,
-} from '../../proto/etcd/rpc.ts';
-import type { RaftResponse } from '../../proto/raftdeck/inspect.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+} from '#proto/etcd/rpc.ts';
+import type { RaftResponse } from '#proto/raftdeck/inspect.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type {
   ApplyResponses,
   InternalRequestBody,
@@ -24,7 +24,7 @@ import type { RaftStatus } from '../raft/types.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { StoreSize } from '../storage/types.ts';
-import type { EncodedRange } from './range-writer.ts';
+import type { EncodedRange } from './kv/range-writer.ts';
 
 export interface NodeStatus {
   leader: bigint;

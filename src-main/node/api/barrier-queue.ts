@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import { isFullBatch } from '../rpc/iterate.ts';
 import type { Backend } from './backend.ts';
 

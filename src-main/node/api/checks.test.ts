@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import {
   type Compare,
   DeleteRangeRequest,
@@ -7,7 +7,7 @@ import {
   RangeRequest,
   type RequestOp,
   TxnRequest,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import {
   checkDeleteRangeSize,
   checkPut,

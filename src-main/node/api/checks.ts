@@ -10,7 +10,7 @@ import {
   RangeRequest_SortTarget,
   type RequestOp,
   TxnRequest,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { checkWrites } from '../apply/txn-check.ts';
 import { compareVersions } from '../version.ts';
 import type { KnownState } from './backend.ts';

@@ -7,7 +7,7 @@ import {
   MemberAddRequest,
   RangeRequest,
   WatchService,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { TestBackend } from './testing/backend.ts';
 import { TestCaller } from './testing/call.ts';

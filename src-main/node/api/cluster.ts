@@ -10,7 +10,7 @@ import {
   type MemberUpdateRequest,
   type MemberUpdateResponse,
   type ResponseHeader,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { type CallContext, type ServiceImplementation, unary } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
 import type { Guard } from './guard.ts';

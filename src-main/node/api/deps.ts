@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import type { LastPausedMs } from '../../base/lease-pause.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Clock } from '#base/clock.ts';
+import type { LastPausedMs } from '#base/lease-pause.ts';
+import type { Logger } from '#base/logger.ts';
 import type { Secrets } from '../auth/types.ts';
 import type { StreamCounters } from '../metrics/stream-counters.ts';
 

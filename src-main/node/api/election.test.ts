@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ElectionService, type LeaderKey } from '../../proto/etcd/v3election.ts';
+import { ElectionService, type LeaderKey } from '#proto/etcd/v3election.ts';
 import { nodeError } from '../errors.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { TestCaller, type TestServerStream } from './testing/call.ts';

@@ -9,7 +9,7 @@ import {
   type ProclaimResponse,
   type ResignRequest,
   type ResignResponse,
-} from '../../proto/etcd/v3election.ts';
+} from '#proto/etcd/v3election.ts';
 import { MEMBER } from '../auth/types.ts';
 import {
   type CallContext,

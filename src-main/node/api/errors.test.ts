@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import { NODE_ERROR_CODES } from '../errors.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { API_ERROR_CODES, apiError, toRpcError } from './errors.ts';

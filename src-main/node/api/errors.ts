@@ -1,4 +1,4 @@
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import type { NodeErrorCode } from '../errors.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';

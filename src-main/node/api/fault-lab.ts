@@ -1,4 +1,4 @@
-import { FaultLabService } from '../../proto/raftdeck/inspect.ts';
+import { FaultLabService } from '#proto/raftdeck/inspect.ts';
 import type { ClientFailures } from '../faults/client-failures.ts';
 import { type Faults, isEmpty, refusalOfFaults } from '../faults/faults.ts';
 import { type ServiceImplementation, unary } from '../rpc/service.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { Guard } from './guard.ts';
 import { TestBackend } from './testing/backend.ts';

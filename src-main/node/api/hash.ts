@@ -1,9 +1,4 @@
-import type {
-  HashKVRequest,
-  HashKVResponse,
-  HashRequest,
-  HashResponse,
-} from '../../proto/etcd/rpc.ts';
+import type { HashKVRequest, HashKVResponse, HashRequest, HashResponse } from '#proto/etcd/rpc.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
 

@@ -1,5 +1,5 @@
-import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '../../base/varint.ts';
-import type { ResponseHeader } from '../../proto/etcd/rpc.ts';
+import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '#base/varint.ts';
+import type { ResponseHeader } from '#proto/etcd/rpc.ts';
 
 const TAG_HEADER = 0x0a;
 const TAG_CLUSTER_ID = 0x08;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { HealthService } from '../../proto/grpc/health.ts';
+import { HealthService } from '#proto/grpc/health.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { TestBackend } from './testing/backend.ts';
 import { TestCaller } from './testing/call.ts';

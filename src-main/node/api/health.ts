@@ -1,8 +1,8 @@
-import { OWN_HEALTH_SERVICE } from '../../base/etcd-release.ts';
+import { OWN_HEALTH_SERVICE } from '#base/etcd-release.ts';
 import {
   HealthService,
   HealthCheckResponse_ServingStatus as ServingStatus,
-} from '../../proto/grpc/health.ts';
+} from '#proto/grpc/health.ts';
 import { type ServiceImplementation, serverStream, unary } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { callEnd } from './guard.ts';

@@ -1,4 +1,4 @@
-import { InspectService } from '../../proto/raftdeck/inspect.ts';
+import { InspectService } from '#proto/raftdeck/inspect.ts';
 import { type ServiceImplementation, unary } from '../rpc/service.ts';
 import type { InspectBackend } from './backend.ts';
 import { faultLabService } from './fault-lab.ts';

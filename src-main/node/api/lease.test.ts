@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LeaseGrantResponse, LeaseService } from '../../proto/etcd/rpc.ts';
+import { LeaseGrantResponse, LeaseService } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { TestBackend } from './testing/backend.ts';

@@ -9,9 +9,9 @@ import {
   LeaseService,
   type LeaseTimeToLiveRequest,
   type LeaseTimeToLiveResponse,
-} from '../../proto/etcd/rpc.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
-import type { Caller as RecordedCaller } from '../../proto/raftdeck/recorder.ts';
+} from '#proto/etcd/rpc.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
+import type { Caller as RecordedCaller } from '#proto/raftdeck/recorder.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';
 import {
   bidi,

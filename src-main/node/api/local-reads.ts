@@ -1,20 +1,20 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type {
   RangeRequest,
   RangeResponse,
   ResponseHeader,
   TxnRequest,
   TxnResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { passFindings } from '../apply/findings.ts';
 import type { StateMachine } from '../apply/types.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { Backend, CurrentPrincipal, FoundKeys, StateReads } from './backend.ts';
 import { HeaderWriter } from './header-writer.ts';
-import { EncodedRange, RangeWriter } from './range-writer.ts';
+import { EncodedRange, RangeWriter } from './kv/range-writer.ts';
+import { withOpHeaders } from './kv/txn-headers.ts';
 import { costOf, costOfBytes, ReadScheduler } from './read-scheduler.ts';
-import { withOpHeaders } from './txn-headers.ts';
 
 /** The parts of a node that LocalReads needs. */
 export interface LocalNode extends Pick<Backend, 'linearizableRead'> {

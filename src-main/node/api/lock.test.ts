@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LockService } from '../../proto/etcd/v3lock.ts';
+import { LockService } from '#proto/etcd/v3lock.ts';
 import { nodeError } from '../errors.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { TestCaller } from './testing/call.ts';

@@ -1,11 +1,11 @@
-import { DeleteRangeRequest } from '../../proto/etcd/rpc.ts';
+import { DeleteRangeRequest } from '#proto/etcd/rpc.ts';
 import {
   type LockRequest,
   type LockResponse,
   LockService,
   type UnlockRequest,
   type UnlockResponse,
-} from '../../proto/etcd/v3lock.ts';
+} from '#proto/etcd/v3lock.ts';
 import { MEMBER } from '../auth/types.ts';
 import { type CallContext, type ServiceImplementation, unary } from '../rpc/service.ts';
 import type { Authenticator } from './authenticator.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ETCD_RELEASE } from '../../base/etcd-release.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import {
   AlarmRequest,
   ClusterService,
@@ -8,7 +8,7 @@ import {
   Member,
   RangeRequest,
   WatchService,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { ETCD_API_VERSION } from '../version.ts';
 import { TestBackend } from './testing/backend.ts';

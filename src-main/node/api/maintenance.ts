@@ -1,4 +1,4 @@
-import { ETCD_RELEASE } from '../../base/etcd-release.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import {
   type AlarmRequest,
   AlarmRequest_AlarmAction,
@@ -12,7 +12,7 @@ import {
   type MoveLeaderRequest,
   type MoveLeaderResponse,
   type StatusResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import {
   type CallContext,
   type ServiceImplementation,

@@ -1,6 +1,6 @@
 /** For each gRPC method: who may call it, and how recent this node's users and roles must be to decide that. */
-import { MemberListRequest, RangeRequest, TxnRequest } from '../../proto/etcd/rpc.ts';
-import { FaultSet } from '../../proto/raftdeck/inspect.ts';
+import { MemberListRequest, RangeRequest, TxnRequest } from '#proto/etcd/rpc.ts';
+import { FaultSet } from '#proto/raftdeck/inspect.ts';
 import { isSerializable } from './local-reads.ts';
 
 /**

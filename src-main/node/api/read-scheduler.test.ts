@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from 'vitest';
-import { KeyValue } from '../../proto/etcd/kv.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import { costOf, ReadScheduler } from './read-scheduler.ts';
 
 const LARGE_BYTES = 1024 * 1024;

@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import type { Clock } from '#base/clock.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import { lengthOf, type ResponseBytes } from '../rpc/response-bytes.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';

@@ -1,4 +1,4 @@
-import { RecorderService } from '../../proto/raftdeck/recorder.ts';
+import { RecorderService } from '#proto/raftdeck/recorder.ts';
 import { encodeRequests } from '../requests/codec.ts';
 import type { LeaseLookup } from '../requests/open-clients.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';

@@ -1,9 +1,9 @@
 /** A client's open calls are closed when the permission that they need is revoked. */
 import { beforeEach, expect, it } from 'vitest';
-import { AuthService } from '../../proto/etcd/auth.ts';
-import { Permission_Type } from '../../proto/etcd/authpb.ts';
-import { LeaseService, WatchRequest, WatchService } from '../../proto/etcd/rpc.ts';
-import { ElectionService } from '../../proto/etcd/v3election.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
+import { Permission_Type } from '#proto/etcd/authpb.ts';
+import { LeaseService, WatchRequest, WatchService } from '#proto/etcd/rpc.ts';
+import { ElectionService } from '#proto/etcd/v3election.ts';
 import { bytes } from '../apply/testing/machine.ts';
 import type { SignedTokens } from '../auth/types.ts';
 import { RECENT_BARRIER_MS } from './barrier-queue.ts';

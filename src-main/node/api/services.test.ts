@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { AuthService } from '../../proto/etcd/auth.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
 import {
   ClusterService,
   KVService,
   LeaseService,
   MaintenanceService,
   WatchService,
-} from '../../proto/etcd/rpc.ts';
-import { ElectionService } from '../../proto/etcd/v3election.ts';
-import { LockService } from '../../proto/etcd/v3lock.ts';
-import { HealthService } from '../../proto/grpc/health.ts';
+} from '#proto/etcd/rpc.ts';
+import { ElectionService } from '#proto/etcd/v3election.ts';
+import { LockService } from '#proto/etcd/v3lock.ts';
+import { HealthService } from '#proto/grpc/health.ts';
 import { createServices } from './services.ts';
 import { TestBackend } from './testing/backend.ts';
 import { TEST_SECRETS } from './testing/secrets.ts';

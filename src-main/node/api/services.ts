@@ -8,13 +8,13 @@ import type { ApiDeps } from './deps.ts';
 import { electionService } from './election.ts';
 import { Guard } from './guard.ts';
 import { healthService } from './health.ts';
-import { kvService } from './kv.ts';
+import { kvService } from './kv/kv.ts';
 import { leaseService } from './lease.ts';
 import { lockService } from './lock.ts';
 import { maintenanceService } from './maintenance.ts';
 import { recorderService } from './recorder.ts';
 import { secured } from './secured.ts';
-import { watchService } from './watch.ts';
+import { watchService } from './watch/watch.ts';
 
 /** Creates etcd's gRPC services for a node, adds `others`, and wraps them all in the auth check. */
 export function createServices(

@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import { type LastPausedMs, NEVER_PAUSED } from '../../base/lease-pause.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import type { Clock } from '#base/clock.ts';
+import { type LastPausedMs, NEVER_PAUSED } from '#base/lease-pause.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { LoginListener } from '../auth/types.ts';
 

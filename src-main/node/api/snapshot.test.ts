@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { HashKVRequest, MaintenanceService, type SnapshotResponse } from '../../proto/etcd/rpc.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { HashKVRequest, MaintenanceService, type SnapshotResponse } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { streamSnapshot } from './snapshot.ts';

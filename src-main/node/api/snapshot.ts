@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { SnapshotResponse } from '../../proto/etcd/rpc.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import type { SnapshotResponse } from '#proto/etcd/rpc.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { CallContext, ResponseSink } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
 import type { ApiDeps } from './deps.ts';

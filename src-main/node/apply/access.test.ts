@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Permission_Type } from '../../proto/etcd/authpb.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import { Permission_Type } from '#proto/etcd/authpb.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import { META_APPLIED } from '../storage/schema/meta.ts';
 import {
   bytes,

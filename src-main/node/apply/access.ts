@@ -2,7 +2,7 @@
  * Applies changes to users and roles, with etcd's rules and errors (server/auth/store.go). The principal has already
  * been checked.
  */
-import { compareBytes, equalBytes } from '../../base/bytes.ts';
+import { compareBytes, equalBytes } from '#base/bytes.ts';
 import type {
   AuthRoleAddRequest,
   AuthRoleDeleteRequest,
@@ -13,9 +13,9 @@ import type {
   AuthUserDeleteRequest,
   AuthUserGrantRoleRequest,
   AuthUserRevokeRoleRequest,
-} from '../../proto/etcd/auth.ts';
-import type { Role, User } from '../../proto/etcd/authpb.ts';
-import type { Login } from '../../proto/raftdeck/internal.ts';
+} from '#proto/etcd/auth.ts';
+import type { Role, User } from '#proto/etcd/authpb.ts';
+import type { Login } from '#proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import { isValid } from '../auth/key-permissions.ts';
 import { ROOT } from '../auth/types.ts';

@@ -1,4 +1,4 @@
-import { AlarmType } from '../../proto/etcd/rpc.ts';
+import { AlarmType } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import type { ApplyContext } from './context.ts';
 import { hasPut } from './txn.ts';

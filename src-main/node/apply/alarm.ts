@@ -4,7 +4,7 @@ import {
   type AlarmRequest,
   type AlarmResponse,
   AlarmType,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { ApplyContext } from './context.ts';
 
 /** Returns the affected alarms. As in etcd, deactivating an inactive alarm returns none. */

@@ -1,5 +1,5 @@
-import { unreachable } from '../../base/assert.ts';
-import type { InternalRequest } from '../../proto/raftdeck/internal.ts';
+import { unreachable } from '#base/assert.ts';
+import type { InternalRequest } from '#proto/raftdeck/internal.ts';
 import { nodeError } from '../errors.ts';
 import {
   applyAuthDisable,

@@ -1,4 +1,4 @@
-import type { ClusterVersion } from '../../proto/raftdeck/internal.ts';
+import type { ClusterVersion } from '#proto/raftdeck/internal.ts';
 import { META_CLUSTER_VERSION } from '../storage/schema/meta.ts';
 import type { ApplyContext } from './context.ts';
 

@@ -1,4 +1,4 @@
-import type { CompactionRequest, CompactionResponse } from '../../proto/etcd/rpc.ts';
+import type { CompactionRequest, CompactionResponse } from '#proto/etcd/rpc.ts';
 import type { ApplyContext } from './context.ts';
 
 /** Rejects reads below the revision from now on. The rows are deleted later, in slices. */

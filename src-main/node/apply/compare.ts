@@ -1,10 +1,10 @@
-import { compareBytes } from '../../base/bytes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { compareBytes } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type Compare,
   Compare_CompareResult as Result,
   Compare_CompareTarget as Target,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { isEmptyRange, isSingleKey, keyRangeOf, userKeyBounds } from '../mvcc/key-range.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
 import {

@@ -1,5 +1,5 @@
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { DeleteRangeRequest, DeleteRangeResponse } from '../../proto/etcd/rpc.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { DeleteRangeRequest, DeleteRangeResponse } from '#proto/etcd/rpc.ts';
 import { isEmptyRange, isSingleKey, keyRangeOf, userKeyBounds } from '../mvcc/key-range.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
 import { keyValueOf } from '../storage/schema/current.ts';

@@ -2,8 +2,8 @@
  * Facts that only the application of a request can know, for the request recorder. They are kept beside the response,
  * because they are part of neither the API nor the replicated state.
  */
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { Compare } from '../../proto/etcd/rpc.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { Compare } from '#proto/etcd/rpc.ts';
 
 /** The first false comparison of a transaction. */
 export interface FalseComparison {

@@ -5,7 +5,7 @@ import type {
   LeaseGrantResponse,
   LeaseRevokeRequest,
   LeaseRevokeResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { MAX_LEASE_TTL_SECONDS } from '../lease/lease-table.ts';
 import type { ApplyContext } from './context.ts';

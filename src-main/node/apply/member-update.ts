@@ -1,4 +1,4 @@
-import type { MemberUpdate } from '../../proto/raftdeck/internal.ts';
+import type { MemberUpdate } from '#proto/raftdeck/internal.ts';
 import { nodeError } from '../errors.ts';
 import { updateRefusal } from '../membership/change-check.ts';
 import type { ApplyContext } from './context.ts';

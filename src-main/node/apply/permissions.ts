@@ -1,10 +1,5 @@
-import type {
-  DeleteRangeRequest,
-  PutRequest,
-  RequestOp,
-  TxnRequest,
-} from '../../proto/etcd/rpc.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '#proto/etcd/rpc.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { ApplyContext } from './context.ts';
 import type { InternalRequestBody } from './types.ts';
 

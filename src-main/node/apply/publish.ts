@@ -1,4 +1,4 @@
-import type { PublishMember } from '../../proto/raftdeck/internal.ts';
+import type { PublishMember } from '#proto/raftdeck/internal.ts';
 import type { ApplyContext } from './context.ts';
 
 export function applyPublish(

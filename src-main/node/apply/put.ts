@@ -1,4 +1,4 @@
-import type { PutRequest, PutResponse } from '../../proto/etcd/rpc.ts';
+import type { PutRequest, PutResponse } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { currentLease, keyValueOf, versionValue } from '../storage/schema/current.ts';
 import type { ApplyContext } from './context.ts';

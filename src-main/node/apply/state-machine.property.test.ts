@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type Random, seededRandom } from '../../base/prng.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
 import type { Watcher } from '../mvcc/types.ts';
 import type { TableName } from '../storage/types.ts';
 import { Machine, putRequest, rangeRequest, text } from './testing/machine.ts';

@@ -1,10 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import {
-  AlarmRequest_AlarmAction as Action,
-  AlarmType,
-  type Member,
-} from '../../proto/etcd/rpc.ts';
-import type { ConfState } from '../../proto/raftdeck/raft.ts';
+import { AlarmRequest_AlarmAction as Action, AlarmType, type Member } from '#proto/etcd/rpc.ts';
+import type { ConfState } from '#proto/raftdeck/raft.ts';
 import { effectiveQuotaBytes, quotaExceeded } from '../alarm/quota.ts';
 import {
   deleteOp,

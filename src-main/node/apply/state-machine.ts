@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import { CodedError } from '../../base/errors.ts';
+import { assert } from '#base/assert.ts';
+import { CodedError } from '#base/errors.ts';
 import type {
   AlarmMember,
   Member,
@@ -7,13 +7,9 @@ import type {
   RangeResponse,
   TxnRequest,
   TxnResponse,
-} from '../../proto/etcd/rpc.ts';
-import type {
-  InternalRequest,
-  MembershipChange,
-  Principal,
-} from '../../proto/raftdeck/internal.ts';
-import type { ConfChangeSingle_Type, ConfState } from '../../proto/raftdeck/raft.ts';
+} from '#proto/etcd/rpc.ts';
+import type { InternalRequest, MembershipChange, Principal } from '#proto/raftdeck/internal.ts';
+import type { ConfChangeSingle_Type, ConfState } from '#proto/raftdeck/raft.ts';
 import { AlarmTable } from '../alarm/alarm-table.ts';
 import { Access } from '../auth/access.ts';
 import { AccessTable } from '../auth/access-table.ts';

@@ -1,4 +1,4 @@
-import type { RequestOp, TxnRequest } from '../../proto/etcd/rpc.ts';
+import type { RequestOp, TxnRequest } from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
 import type { KeyRange } from '../mvcc/types.ts';

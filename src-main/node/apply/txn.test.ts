@@ -4,7 +4,7 @@ import {
   type Compare_CompareResult,
   type Compare_CompareTarget,
   type TxnRequest,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import {
   bytes,
   deleteOp,

@@ -1,11 +1,11 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import type {
   RangeRequest,
   RequestOp,
   ResponseOp,
   TxnRequest,
   TxnResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
 import type { KvState } from '../mvcc/kv-state.ts';

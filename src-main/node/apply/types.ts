@@ -12,13 +12,9 @@ import type {
   RangeResponse,
   TxnRequest,
   TxnResponse,
-} from '../../proto/etcd/rpc.ts';
-import type {
-  InternalRequest,
-  MembershipChange,
-  Principal,
-} from '../../proto/raftdeck/internal.ts';
-import type { ConfChangeSingle_Type, ConfState } from '../../proto/raftdeck/raft.ts';
+} from '#proto/etcd/rpc.ts';
+import type { InternalRequest, MembershipChange, Principal } from '#proto/raftdeck/internal.ts';
+import type { ConfChangeSingle_Type, ConfState } from '#proto/raftdeck/raft.ts';
 import type { Access } from '../auth/access.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { MissingPermission, NodeErrorCode } from '../errors.ts';

@@ -1,5 +1,5 @@
-import { compareBytes } from '../../base/bytes.ts';
-import type { Role, User } from '../../proto/etcd/authpb.ts';
+import { compareBytes } from '#base/bytes.ts';
+import type { Role, User } from '#proto/etcd/authpb.ts';
 import {
   type AccessMeta,
   decodeAccess,

@@ -1,4 +1,4 @@
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import { nodeError, permissionDenied } from '../errors.ts';
 import type { AccessTable } from './access-table.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { systemClock } from '../../base/clock.ts';
+import { systemClock } from '#base/clock.ts';
 import { authToken } from '../config/auth-token.ts';
 import type { ConfigError } from '../config.ts';
 import { jwtTokens } from './jwt.ts';

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
 import { type AuthToken, ConfigError } from '../config.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import type { SignedTokens } from './types.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Permission_Type, Role } from '../../proto/etcd/authpb.ts';
+import { Permission_Type, Role } from '#proto/etcd/authpb.ts';
 import { KeyPermissions } from './key-permissions.ts';
 
 const { READ, WRITE, READWRITE } = Permission_Type;

@@ -1,5 +1,5 @@
-import { compareBytes, successor } from '../../base/bytes.ts';
-import { type Permission, Permission_Type, type Role } from '../../proto/etcd/authpb.ts';
+import { compareBytes, successor } from '#base/bytes.ts';
+import { type Permission, Permission_Type, type Role } from '#proto/etcd/authpb.ts';
 import { isEmptyRange, isOpenEnd, keyRangeOf } from '../mvcc/key-range.ts';
 
 /** The key range [start, end). It has no end if `end` is undefined. */

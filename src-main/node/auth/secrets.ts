@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type { NodeConfig } from '../config.ts';
 import { Bcrypt } from './bcrypt.ts';
 import { jwtTokens } from './jwt.ts';

@@ -1,4 +1,4 @@
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 
 /** The principal of the member's own requests, which bypass permission checks. */
 export const MEMBER: Principal = { user: '', authRevision: 0, isMember: true };

@@ -1,4 +1,4 @@
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 
 /** The errors of reading a bbolt file. */
 export const BOLT_ERROR_CODES = [

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
+import { seededRandom } from '#base/prng.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import { encodeDelete, encodePut, revisionKey } from '../storage/schema/revisions.ts';
 import { etcdKeyRow, etcdRevision } from './etcd-rows.ts';
 

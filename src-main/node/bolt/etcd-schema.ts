@@ -1,6 +1,6 @@
 /* Presents the state as etcd's buckets, which README.md lists. */
-import { compareBytes, idToHex } from '../../base/bytes.ts';
-import { AlarmMember, type Member } from '../../proto/etcd/rpc.ts';
+import { compareBytes, idToHex } from '#base/bytes.ts';
+import { AlarmMember, type Member } from '#proto/etcd/rpc.ts';
 import { compactedRows } from '../mvcc/compacted-rows.ts';
 import { Pacer } from '../mvcc/pacer.ts';
 import type { Schedule } from '../mvcc/schedule.ts';

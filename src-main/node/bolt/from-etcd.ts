@@ -1,6 +1,6 @@
 /* Restores the state from an etcd database. README.md lists its buckets. */
-import { CodedError } from '../../base/errors.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
+import { CodedError } from '#base/errors.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type AccessMeta,
   decodeRole,

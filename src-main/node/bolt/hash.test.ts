@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { crc32c } from '../../base/crc32c.ts';
-import { type Random, seededRandom } from '../../base/prng.ts';
+import { crc32c } from '#base/crc32c.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
 import { deleteOp, Machine, putOp } from '../apply/testing/machine.ts';
 import { STORE_KINDS, type StoreHome } from '../apply/testing/stores.ts';
 import { isDelete, revisionMain, revisionUserKey } from '../storage/schema/revisions.ts';

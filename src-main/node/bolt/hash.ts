@@ -1,4 +1,4 @@
-import { crc32c } from '../../base/crc32c.ts';
+import { crc32c } from '#base/crc32c.ts';
 import { nodeError } from '../errors.ts';
 import { Pacer } from '../mvcc/pacer.ts';
 import type { Schedule } from '../mvcc/schedule.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { compareBytes } from '../../base/bytes.ts';
+import { compareBytes } from '#base/bytes.ts';
 import { boltInvalid, noBucket } from './errors.ts';
 import {
   BRANCH_PAGE,

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import { compareBytes } from '../../base/bytes.ts';
+import { assert } from '#base/assert.ts';
+import { compareBytes } from '#base/bytes.ts';
 import {
   BRANCH_PAGE,
   ELEMENT_BYTES,

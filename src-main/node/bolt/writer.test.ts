@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { compareBytes } from '../../base/bytes.ts';
-import { seededRandom } from '../../base/prng.ts';
+import { compareBytes } from '#base/bytes.ts';
+import { seededRandom } from '#base/prng.ts';
 import {
   BRANCH_PAGE,
   decodeMetaPage,

@@ -1,6 +1,6 @@
 /** Maps the keys of etcd's configuration file to flags. */
 import { readFileSync } from 'node:fs';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { ConfigError } from './errors.ts';
 import { etcdFlag } from './etcd-flags.ts';
 import type { NamedSetting } from './flag.ts';

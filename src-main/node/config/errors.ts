@@ -1,4 +1,4 @@
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 
 export class ConfigError extends CodedError<'InvalidConfig'> {
   constructor(message: string, hint?: string) {

@@ -5,7 +5,7 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
-import type { Member } from '../../proto/etcd/rpc.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
 
 /** The name that etcd's `member` folder gets when a node takes the data folder over. */
 export const RESTORED_MEMBER = 'restored-member';

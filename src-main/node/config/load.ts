@@ -1,4 +1,4 @@
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '#base/logger.ts';
 import { type NodeConfig, parseNodeFlags } from '../config.ts';
 import { configFileOf } from './settings.ts';
 

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { checkBesideDatabase } from './database-url.ts';
 import { ConfigError } from './errors.ts';
 import { etcdFlag } from './etcd-flags.ts';

@@ -1,7 +1,7 @@
 /** Serves the calls of base/node-control.ts, on any channel. */
 import { existsSync } from 'node:fs';
-import { errorMessage } from '../../base/errors.ts';
-import type { ControlCalls, ControlRequest, ControlResponse } from '../../base/node-control.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { ControlCalls, ControlRequest, ControlResponse } from '#base/node-control.ts';
 
 const PAUSE_POLL_MS = 20;
 

@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { errorMessage } from '../../base/errors.ts';
-import { privateSocketPath, removePrivateSocket } from '../../base/fs/socket-folder.ts';
-import type { Logger } from '../../base/logger.ts';
-import { type ControlAddress, type ControlRequest, controlFiles } from '../../base/node-control.ts';
+import { errorMessage } from '#base/errors.ts';
+import { privateSocketPath, removePrivateSocket } from '#base/fs/socket-folder.ts';
+import type { Logger } from '#base/logger.ts';
+import { type ControlAddress, type ControlRequest, controlFiles } from '#base/node-control.ts';
 import { LockFile } from '../storage/lock-file.ts';
 import { blockWhile, CONTROL_HANDLERS, respond } from './calls.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { followSuspensions } from './suspension.ts';
 
 it('reports a suspension before any timer has fired, and none while the timers are punctual', () => {

@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import type { LastPausedMs } from '../../base/lease-pause.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Clock } from '#base/clock.ts';
+import type { LastPausedMs } from '#base/lease-pause.ts';
+import type { Logger } from '#base/logger.ts';
 
 const BEAT_MS = 1_000;
 /** A timer that is this late shows that the process did not run, as when the computer slept. */

@@ -1,4 +1,4 @@
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '#base/logger.ts';
 import type { HeadTracker } from './head-tracker.ts';
 import { bumpRevision, compareHistory, type Lineage } from './lineage.ts';
 import { type ClusterIdentity, findSchema, openSchema, useSchema } from './schema.ts';

@@ -1,6 +1,6 @@
 /* Decodes columns that are in PostgreSQL's text format. */
 
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 
 const HEX_PREFIX = '\\x';
 

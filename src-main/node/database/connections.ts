@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import pg from 'pg';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import { nodeError } from '../errors.ts';
 import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import type { RowReader } from './binary.ts';

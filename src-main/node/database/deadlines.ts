@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import { IdTable } from '../../base/id-table.ts';
+import type { Clock } from '#base/clock.ts';
+import { IdTable } from '#base/id-table.ts';
 import { nodeError } from '../errors.ts';
 
 /** etcd's default: five seconds plus two election timeouts. */

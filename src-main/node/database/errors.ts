@@ -1,9 +1,9 @@
 /* Classifies the errors of the driver and the server. */
 import pg from 'pg';
-import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
-import type { Text } from '../../base/message.ts';
-import { databaseMessage } from '../../messages/database.ts';
-import { shardingMessage } from '../../messages/sharding.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import { databaseMessage } from '#messages/database.ts';
+import { shardingMessage } from '#messages/sharding.ts';
 import { isNodeError, nodeError } from '../errors.ts';
 
 /** The server was reached but must not be used at present. Callers retry, as for a server that is down. */

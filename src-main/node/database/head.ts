@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import type { RowReader } from './binary.ts';
 import { SHARDED_FORMAT } from './schema.ts';
 import type { Session } from './session.ts';

@@ -2,7 +2,7 @@ import { previousMain, revisionMain, revisionUserKey } from '../storage/schema/r
 import { evenBlocks } from './blocks.ts';
 import { numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
-import { readPage } from './log-pages.ts';
+import { readPage } from './log/log-pages.ts';
 
 /**
  * The number of log rows that survive any compaction, for slow nodes and for writers that must check an ambiguous

@@ -1,4 +1,4 @@
-import type { RequestOp } from '../../proto/etcd/rpc.ts';
+import type { RequestOp } from '#proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 
 /** A PostgreSQL index entry must be smaller than a third of a page. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import { numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import type { Deadlines, Expiring } from './deadlines.ts';

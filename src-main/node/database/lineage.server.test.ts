@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import { hasPostgres, sharedPostgres, type TestPostgres } from '../../../test/support/postgres.ts';
+import { inFull } from '#test/support/full.ts';
+import { hasPostgres, sharedPostgres, type TestPostgres } from '#test/support/postgres.ts';
 import { rangeRequest } from '../apply/testing/machine.ts';
 import { RecordingSink, watchSpec } from '../apply/testing/watchers.ts';
 import { RETAINED_COMMITS } from './history-cleaner.ts';

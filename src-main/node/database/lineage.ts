@@ -1,6 +1,6 @@
 /* Checks that a database still has the history that a node has served, and makes a loss visible to clients. */
 import { randomBytes, randomUUID } from 'node:crypto';
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import { RefusedConnection } from './errors.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
 import { BUMPED, divergence, REVISION_BUMP } from './head-tracker.ts';

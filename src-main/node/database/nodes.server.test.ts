@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { DATABASE_ENGINES, type TestDatabase } from '../../../test/support/database-engines.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
-import { seededRandom } from '../../base/prng.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { RangeResponse, TxnRequest, TxnResponse } from '../../proto/etcd/rpc.ts';
+import { seededRandom } from '#base/prng.ts';
+import { until } from '#base/testing/wait.ts';
+import type { RangeResponse, TxnRequest, TxnResponse } from '#proto/etcd/rpc.ts';
+import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';
+import { inFull } from '#test/support/full.ts';
+import { hasPostgres, sharedPostgres } from '#test/support/postgres.ts';
 import { putRequest, rangeRequest } from '../apply/testing/machine.ts';
 import { Model, plain } from '../apply/testing/model.ts';
 import { checkTxn, pick, randomTxn } from '../apply/testing/random-txn.ts';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import { Member } from '../../proto/etcd/rpc.ts';
+import type { Clock } from '#base/clock.ts';
+import { Member } from '#proto/etcd/rpc.ts';
 import type { TableSize, WorkerSize } from '../metrics/database-stats.ts';
 import type { StoreSize } from '../storage/types.ts';
 import { idOf, numberOf } from './columns.ts';

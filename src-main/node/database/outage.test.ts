@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { Outage } from './outage.ts';
 
 test('warns once per outage about each reason, not only about the first', () => {

@@ -2,15 +2,15 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { responseTo } from '../../../test/releases/database-responses.ts';
-import { etcdctl, ROOT, TestCluster } from '../../../test/support/cluster.ts';
+import { responseTo } from '#test/releases/database-responses.ts';
+import { etcdctl, ROOT, TestCluster } from '#test/support/cluster.ts';
 import {
   ENGINE_URL,
   spreadOverForeignTables,
   type TestDatabase,
-} from '../../../test/support/database-engines.ts';
-import { hasPostgres } from '../../../test/support/postgres.ts';
-import { has } from '../../../test/support/programs/find.mjs';
+} from '#test/support/database-engines.ts';
+import { hasPostgres } from '#test/support/postgres.ts';
+import { has } from '#test/support/programs/find.mjs';
 
 const FOLDER = join(ROOT, 'test/releases');
 const RELEASES = readdirSync(FOLDER).filter((name) =>

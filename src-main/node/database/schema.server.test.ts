@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
+import { hasPostgres, sharedPostgres } from '#test/support/postgres.ts';
 import { Connections } from './connections.ts';
 import { getValue, nodeForTest, putKey } from './testing/nodes.ts';
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import pg from 'pg';
-import { CodedError } from '../../base/errors.ts';
-import { databaseMessage } from '../../messages/database.ts';
+import { CodedError } from '#base/errors.ts';
+import { databaseMessage } from '#messages/database.ts';
 import { splitBlocks } from './blocks.ts';
 import { bytesOf, idOf } from './columns.ts';
 import { isConflict, RefusedConnection } from './errors.ts';

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import { hasPostgres, sharedPostgres, TestPostgres } from '../../../test/support/postgres.ts';
-import { silentLogger } from '../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
+import { inFull } from '#test/support/full.ts';
+import { hasPostgres, sharedPostgres, TestPostgres } from '#test/support/postgres.ts';
 import { putRequest } from '../apply/testing/machine.ts';
 import { Connections } from './connections.ts';
 import { enableAuth, getValue, nodeForTest, openNode, putKey } from './testing/nodes.ts';

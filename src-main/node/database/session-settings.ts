@@ -1,7 +1,7 @@
 /* PostgreSQL settings that the node depends on. A server, database, role, URL or PGOPTIONS can change any of their defaults. */
 
 import { randomUUID } from 'node:crypto';
-import { databaseMessage } from '../../messages/database.ts';
+import { databaseMessage } from '#messages/database.ts';
 import { isCancelled, Misconfigured, RefusedConnection } from './errors.ts';
 import type { Session } from './session.ts';
 

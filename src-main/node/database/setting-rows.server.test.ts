@@ -1,5 +1,5 @@
 import { beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import { hasPostgres, sharedPostgres, type TestPostgres } from '../../../test/support/postgres.ts';
+import { hasPostgres, sharedPostgres, type TestPostgres } from '#test/support/postgres.ts';
 import { enableAuth, getValue, nodeForTest, openNode, putKey } from './testing/nodes.ts';
 
 const DAMAGE = [

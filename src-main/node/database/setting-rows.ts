@@ -1,5 +1,5 @@
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import { databaseMessage } from '../../messages/database.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { databaseMessage } from '#messages/database.ts';
 import {
   decodeAccess,
   decodeRole,

@@ -1,12 +1,12 @@
-import { assert } from '../../base/assert.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { assert } from '#base/assert.ts';
+import { errorMessage } from '#base/errors.ts';
 import { AlarmTable } from '../alarm/alarm-table.ts';
 import { Access } from '../auth/access.ts';
 import { AccessTable } from '../auth/access-table.ts';
 import type { TableName } from '../storage/types.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
 import type { HeadTracker } from './head-tracker.ts';
-import { LoadedRows } from './loaded-rows.ts';
+import { LoadedRows } from './load/loaded-rows.ts';
 import type { Session } from './session.ts';
 import { checkSettingRows, type SettingRow } from './setting-rows.ts';
 

@@ -1,11 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import {
-  DATABASE_ENGINES,
-  DEFAULT_ENGINE,
-  ENGINE_URL,
-} from '../../../test/support/database-engines.ts';
-import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
-import { freePorts } from '../../base/testing/free-ports.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { DATABASE_ENGINES, DEFAULT_ENGINE, ENGINE_URL } from '#test/support/database-engines.ts';
+import { hasPostgres, sharedPostgres } from '#test/support/postgres.ts';
 import { nodeForTest, putKey } from './testing/nodes.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, i) => `key${i}`);

@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import type { LastPausedMs } from '../../base/lease-pause.ts';
+import type { Clock } from '#base/clock.ts';
+import type { LastPausedMs } from '#base/lease-pause.ts';
 import { isNodeError } from '../errors.ts';
 import type { ExpiredLease } from '../lease/types.ts';
 import { idOf, numberOf } from './columns.ts';

@@ -1,8 +1,8 @@
 /** One member's part in the failures that clients see. The steps are described in inspect.proto. */
-import { compareBytes, prefixEnd, startsWith } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { CodedError } from '../../base/errors.ts';
-import { isLossLease, LOSS_LEASE } from '../../base/loss-lease.ts';
+import { compareBytes, prefixEnd, startsWith } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import type { CodedError } from '#base/errors.ts';
+import { isLossLease, LOSS_LEASE } from '#base/loss-lease.ts';
 import {
   DeleteRangeRequest,
   type DeleteRangeResponse,
@@ -10,9 +10,9 @@ import {
   RangeRequest,
   type TxnRequest,
   type TxnResponse,
-} from '../../proto/etcd/rpc.ts';
-import { FailureStep, type StepRequest, type StepResponse } from '../../proto/raftdeck/inspect.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+} from '#proto/etcd/rpc.ts';
+import { FailureStep, type StepRequest, type StepResponse } from '#proto/raftdeck/inspect.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { BatchingStateMachine } from '../apply/state-machine.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 import { MEMBER } from '../auth/types.ts';

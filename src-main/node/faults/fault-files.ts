@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import { DiskError } from '../../proto/raftdeck/inspect.ts';
+import type { Clock } from '#base/clock.ts';
+import { DiskError } from '#proto/raftdeck/inspect.ts';
 import type { WalFile, WalFiles } from '../wal/files.ts';
 import type { Faults } from './faults.ts';
 

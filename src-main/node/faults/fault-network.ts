@@ -1,7 +1,7 @@
-import type { Clock } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { Random } from '../../base/prng.ts';
-import type { Message, PeerCall, PeerReply, SnapshotHeader } from '../../proto/raftdeck/raft.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Random } from '#base/prng.ts';
+import type { Message, PeerCall, PeerReply, SnapshotHeader } from '#proto/raftdeck/raft.ts';
 import type { NodeNetwork } from '../io.ts';
 import type { PeerAddress, PeerHandler, PeerNetwork, PeerNetworkOptions } from '../peer/types.ts';
 import type { Faults } from './faults.ts';

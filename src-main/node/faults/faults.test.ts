@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { DiskError, FaultSet, LinkFault } from '../../proto/raftdeck/inspect.ts';
-import { Message, MessageType, type PeerCall, type PeerReply } from '../../proto/raftdeck/raft.ts';
+import { seededRandom } from '#base/prng.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { DiskError, FaultSet, LinkFault } from '#proto/raftdeck/inspect.ts';
+import { Message, MessageType, type PeerCall, type PeerReply } from '#proto/raftdeck/raft.ts';
 import type { PeerHandler, PeerNetwork } from '../peer/types.ts';
 import { systemFiles, type WalFile } from '../wal/files.ts';
 import { faultyFiles } from './fault-files.ts';

@@ -1,10 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import {
-  DiskError,
-  type DiskFault,
-  FaultSet,
-  type LinkFault,
-} from '../../proto/raftdeck/inspect.ts';
+import type { Clock } from '#base/clock.ts';
+import { DiskError, type DiskFault, FaultSet, type LinkFault } from '#proto/raftdeck/inspect.ts';
 
 /** Larger values are rejected as mistakes, because they would make the member unreachable. */
 export const MAX_DELAY_MS = 60_000;

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { CallCounts } from '../rpc/call-counts.ts';
 import type { MethodImplementation } from '../rpc/service.ts';
 import { serve, stopAll } from '../rpc/testing/harness.ts';

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Logger } from '../../base/logger.ts';
-import { HTTP_ROUTES } from '../../proto/etcd/http.ts';
+import type { Logger } from '#base/logger.ts';
+import { HTTP_ROUTES } from '#proto/etcd/http.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';
 import type { CallCounts } from '../rpc/call-counts.ts';
 import { HalfRequests } from '../rpc/h2/half-requests.ts';

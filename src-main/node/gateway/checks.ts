@@ -1,5 +1,5 @@
-import { errorMessage } from '../../base/errors.ts';
-import { AlarmType, RangeRequest } from '../../proto/etcd/rpc.ts';
+import { errorMessage } from '#base/errors.ts';
+import { AlarmType, RangeRequest } from '#proto/etcd/rpc.ts';
 import type { Backend } from '../api/backend.ts';
 import { apiError } from '../api/errors.ts';
 import { MEMBER } from '../auth/types.ts';

@@ -1,4 +1,4 @@
-import { idToHex } from '../../base/bytes.ts';
+import { idToHex } from '#base/bytes.ts';
 import type { Backend } from '../api/backend.ts';
 import { maxOpenFiles } from './process-metrics.ts';
 

@@ -1,8 +1,8 @@
 import { createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ETCD_RELEASE } from '../../base/etcd-release.ts';
-import { silentLogger } from '../../base/logger.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { silentLogger } from '#base/logger.ts';
 import { TestBackend } from '../api/testing/backend.ts';
 import { nodeError } from '../errors.ts';
 import { networkHistogram } from '../metrics/latency-histogram.ts';

@@ -1,9 +1,9 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { errorMessage } from '../../base/errors.ts';
-import { ETCD_RELEASE } from '../../base/etcd-release.ts';
-import type { Logger } from '../../base/logger.ts';
+import { errorMessage } from '#base/errors.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import type { Logger } from '#base/logger.ts';
 import type { Backend } from '../api/backend.ts';
 import type { WebAccess } from '../config/web-access.ts';
 import { ETCD_API_VERSION } from '../version.ts';

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../base/errors.ts';
-import { AlarmType } from '../../proto/etcd/rpc.ts';
+import { errorMessage } from '#base/errors.ts';
+import { AlarmType } from '#proto/etcd/rpc.ts';
 import type { Backend } from '../api/backend.ts';
 import { readWithQuorum } from './checks.ts';
 

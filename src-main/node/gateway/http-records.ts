@@ -1,7 +1,7 @@
 /** Records the HTTP requests that do not become a gRPC call: those of the v2 API, and rejected JSON requests. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape as unescapeUrl } from 'node:querystring';
-import { type Caller, Notes } from '../../proto/raftdeck/recorder.ts';
+import { type Caller, Notes } from '#proto/raftdeck/recorder.ts';
 import { keptKey } from '../requests/notes.ts';
 import { callerAt, type RequestRecorder } from '../requests/recorder.ts';
 import { type RpcError, RpcStatus } from '../rpc/status.ts';

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '#base/logger.ts';
 import { type CallEnd, endCall, type MethodCount } from '../rpc/call-counts.ts';
 import { parseTimeoutMs } from '../rpc/h2/grpc-headers.ts';
 import { BufferedRequests } from '../rpc/h2/request-stream.ts';

@@ -1,5 +1,5 @@
-import { ETCD_RELEASE } from '../../base/etcd-release.ts';
-import { GRPC_STATUS_NAMES } from '../../base/grpc-status.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { GRPC_STATUS_NAMES } from '#base/grpc-status.ts';
 import type { Backend } from '../api/backend.ts';
 import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';

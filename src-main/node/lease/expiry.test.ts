@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Clock } from '../../base/clock.ts';
-import { seededRandom } from '../../base/prng.ts';
+import type { Clock } from '#base/clock.ts';
+import { seededRandom } from '#base/prng.ts';
 import { LeaseClock, minimumTtlSeconds } from './expiry.ts';
 import { DueHeap } from './heap.ts';
 import type { LeaseView } from './types.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import { type LastPausedMs, NEVER_PAUSED } from '../../base/lease-pause.ts';
-import type { LeaseCheckpoint } from '../../proto/etcd/rpc.ts';
+import type { Clock } from '#base/clock.ts';
+import { type LastPausedMs, NEVER_PAUSED } from '#base/lease-pause.ts';
+import type { LeaseCheckpoint } from '#proto/etcd/rpc.ts';
 import { DueHeap, type HeapItem } from './heap.ts';
 import type { ExpiredLease, LeaseEvents, LeaseView } from './types.ts';
 

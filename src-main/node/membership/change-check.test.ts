@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { Member } from '../../proto/etcd/rpc.ts';
-import { MembershipChange } from '../../proto/raftdeck/internal.ts';
-import { ConfChangeSingle_Type as Change } from '../../proto/raftdeck/raft.ts';
+import { Member } from '#proto/etcd/rpc.ts';
+import { MembershipChange } from '#proto/raftdeck/internal.ts';
+import { ConfChangeSingle_Type as Change } from '#proto/raftdeck/raft.ts';
 import { parseUrl } from '../config/values.ts';
 import { changeRefusal, updateRefusal } from './change-check.ts';
 import { checkPeerUrls } from './urls.ts';

@@ -1,6 +1,6 @@
-import type { Member } from '../../proto/etcd/rpc.ts';
-import type { MembershipChange, MemberUpdate } from '../../proto/raftdeck/internal.ts';
-import { ConfChangeSingle_Type } from '../../proto/raftdeck/raft.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { MembershipChange, MemberUpdate } from '#proto/raftdeck/internal.ts';
+import { ConfChangeSingle_Type } from '#proto/raftdeck/raft.ts';
 import type { NodeErrorCode } from '../errors.ts';
 
 /** The state that the checks read. */

@@ -1,6 +1,6 @@
-import type { Member } from '../../proto/etcd/rpc.ts';
-import type { MemberUpdate, PublishMember } from '../../proto/raftdeck/internal.ts';
-import type { ConfState } from '../../proto/raftdeck/raft.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { MemberUpdate, PublishMember } from '#proto/raftdeck/internal.ts';
+import type { ConfState } from '#proto/raftdeck/raft.ts';
 import { decodeConfState, encodeConfState, META_CONF_STATE } from '../storage/schema/meta.ts';
 import { decodeIdKey, idKey } from '../storage/schema/numbers.ts';
 import { decodeMember, encodeMember } from '../storage/schema/small-tables.ts';

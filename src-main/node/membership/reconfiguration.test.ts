@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Member } from '../../proto/etcd/rpc.ts';
+import { Member } from '#proto/etcd/rpc.ts';
 import {
   healthIntervalMs,
   mayAddVoter,

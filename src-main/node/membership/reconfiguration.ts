@@ -1,4 +1,4 @@
-import type { Member } from '../../proto/etcd/rpc.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
 import type { NodeErrorCode } from '../errors.ts';
 
 /**

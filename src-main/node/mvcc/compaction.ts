@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import { nodeError } from '../errors.ts';
 import { historyKey } from '../storage/schema/history.ts';
 import {

@@ -1,4 +1,4 @@
-import { Event_EventType, type KeyValue } from '../../proto/etcd/kv.ts';
+import { Event_EventType, type KeyValue } from '#proto/etcd/kv.ts';
 import { currentMod, keyValueOf } from '../storage/schema/current.ts';
 import {
   isDelete,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { compareBytes } from '../../base/bytes.ts';
-import { seededRandom } from '../../base/prng.ts';
+import { compareBytes } from '#base/bytes.ts';
+import { seededRandom } from '#base/prng.ts';
 import { IntervalTree } from './interval-tree.ts';
 import { WatcherIndex } from './watcher-index.ts';
 

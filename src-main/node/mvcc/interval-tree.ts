@@ -1,5 +1,5 @@
-import { compareBytes } from '../../base/bytes.ts';
-import { type Random, seededRandom } from '../../base/prng.ts';
+import { compareBytes } from '#base/bytes.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
 
 /** The range [start, end). It has no end if `end` is undefined. */
 interface Node<T> {

@@ -1,4 +1,4 @@
-import { compareBytes } from '../../base/bytes.ts';
+import { compareBytes } from '#base/bytes.ts';
 import type { StateStore } from '../storage/types.ts';
 import { isEmptyRange, isOpenEnd, isWholeSpace, userKeyBounds } from './key-range.ts';
 import { isStoreClosed, type Schedule } from './schedule.ts';

@@ -1,4 +1,4 @@
-import { compareBytes } from '../../base/bytes.ts';
+import { compareBytes } from '#base/bytes.ts';
 import type { RangeBounds } from '../storage/types.ts';
 import type { KeyRange } from './types.ts';
 

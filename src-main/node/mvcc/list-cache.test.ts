@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { ListCache, NO_END, type ReadPairs } from './list-cache.ts';
 
 /** A store of strings, encoded as "key=value;". */

@@ -1,4 +1,4 @@
-import { firstIndex } from '../../base/first-index.ts';
+import { firstIndex } from '#base/first-index.ts';
 import type { PairEncoder } from './types.ts';
 
 /**

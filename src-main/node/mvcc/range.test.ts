@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   RangeRequest_SortOrder as Order,
   RangeRequest_SortTarget as Target,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { bytes, Machine, rangeRequest, text } from '../apply/testing/machine.ts';
 import { MemoryStore } from '../apply/testing/memory-store.ts';
 import { STORE_KINDS, type StoreHome } from '../apply/testing/stores.ts';

@@ -1,11 +1,11 @@
-import { compareBytes } from '../../base/bytes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { compareBytes } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   RangeRequest_SortOrder as Order,
   type RangeRequest,
   type RangeResponse,
   RangeRequest_SortTarget as Target,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { nodeError } from '../errors.ts';
 import {
   CURRENT_BYTES,

@@ -1,4 +1,4 @@
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 
 /** Runs a task in a later event-loop tick, after the work that is already queued. */
 export type Schedule = (task: () => void) => void;

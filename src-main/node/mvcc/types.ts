@@ -1,4 +1,4 @@
-import type { Event } from '../../proto/etcd/kv.ts';
+import type { Event } from '#proto/etcd/kv.ts';
 
 /**
  * Operation counts since startup, including those inside transactions. A transaction with one operation counts only as

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { bytes, Machine, text } from '../apply/testing/machine.ts';
 import { MemoryStore } from '../apply/testing/memory-store.ts';
 import { historyKey } from '../storage/schema/history.ts';

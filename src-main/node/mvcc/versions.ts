@@ -1,6 +1,6 @@
-import { assert } from '../../base/assert.ts';
-import { compareBytes, equalBytes } from '../../base/bytes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { assert } from '#base/assert.ts';
+import { compareBytes, equalBytes } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   CURRENT_BYTES,
   copyRevisionKey,

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import { revisionKey, revisionMain } from '../storage/schema/revisions.ts';
 import { LiveChange, StoredChange } from './events.ts';
 import { HubWatcher, type WatcherOwner, type WatcherState } from './hub-watcher.ts';

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { setImmediate as tick } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { Acknowledger, PROGRESS_BYTES, StallDetector } from './acknowledgements.ts';
 
 /** Sends a frame at each interval. Returns true if the connection survives. */

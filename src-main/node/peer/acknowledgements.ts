@@ -4,8 +4,8 @@
  * releases up to 0.3.0 neither send nor interpret. An idle connection causes no traffic and has no timer.
  */
 import type { Duplex } from 'node:stream';
-import type { Clock } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
 
 /** The minimum time between acknowledgements. */
 export const ACK_INTERVAL_MS = 2_000;

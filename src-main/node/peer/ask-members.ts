@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { CodedError } from '../../base/errors.ts';
-import { PeerMembers } from '../../proto/raftdeck/internal.ts';
+import { CodedError } from '#base/errors.ts';
+import { PeerMembers } from '#proto/raftdeck/internal.ts';
 import type { SecurePeers } from '../tls/peers.ts';
 import { PeerDialer } from './dialer.ts';
 import { FrameReader } from './frames.ts';

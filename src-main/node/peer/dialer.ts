@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
-import { CodedError } from '../../base/errors.ts';
-import type { PeerHello } from '../../proto/raftdeck/raft.ts';
+import { CodedError } from '#base/errors.ts';
+import type { PeerHello } from '#proto/raftdeck/raft.ts';
 import type { SecurePeers } from '../tls/peers.ts';
 import { type ConnectionKind, hello, readHello } from './handshake.ts';
 import { HANDSHAKE_TIMEOUT_MS, type PeerAddress, type PeerIdentity } from './types.ts';

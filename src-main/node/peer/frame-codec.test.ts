@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { PeerFrame } from '../../proto/raftdeck/raft.ts';
+import { PeerFrame } from '#proto/raftdeck/raft.ts';
 import { encodeFrame, FrameDecoder } from './frame-codec.ts';
 import { HEADER_BYTES } from './frames.ts';
 

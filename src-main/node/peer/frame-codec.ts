@@ -4,8 +4,8 @@
  * field 15, which releases up to 0.3.0 skip and do not send.
  */
 import { crc32 } from 'node:zlib';
-import { CodedError } from '../../base/errors.ts';
-import { PeerFrame } from '../../proto/raftdeck/raft.ts';
+import { CodedError } from '#base/errors.ts';
+import { PeerFrame } from '#proto/raftdeck/raft.ts';
 import { HEADER_BYTES } from './frames.ts';
 
 /** Field 15, with the wire type fixed32. */

@@ -1,4 +1,4 @@
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 
 /** A frame is a 32-bit big-endian length and that many bytes. */
 export const HEADER_BYTES = 4;

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import { idToHex } from '../../base/bytes.ts';
-import { CodedError } from '../../base/errors.ts';
-import { PeerHello } from '../../proto/raftdeck/raft.ts';
+import { idToHex } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import { PeerHello } from '#proto/raftdeck/raft.ts';
 import { FrameReader, frame } from './frames.ts';
 import { HANDSHAKE_TIMEOUT_MS, PEER_PROTOCOL, type PeerIdentity } from './types.ts';
 

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
-import { systemClock } from '../../base/clock.ts';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { Message, PeerCall, PeerHello, PeerReply } from '../../proto/raftdeck/raft.ts';
+import { systemClock } from '#base/clock.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Message, PeerCall, PeerHello, PeerReply } from '#proto/raftdeck/raft.ts';
 import { StallDetector } from './acknowledgements.ts';
 import { AddressPicker } from './address-picker.ts';
 import type { PeerDialer } from './dialer.ts';

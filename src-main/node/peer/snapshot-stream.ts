@@ -1,14 +1,14 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { crc32 } from 'node:zlib';
-import type { Clock } from '../../base/clock.ts';
-import { CodedError, errorMessage } from '../../base/errors.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 import {
   type PeerHello,
   SnapshotChunk,
   SnapshotHeader,
   SnapshotReceipt,
-} from '../../proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/raft.ts';
 import type { PeerDialer } from './dialer.ts';
 import { FrameReader, frame } from './frames.ts';
 import {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { CodedError } from '../../base/errors.ts';
-import type { PeerHello } from '../../proto/raftdeck/raft.ts';
+import { CodedError } from '#base/errors.ts';
+import type { PeerHello } from '#proto/raftdeck/raft.ts';
 
 /**
  * Closes connections to a member's previous process. A machine that loses power closes no sockets, and TCP only notices

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { freeBasePort } from '../../base/testing/free-ports.ts';
-import { Member } from '../../proto/etcd/rpc.ts';
-import { Entry, Message, PeerCall, PeerCall_Kind, PeerReply } from '../../proto/raftdeck/raft.ts';
+import { silentLogger } from '#base/logger.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
+import { Member } from '#proto/etcd/rpc.ts';
+import { Entry, Message, PeerCall, PeerCall_Kind, PeerReply } from '#proto/raftdeck/raft.ts';
 import { askMembers } from './ask-members.ts';
 import { PeerDialer } from './dialer.ts';
 import { hello, readHello } from './handshake.ts';

@@ -1,9 +1,9 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { batches } from '../../base/batches.ts';
-import { systemClock } from '../../base/clock.ts';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import { listenOn } from '../../base/listen.ts';
-import { PeerMembers } from '../../proto/raftdeck/internal.ts';
+import { batches } from '#base/batches.ts';
+import { systemClock } from '#base/clock.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { listenOn } from '#base/listen.ts';
+import { PeerMembers } from '#proto/raftdeck/internal.ts';
 import type {
   Message,
   PeerCall,
@@ -11,7 +11,7 @@ import type {
   PeerHello,
   PeerReply,
   SnapshotHeader,
-} from '../../proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/raft.ts';
 import { Acknowledger } from './acknowledgements.ts';
 import { PeerDialer } from './dialer.ts';
 import { FrameDecoder } from './frame-codec.ts';

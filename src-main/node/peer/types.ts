@@ -1,6 +1,6 @@
-import type { Logger } from '../../base/logger.ts';
-import type { PeerMembers } from '../../proto/raftdeck/internal.ts';
-import type { Message, PeerCall, PeerReply, SnapshotHeader } from '../../proto/raftdeck/raft.ts';
+import type { Logger } from '#base/logger.ts';
+import type { PeerMembers } from '#proto/raftdeck/internal.ts';
+import type { Message, PeerCall, PeerReply, SnapshotHeader } from '#proto/raftdeck/raft.ts';
 import type { SecurePeers } from '../tls/peers.ts';
 import type { PeerTraffic } from './traffic.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Random, seededRandom } from '../../base/prng.ts';
-import { type ConfChange, ConfChangeSingle_Type as Type } from '../../proto/raftdeck/raft.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
+import { type ConfChange, ConfChangeSingle_Type as Type } from '#proto/raftdeck/raft.ts';
 import {
   applyChange,
   type Configuration,

@@ -1,9 +1,9 @@
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import {
   type ConfChange,
   type ConfChangeSingle,
   ConfChangeSingle_Type,
-} from '../../proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/raft.ts';
 import type { VoterSets } from './quorum.ts';
 import type { ConfState, RaftId } from './types.ts';
 

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import { MessageType } from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { MessageType } from '#proto/raftdeck/raft.ts';
 import { type Configuration, configurationOf, isVoter } from './confchange.ts';
 import { HeldProposals } from './held-proposals.ts';
 import { RaftLog } from './log.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
-import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
+import { seededRandom } from '#base/prng.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { RaftNode } from './node.ts';
 import { Cluster, localMessage } from './testing/cluster.ts';
 import { SIM_CONFIG } from './testing/sim-node.ts';

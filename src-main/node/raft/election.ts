@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import { EntryType, type Message, MessageType } from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { EntryType, type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { membersOf } from './confchange.ts';
 import type { RaftCore } from './core.ts';
 import { Progress } from './progress.ts';

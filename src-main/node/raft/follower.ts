@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import type { RaftCore } from './core.ts';
 import { campaign, idleLease, idleTimeout } from './election.ts';
 import { NONE, type SnapshotMeta } from './types.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MessageType } from '../../proto/raftdeck/raft.ts';
+import { MessageType } from '#proto/raftdeck/raft.ts';
 import { Cluster } from './testing/cluster.ts';
 
 /** Creates a leader and two followers. `beats` runs the given ticks and returns those that sent heartbeats. */

@@ -1,4 +1,4 @@
-import type { Message } from '../../proto/raftdeck/raft.ts';
+import type { Message } from '#proto/raftdeck/raft.ts';
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 
 /**
  * Tracks the in-flight appends to one follower by the index of their last entry. The ring has a fixed size, so that a

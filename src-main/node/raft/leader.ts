@@ -1,11 +1,11 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import {
   ConfChange,
   type Entry,
   EntryType,
   type Message,
   MessageType,
-} from '../../proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/raft.ts';
 import { isJoint, isLeave, isPossible } from './confchange.ts';
 import type { RaftCore } from './core.ts';
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EntryType } from '../../proto/raftdeck/raft.ts';
+import { EntryType } from '#proto/raftdeck/raft.ts';
 import { ENTRY_OVERHEAD_BYTES, RaftLog } from './log.ts';
 import type { Entry } from './types.ts';
 

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import { EntryType } from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { EntryType } from '#proto/raftdeck/raft.ts';
 import type { Entry } from './types.ts';
 
 /** The bytes that size limits add to an entry's data for its term, index, type and framing. */

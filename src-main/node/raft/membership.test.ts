@@ -1,9 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  EntryType,
-  MessageType,
-  ConfChangeSingle_Type as Type,
-} from '../../proto/raftdeck/raft.ts';
+import { EntryType, MessageType, ConfChangeSingle_Type as Type } from '#proto/raftdeck/raft.ts';
 import { Cluster } from './testing/cluster.ts';
 
 const add = (id: number) => ({ type: Type.ADD_VOTER, nodeId: BigInt(id) });

@@ -1,10 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import {
-  type ConfChange,
-  EntryType,
-  type Message,
-  MessageType,
-} from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { type ConfChange, EntryType, type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import {
   configurationOf,
   confStateOf,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MessageType } from '../../proto/raftdeck/raft.ts';
+import { MessageType } from '#proto/raftdeck/raft.ts';
 import { Cluster } from './testing/cluster.ts';
 
 /** Figure 7 of the Raft paper: the log of the leader for term 8, and of the followers a to f. */

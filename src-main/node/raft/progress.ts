@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import { Inflights } from './inflights.ts';
 import type { ProgressView, RaftId } from './types.ts';
 

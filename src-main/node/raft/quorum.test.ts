@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Random, seededRandom } from '../../base/prng.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
 import { jointCommitted, jointVote, majorityCommitted, majorityVote, NO_LIMIT } from './quorum.ts';
 
 function randomSet(random: Random, max: number): Set<bigint> {

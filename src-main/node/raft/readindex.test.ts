@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
-import { MessageType } from '../../proto/raftdeck/raft.ts';
+import { seededRandom } from '#base/prng.ts';
+import { MessageType } from '#proto/raftdeck/raft.ts';
 import {
   ForwardedReads,
   localRead,

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import type { Random } from '../../base/prng.ts';
+import { assert } from '#base/assert.ts';
+import type { Random } from '#base/prng.ts';
 import { NONE, type RaftId } from './types.ts';
 
 /** The maximum number of local and forwarded reads pending on a leader. Further reads are rejected. */

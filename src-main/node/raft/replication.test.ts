@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { MAX_HELD_BYTES } from './held-proposals.ts';
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 import { Cluster, localMessage } from './testing/cluster.ts';

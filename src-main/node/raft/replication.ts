@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.ts';
-import { type EntryType, MessageType } from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { type EntryType, MessageType } from '#proto/raftdeck/raft.ts';
 import { confStateOf } from './confchange.ts';
 import type { RaftCore } from './core.ts';
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EntryType, type Message, MessageType } from '../../proto/raftdeck/raft.ts';
+import { EntryType, type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { Cluster, localMessage } from './testing/cluster.ts';
 import { describeMessage } from './testing/describe.ts';
 import type { Entry } from './types.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { Cluster, type ClusterOptions } from './testing/cluster.ts';
 
 /** Returns a settled cluster that member 1 leads, and the messages that it delivers from now on. */

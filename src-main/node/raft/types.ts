@@ -1,11 +1,5 @@
-import type { Random } from '../../base/prng.ts';
-import type {
-  ConfState,
-  Entry,
-  HardState,
-  Message,
-  SnapshotMeta,
-} from '../../proto/raftdeck/raft.ts';
+import type { Random } from '#base/prng.ts';
+import type { ConfState, Entry, HardState, Message, SnapshotMeta } from '#proto/raftdeck/raft.ts';
 
 export type { ConfState, Entry, HardState, Message, SnapshotMeta };
 

@@ -1,4 +1,4 @@
-import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { NONE } from './types.ts';
 
 /** Messages that the driver creates about the peer in `from`. They have no term. */

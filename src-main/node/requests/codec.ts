@@ -1,5 +1,5 @@
-import { MAX_VARINT_BYTES, writeVarint } from '../../base/varint.ts';
-import { Chunk, RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+import { MAX_VARINT_BYTES, writeVarint } from '#base/varint.ts';
+import { Chunk, RequestsResponse } from '#proto/raftdeck/recorder.ts';
 
 /** The tag of both RequestsResponse.chunks and Chunk.records. */
 const TAG_1_BYTES = 0x0a;

@@ -1,7 +1,7 @@
 /** Logs requests for --log-level debug, with the message and field names of etcd's log. Values are never logged. */
-import { idToHex } from '../../base/bytes.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { RequestRecord } from '../../base/request-record.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Logger } from '#base/logger.ts';
+import type { RequestRecord } from '#base/request-record.ts';
 import {
   DeleteRangeRequest,
   KVService,
@@ -12,8 +12,8 @@ import {
   RangeRequest,
   type RequestOp,
   TxnRequest,
-} from '../../proto/etcd/rpc.ts';
-import type { Caller, Notes } from '../../proto/raftdeck/recorder.ts';
+} from '#proto/etcd/rpc.ts';
+import type { Caller, Notes } from '#proto/raftdeck/recorder.ts';
 import { RpcStatus } from '../rpc/status.ts';
 
 const MAX_CONTENT_CHARS = 2_000;

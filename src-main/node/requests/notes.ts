@@ -1,8 +1,8 @@
 /** Builds the notes of a record, and bounds their size. */
-import { MAX_KEPT_BYTES } from '../../base/request-record.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
-import { Compare } from '../../proto/etcd/rpc.ts';
-import { Notes, type FalseComparison as Recorded } from '../../proto/raftdeck/recorder.ts';
+import { MAX_KEPT_BYTES } from '#base/request-record.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
+import { Compare } from '#proto/etcd/rpc.ts';
+import { Notes, type FalseComparison as Recorded } from '#proto/raftdeck/recorder.ts';
 import type { FalseComparison } from '../apply/findings.ts';
 import { missingPermissionOf } from '../errors.ts';
 import type { RpcError } from '../rpc/status.ts';

@@ -1,11 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import { RecentMap } from '../../base/recent-map.ts';
-import type {
-  Caller,
-  ClientsResponse,
-  HeldLease,
-  OpenWatch,
-} from '../../proto/raftdeck/recorder.ts';
+import type { Clock } from '#base/clock.ts';
+import { RecentMap } from '#base/recent-map.ts';
+import type { Caller, ClientsResponse, HeldLease, OpenWatch } from '#proto/raftdeck/recorder.ts';
 import { rangeContains } from '../mvcc/key-range.ts';
 import type { WatchSpec } from '../mvcc/types.ts';
 import { keptKey, keptKeys } from './notes.ts';

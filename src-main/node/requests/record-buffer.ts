@@ -1,5 +1,5 @@
-import { packedSize, RecordWriter, type RequestRecord } from '../../base/request-record.ts';
-import type { Caller, Chunk, RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+import { packedSize, RecordWriter, type RequestRecord } from '#base/request-record.ts';
+import type { Caller, Chunk, RequestsResponse } from '#proto/raftdeck/recorder.ts';
 
 /** A segment holds fewer than 65,536 records, so that its indexes fit their fields. */
 const SEGMENT_BYTES = 256 * 1024;

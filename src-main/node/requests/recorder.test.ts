@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { MAX_KEPT_BYTES, unpackRecords } from '../../base/request-record.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+import { silentLogger } from '#base/logger.ts';
+import { MAX_KEPT_BYTES, unpackRecords } from '#base/request-record.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { RequestsResponse } from '#proto/raftdeck/recorder.ts';
 import { encodeRequests } from './codec.ts';
 import { callerAt, RequestRecorder } from './recorder.ts';
 

@@ -1,13 +1,13 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
-import { MAX_KEPT_BYTES, type RequestRecord } from '../../base/request-record.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Logger } from '#base/logger.ts';
+import { MAX_KEPT_BYTES, type RequestRecord } from '#base/request-record.ts';
 import {
   Caller,
   Notes,
   RecorderService,
   type RequestsRequest,
   RequestsResponse,
-} from '../../proto/raftdeck/recorder.ts';
+} from '#proto/raftdeck/recorder.ts';
 import { falseComparisons, revokedKeys } from '../apply/findings.ts';
 import type { ExpiredLease } from '../lease/types.ts';
 import type { CallEnd, CallObserver } from '../rpc/call-counts.ts';

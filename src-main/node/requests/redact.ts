@@ -5,7 +5,7 @@ import {
   AuthService,
   AuthUserAddRequest,
   AuthUserChangePasswordRequest,
-} from '../../proto/etcd/auth.ts';
+} from '#proto/etcd/auth.ts';
 
 type Redactor = (message: Uint8Array) => Uint8Array;
 

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import { CANCELLED, RpcError, RpcStatus } from './status.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { type BindAddress, listenOn } from '../../base/listen.ts';
-import type { Logger } from '../../base/logger.ts';
+import { type BindAddress, listenOn } from '#base/listen.ts';
+import type { Logger } from '#base/logger.ts';
 
 export interface ListenAddress extends BindAddress {
   /** Whether the address uses TLS. An address that is listed both with and without TLS serves both. */

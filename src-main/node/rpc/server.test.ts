@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { createH2Server } from './h2/server.ts';
 import { bidi, type CallContext, unary } from './service.ts';
 import { Chat, chat, get, Say, say, serve, signalled, stopAll, track } from './testing/harness.ts';

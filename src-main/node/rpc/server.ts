@@ -1,5 +1,5 @@
 import type { RequestListener } from 'node:http';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '#base/logger.ts';
 import type { CallCounts } from './call-counts.ts';
 import type { ListenAddress, SecureServer } from './listener.ts';
 import type { ServiceImplementation } from './service.ts';

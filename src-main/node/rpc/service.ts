@@ -2,7 +2,7 @@
  * gRPC services as handlers see them. The transport in h2/ handles only encoded messages, and each method supplies its
  * own codec.
  */
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import type { ResponseBytes } from './response-bytes.ts';
 import { RpcError, RpcStatus } from './status.ts';
 

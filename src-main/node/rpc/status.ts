@@ -1,4 +1,4 @@
-import { StacklessError } from '../../base/errors.ts';
+import { StacklessError } from '#base/errors.ts';
 
 /** The status codes of gRPC (https://grpc.github.io/grpc/core/md_doc_statuscodes.html). */
 export const RpcStatus = {

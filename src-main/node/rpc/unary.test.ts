@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Metadata, status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type Logger, silentLogger } from '../../base/logger.ts';
+import { type Logger, silentLogger } from '#base/logger.ts';
 import { type CallContext, unary } from './service.ts';
 import { RpcError, RpcStatus } from './status.ts';
 import { decode, encode, Say, say, serve, signalled, stopAll } from './testing/harness.ts';

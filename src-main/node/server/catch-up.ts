@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import { EntryType } from '../../proto/raftdeck/raft.ts';
+import type { Clock } from '#base/clock.ts';
+import { EntryType } from '#proto/raftdeck/raft.ts';
 import type { CatchUpState } from '../api/backend.ts';
 import type { RequestKind } from '../apply/types.ts';
 import type { RaftRestore } from '../raft/types.ts';

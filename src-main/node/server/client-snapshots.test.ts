@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { Machine, putOp } from '../apply/testing/machine.ts';
 import { BoltFile } from '../bolt/reader.ts';
 import { LmdbStateStore } from '../storage/lmdb-store.ts';

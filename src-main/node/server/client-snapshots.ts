@@ -1,7 +1,7 @@
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import type { StateSnapshot } from '../api/backend.ts';
 import { etcdBuckets } from '../bolt/etcd-schema.ts';
 import { writeBoltFile } from '../bolt/writer.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { DiskSpace } from '../io.ts';
 import { DiskGuard } from './disk-guard.ts';
 

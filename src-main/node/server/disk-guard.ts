@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Logger } from '#base/logger.ts';
 import type { DiskSpace } from '../io.ts';
 
 export interface DiskGuardDeps {

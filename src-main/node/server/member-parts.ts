@@ -1,7 +1,7 @@
-import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import { EventKind } from '../../proto/raftdeck/inspect.ts';
-import { type PeerCall, PeerCall_Kind, type PeerReply } from '../../proto/raftdeck/raft.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { EventKind } from '#proto/raftdeck/inspect.ts';
+import { type PeerCall, PeerCall_Kind, type PeerReply } from '#proto/raftdeck/raft.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 import { MEMBER } from '../auth/types.ts';
 import type { NodeConfig } from '../config.ts';

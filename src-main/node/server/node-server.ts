@@ -1,7 +1,7 @@
-import { idToHex } from '../../base/bytes.ts';
-import type { Member, RangeRequest, ResponseHeader } from '../../proto/etcd/rpc.ts';
-import type { RaftResponse } from '../../proto/raftdeck/inspect.ts';
-import type { Principal } from '../../proto/raftdeck/internal.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Member, RangeRequest, ResponseHeader } from '#proto/etcd/rpc.ts';
+import type { RaftResponse } from '#proto/raftdeck/inspect.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type {
   Backend,
   Caller,

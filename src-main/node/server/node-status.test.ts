@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AlarmType } from '../../proto/etcd/rpc.ts';
+import { AlarmType } from '#proto/etcd/rpc.ts';
 import { nodeStatus } from './node-status.ts';
 
 const raft = { leader: 2n, term: 9, commit: 12 };

@@ -1,4 +1,4 @@
-import { AlarmType } from '../../proto/etcd/rpc.ts';
+import { AlarmType } from '#proto/etcd/rpc.ts';
 import type { NodeStatus } from '../api/backend.ts';
 import type { StateMachine } from '../apply/types.ts';
 import type { RaftStatus } from '../raft/types.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import type { InternalRequestBody, StateMachine } from '../apply/types.ts';
 import type { Proposer } from './group/proposals.ts';
 

@@ -1,4 +1,4 @@
-import type { PutRequest, TxnRequest } from '../../proto/etcd/rpc.ts';
+import type { PutRequest, TxnRequest } from '#proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 
 /** The cost of a lease (etcd's quota.go). */

@@ -1,5 +1,5 @@
-import type { Logger } from '../../base/logger.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../proto/etcd/rpc.ts';
+import type { Logger } from '#base/logger.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
 import { effectiveQuotaBytes, quotaExceeded } from '../alarm/quota.ts';
 import type { InternalRequestBody, StateMachine } from '../apply/types.ts';
 import { nodeError } from '../errors.ts';

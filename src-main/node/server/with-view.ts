@@ -1,4 +1,4 @@
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import { nodeError } from '../errors.ts';
 import type { StateStore, StateView } from '../storage/types.ts';
 

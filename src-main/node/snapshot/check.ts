@@ -1,5 +1,5 @@
 // Verifies every page in use. A snapshot's checksum proves only the transfer, because etcd hashes what it sends.
-import type { CheckedSnapshot } from '../../base/snapshot-reports.ts';
+import type { CheckedSnapshot } from '#base/snapshot-reports.ts';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES, readPageNumber } from '../bolt/format.ts';
 import { type Bucket, type Page, PageReader, rowOf } from './pages.ts';
 import { type Scanned, scanDatabase, scanFailure } from './scan.ts';

@@ -1,5 +1,5 @@
 // Encodes keys and events straight into a response. The file already holds each put as an encoded KeyValue.
-import { varint64Bytes, varintBytes, writeVarint, writeVarint64 } from '../../base/varint.ts';
+import { varint64Bytes, varintBytes, writeVarint, writeVarint64 } from '#base/varint.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { NO_ROW, type SnapshotStore } from './store.ts';
 import { KV_TAGS } from './versions.ts';

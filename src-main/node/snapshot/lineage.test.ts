@@ -1,8 +1,8 @@
 import type { FileHandle } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { temporaryFile } from '../../base/fs/temporary-file.ts';
-import type { Lineage } from '../../base/snapshot-reports.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
+import { temporaryFile } from '#base/fs/temporary-file.ts';
+import type { Lineage } from '#base/snapshot-reports.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import { etcdRevision } from '../bolt/etcd-rows.ts';
 import { type BoltRow, writeBoltFile } from '../bolt/writer.ts';
 import { lineageOf } from './lineage.ts';

@@ -2,8 +2,8 @@
  * Decides from their contents whether one snapshot continues another. The cluster ID is derived from flags, and the
  * revision of a wiped or restored cluster can overtake the old one, so neither is evidence.
  */
-import { firstIndex } from '../../base/first-index.ts';
-import type { Lineage } from '../../base/snapshot-reports.ts';
+import { firstIndex } from '#base/first-index.ts';
+import type { Lineage } from '#base/snapshot-reports.ts';
 import { scanIntact } from './check.ts';
 import { NO_ROW, SnapshotStore } from './store.ts';
 

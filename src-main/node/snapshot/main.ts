@@ -2,10 +2,10 @@
 import { randomUUID } from 'node:crypto';
 import { fstatSync } from 'node:fs';
 import { join } from 'node:path';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import { cleanUpSync } from '../../base/fs/clean-up.ts';
-import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
-import { silentLogger } from '../../base/logger.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { cleanUpSync } from '#base/fs/clean-up.ts';
+import { makeSocketFolder } from '#base/fs/socket-folder.ts';
+import { silentLogger } from '#base/logger.ts';
 import {
   CHECK_FLAG,
   COMPARE_FLAG,
@@ -15,7 +15,7 @@ import {
   OLDER_FD,
   type SnapshotFailure,
   type SnapshotReport,
-} from '../../base/snapshot-reports.ts';
+} from '#base/snapshot-reports.ts';
 import { MIN_PAGE_BYTES } from '../bolt/format.ts';
 import { createH2Server } from '../rpc/h2/server.ts';
 import { checkDatabase } from './check.ts';

@@ -1,5 +1,5 @@
 // Range and read-only Txn over a snapshot, with etcd's behaviour as mvcc/range.ts and apply/compare.ts describe it.
-import { KeyValue } from '../../proto/etcd/kv.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type Compare,
   Compare_CompareTarget as CompareTarget,
@@ -12,7 +12,7 @@ import {
   RangeRequest_SortTarget as Target,
   type TxnRequest,
   type TxnResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { checkRange } from '../api/checks.ts';
 import { holds, sign } from '../apply/compare.ts';
 import { nodeError } from '../errors.ts';

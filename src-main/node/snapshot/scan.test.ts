@@ -2,8 +2,8 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { KeyValue } from '../../proto/etcd/kv.ts';
-import { RangeRequest, RangeResponse, ResponseHeader } from '../../proto/etcd/rpc.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
+import { RangeRequest, RangeResponse, ResponseHeader } from '#proto/etcd/rpc.ts';
 import { etcdRevision } from '../bolt/etcd-rows.ts';
 import { BRANCH_PAGE, decodeMetaPage, encodeMetaPage, PAGE_BYTES } from '../bolt/format.ts';
 import { writeFileOf } from '../bolt/testing/files.ts';

@@ -8,9 +8,9 @@
  */
 import { fstatSync, writeSync } from 'node:fs';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { CodedError } from '../../base/errors.ts';
-import { firstIndex } from '../../base/first-index.ts';
-import type { SnapshotFailure } from '../../base/snapshot-reports.ts';
+import { CodedError } from '#base/errors.ts';
+import { firstIndex } from '#base/first-index.ts';
+import type { SnapshotFailure } from '#base/snapshot-reports.ts';
 import { etcdRevision } from '../bolt/etcd-rows.ts';
 import type { Meta } from '../bolt/format.ts';
 import { type Bucket, type Page, PageReader, readMeta, rowOf } from './pages.ts';

@@ -1,8 +1,8 @@
 // The etcd v3 API over a snapshot: a cluster of one member that leads, never changes and needs no login.
 import { randomBytes } from 'node:crypto';
-import { ETCD_RELEASE } from '../../base/etcd-release.ts';
-import { SNAPSHOT_ENDPOINT } from '../../base/snapshot-reports.ts';
-import { AuthService } from '../../proto/etcd/auth.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { SNAPSHOT_ENDPOINT } from '#base/snapshot-reports.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
 import {
   ClusterService,
   KVService,
@@ -12,7 +12,7 @@ import {
   type ResponseHeader,
   StatusResponse,
   WatchService,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { toRpcError } from '../api/errors.ts';
 import { healthService } from '../api/health.ts';
 import {

@@ -1,10 +1,10 @@
 // Reads everything but the keys from etcd's buckets, which bolt/README.md lists.
 import { createHash } from 'node:crypto';
-import { idToHex } from '../../base/bytes.ts';
-import type { StoredMember } from '../../base/snapshot-reports.ts';
-import { Role, User } from '../../proto/etcd/authpb.ts';
-import { AlarmMember, AlarmType } from '../../proto/etcd/rpc.ts';
-import { LeaseRecord } from '../../proto/raftdeck/internal.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { StoredMember } from '#base/snapshot-reports.ts';
+import { Role, User } from '#proto/etcd/authpb.ts';
+import { AlarmMember, AlarmType } from '#proto/etcd/rpc.ts';
+import { LeaseRecord } from '#proto/raftdeck/internal.ts';
 import { readU64 } from '../storage/schema/numbers.ts';
 import type { Bucket, PageReader } from './pages.ts';
 

@@ -1,5 +1,5 @@
 import { fstatSync, readSync } from 'node:fs';
-import { firstIndex } from '../../base/first-index.ts';
+import { firstIndex } from '#base/first-index.ts';
 import { isOpenEnd } from '../mvcc/key-range.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import type { Scanned } from './scan.ts';

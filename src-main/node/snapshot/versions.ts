@@ -1,4 +1,4 @@
-import { MAX_VARINT_BYTES } from '../../base/varint.ts';
+import { MAX_VARINT_BYTES } from '#base/varint.ts';
 import { ETCD_REVISION_BYTES } from '../bolt/etcd-rows.ts';
 import { Column, indexes } from './column.ts';
 import { KeyTable } from './key-table.ts';

@@ -1,12 +1,12 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { firstIndex } from '../../base/first-index.ts';
+import { firstIndex } from '#base/first-index.ts';
 import {
   WatchCreateRequest_FilterType as Filter,
   type ResponseHeader,
   type WatchCreateRequest,
   type WatchRequest,
   WatchResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { grpcError } from '../api/errors.ts';
 import { StreamWriter } from '../api/stream-writer.ts';
 import { isEmptyRange, keyRangeOf } from '../mvcc/key-range.ts';

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
 import { open, type RootDatabase } from 'lmdb';
-import { assert } from '../../base/assert.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { assert } from '#base/assert.ts';
+import { errorMessage } from '#base/errors.ts';
 import { storageError } from './errors.ts';
 import type { FlushThread } from './flush-thread.ts';
 import { LentRows } from './lent-rows.ts';

@@ -1,4 +1,4 @@
-import { CodedError, errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 
 /** The errors of the state store. */
 export const STORAGE_ERROR_CODES = [

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { openEnvironment } from './environment.ts';
 import { FlushThread } from './flush-thread.ts';
 import { Layer } from './layer.ts';

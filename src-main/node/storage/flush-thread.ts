@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { type Clock, systemClock } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
 import type { TableName } from './types.ts';
 
 /** The rows of a flush for each table, in the layout of `RowMemory`. */

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, fdatasyncSync, openSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as lmdb from 'lmdb';
-import { systemErrorCode } from '../../base/errors.ts';
+import { systemErrorCode } from '#base/errors.ts';
 import { claimedBytes } from './state-file.ts';
 
 /** An empty LMDB file. It is never deleted while it is valid, and its `-lock` file never. */

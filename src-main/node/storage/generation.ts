@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import { sizeOf } from '../../base/fs/log-rotation.ts';
-import { syncFolder } from '../../base/fs/sync-folder.ts';
-import { retryWhileHeld } from '../../base/held-file.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { sizeOf } from '#base/fs/log-rotation.ts';
+import { syncFolder } from '#base/fs/sync-folder.ts';
+import { retryWhileHeld } from '#base/held-file.ts';
 import { storageError } from './errors.ts';
 
 /*

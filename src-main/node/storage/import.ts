@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import type { LmdbEnvironment } from './environment.ts';
 import { storageError } from './errors.ts';
 import { Layer } from './layer.ts';

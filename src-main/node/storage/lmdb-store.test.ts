@@ -4,9 +4,9 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { has } from '../../../test/support/programs/find.mjs';
-import type { CodedError } from '../../base/errors.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import type { CodedError } from '#base/errors.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { has } from '#test/support/programs/find.mjs';
 import { LmdbStateStore, type LmdbStoreOptions } from './lmdb-store.ts';
 import { TABLES } from './types.ts';
 

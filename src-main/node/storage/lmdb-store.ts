@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
-import { type Clock, systemClock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { syncFolder } from '../../base/fs/sync-folder.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import { syncFolder } from '#base/fs/sync-folder.ts';
 import {
   type EnvironmentUsage,
   type Flushing,

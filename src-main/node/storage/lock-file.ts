@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { realpathSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { systemErrorCode } from '../../base/errors.ts';
+import { systemErrorCode } from '#base/errors.ts';
 import {
   createLock,
   isHolder,
@@ -9,9 +9,9 @@ import {
   type LockHolder,
   readLock,
   removeLock,
-} from '../../base/fs/file-lock.ts';
-import { isAlive, processStat } from '../../base/fs/process-stat.ts';
-import { retryWhileHeldSync } from '../../base/held-file.ts';
+} from '#base/fs/file-lock.ts';
+import { isAlive, processStat } from '#base/fs/process-stat.ts';
+import { retryWhileHeldSync } from '#base/held-file.ts';
 import { storageError } from './errors.ts';
 import { guardFolder, isOpenElsewhere } from './folder-guard.ts';
 import { stateFilesIn } from './generation.ts';

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import { compareKeys } from './key-order.ts';
 import type { OverlayCursor } from './overlay-cursor.ts';
 import { TOMBSTONE } from './row-memory.ts';

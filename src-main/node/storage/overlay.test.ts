@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { Overlay } from './overlay.ts';
 import type { OverlayCursor } from './overlay-cursor.ts';
 import { TOMBSTONE } from './row-memory.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { LmdbEnvironment } from './environment.ts';
 import { LmdbStateStore } from './lmdb-store.ts';
 import { revisionKey } from './schema/revisions.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { syncFolder } from '../../base/fs/sync-folder.ts';
+import { syncFolder } from '#base/fs/sync-folder.ts';
 
 it('returns false if the file system cannot sync a folder, and fails for a missing folder', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'sync-'));

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import type { LmdbEnvironment } from './environment.ts';
 import type { ReadTransaction, TableCursor } from './table-cursor.ts';
 import type { RangeBounds, Row, StateView, TableName } from './types.ts';

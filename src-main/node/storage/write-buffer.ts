@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import { Layer, type LayerWaiter } from './layer.ts';
 import type { Epoch } from './merged-range.ts';
 import type { OverlayCursor } from './overlay-cursor.ts';

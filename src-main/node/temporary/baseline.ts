@@ -2,17 +2,17 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
-import { batches } from '../../base/batches.ts';
-import { equalBytes, successor } from '../../base/bytes.ts';
-import type { CodedError } from '../../base/errors.ts';
-import type { Role, User } from '../../proto/etcd/authpb.ts';
+import { batches } from '#base/batches.ts';
+import { equalBytes, successor } from '#base/bytes.ts';
+import type { CodedError } from '#base/errors.ts';
+import type { Role, User } from '#proto/etcd/authpb.ts';
 import {
   AlarmRequest_AlarmAction,
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
   type RequestOp,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 import { MEMBER } from '../auth/types.ts';
 import type { NodeServer } from '../server/node-server.ts';

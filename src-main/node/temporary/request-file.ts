@@ -1,7 +1,7 @@
 /** Records a temporary node's requests in a file, so that they outlive a process that the test kills. */
 import { appendFileSync, existsSync, statSync } from 'node:fs';
-import { rotateLog } from '../../base/fs/log-rotation.ts';
-import { RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+import { rotateLog } from '#base/fs/log-rotation.ts';
+import { RequestsResponse } from '#proto/raftdeck/recorder.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';
 
 const FLUSH_INTERVAL_MS = 100;

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import type { NodeReport, PendingLoss } from '../../base/temporary-node.ts';
-import { FaultSet } from '../../proto/raftdeck/inspect.ts';
+import type { NodeReport, PendingLoss } from '#base/temporary-node.ts';
+import { FaultSet } from '#proto/raftdeck/inspect.ts';
 import type { NodeServer } from '../server/node-server.ts';
 
 export class RunningNode {

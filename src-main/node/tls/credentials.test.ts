@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { makeCertificate } from '../../certificates/certificate.ts';
+import { silentLogger } from '#base/logger.ts';
+import { makeCertificate } from '#certificates/certificate.ts';
 import { CredentialFiles } from './credentials.ts';
 import type { TlsOptions } from './options.ts';
 

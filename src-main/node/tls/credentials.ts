@@ -2,11 +2,11 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
-import { assert } from '../../base/assert.ts';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { makeCertificate } from '../../certificates/certificate.ts';
-import type { revokedSerials } from '../../certificates/revocation-list.ts';
+import { assert } from '#base/assert.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { makeCertificate } from '#certificates/certificate.ts';
+import type { revokedSerials } from '#certificates/revocation-list.ts';
 import type { NamedFile, SelfSigned, TlsOptions } from './options.ts';
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
@@ -73,8 +73,8 @@ export class CredentialFiles {
   async check(): Promise<void> {
     const { selfSigned, revoked } = this.options;
     if (selfSigned !== undefined || revoked !== undefined) {
-      const { makeCertificate } = await import('../../certificates/certificate.ts');
-      const { revokedSerials } = await import('../../certificates/revocation-list.ts');
+      const { makeCertificate } = await import('#certificates/certificate.ts');
+      const { revokedSerials } = await import('#certificates/revocation-list.ts');
       this.#x509 = { makeCertificate, revokedSerials };
     }
     if (selfSigned === undefined) this.current();

@@ -1,7 +1,7 @@
 import { isIP, type Server } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { CodedError } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import { isFor, refusalOf } from './admission.ts';
 import { CredentialFiles } from './credentials.ts';
 import { certifiedName, type PeerTlsOptions } from './options.ts';

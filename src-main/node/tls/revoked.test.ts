@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { makeCertificate } from '../../certificates/certificate.ts';
-import { revokedSerials } from '../../certificates/revocation-list.ts';
-import { revocationList } from '../../certificates/testing/revocation-list.ts';
+import { makeCertificate } from '#certificates/certificate.ts';
+import { revokedSerials } from '#certificates/revocation-list.ts';
+import { revocationList } from '#certificates/testing/revocation-list.ts';
 import { serialOf } from './admission.ts';
 
 const authority = makeCertificate({ commonName: 'authority', isAuthority: true, days: 1 });

@@ -6,15 +6,15 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import type { Logger } from '../../base/logger.ts';
+import type { Logger } from '#base/logger.ts';
 import {
   type CertificateOptions,
   type Issuer,
   type MadeCertificate,
   makeCertificate,
-} from '../../certificates/certificate.ts';
-import { revocationList } from '../../certificates/testing/revocation-list.ts';
-import { unusualClients } from '../../certificates/testing/unusual-clients.ts';
+} from '#certificates/certificate.ts';
+import { revocationList } from '#certificates/testing/revocation-list.ts';
+import { unusualClients } from '#certificates/testing/unusual-clients.ts';
 import { CredentialFiles } from './credentials.ts';
 import type { TlsOptions } from './options.ts';
 import { createSecureServer, type SecureServerOptions } from './server.ts';

@@ -1,8 +1,8 @@
 import { constants } from 'node:crypto';
 import type { Server } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
-import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import { addressRefusal, commonNameOf, refusalOf } from './admission.ts';
 import type { CredentialFiles } from './credentials.ts';
 import { requiresCertificates } from './options.ts';
@@ -85,7 +85,7 @@ export function createSecureServer(
     const reject = (): void => admit(`its certificate: ${error}`);
     if (error !== 'INVALID_PURPOSE') return reject();
     // OpenSSL is stricter about usages than etcd. The import is lazy, because the ASN.1 library is large.
-    void import('../../certificates/client-chain.ts').then(({ isValidClient }) => {
+    void import('#certificates/client-chain.ts').then(({ isValidClient }) => {
       const trusted = [credentials.context.ca ?? []].flat().map(String);
       if (isValidClient(certificate, trusted, new Date())) checkIdentity();
       else reject();

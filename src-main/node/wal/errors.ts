@@ -1,4 +1,4 @@
-import { CodedError, errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 
 /** The errors of the write-ahead log. */
 export const WAL_ERROR_CODES = [

@@ -1,7 +1,7 @@
 import { fdatasync, fdatasyncSync, writeSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
-import { syncFolder } from '../../base/fs/sync-folder.ts';
-import { retryWhileHeld } from '../../base/held-file.ts';
+import { syncFolder } from '#base/fs/sync-folder.ts';
+import { retryWhileHeld } from '#base/held-file.ts';
 import { SyncPolicy } from './sync-policy.ts';
 
 /** A segment that is open for writing. */

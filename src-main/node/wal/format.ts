@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
-import { assert } from '../../base/assert.ts';
-import { ConfState, type Entry, EntryType, type HardState } from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { ConfState, type Entry, EntryType, type HardState } from '#proto/raftdeck/raft.ts';
 import type { WalBatch, WalMetadata, WalSnapshotMark } from './types.ts';
 
 /*

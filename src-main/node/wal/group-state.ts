@@ -1,4 +1,4 @@
-import type { Entry, HardState } from '../../proto/raftdeck/raft.ts';
+import type { Entry, HardState } from '#proto/raftdeck/raft.ts';
 import type { WalGroupState, WalSnapshotMark } from './types.ts';
 
 function emptyMark(): WalSnapshotMark {

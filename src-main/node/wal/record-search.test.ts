@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { encodeRecord } from './format.ts';
 import { nextRecord, RangeCrc } from './record-search.ts';
 import { run } from './testing/support.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { corrupt, walError } from './errors.ts';
 import type { WalFiles } from './files.ts';
 import {

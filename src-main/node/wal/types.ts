@@ -1,4 +1,4 @@
-import type { ConfState, Entry, HardState } from '../../proto/raftdeck/raft.ts';
+import type { ConfState, Entry, HardState } from '#proto/raftdeck/raft.ts';
 
 export interface WalMetadata {
   clusterId: bigint;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import type { CodedError } from '../../base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
+import { inFull } from '#test/support/full.ts';
 import { recordEnd, SEGMENT_HEADER_BYTES } from './format.ts';
 import { MemoryFiles } from './testing/memory-files.ts';
 import { entry, mark, metadata, run } from './testing/support.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CodedError } from '../../base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
 import type { WalFile, WalFiles } from './files.ts';
 import { MemoryFiles } from './testing/memory-files.ts';
 import { mark, metadata, run } from './testing/support.ts';

@@ -1,8 +1,8 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
-import { type Entry, EntryType } from '../../proto/raftdeck/raft.ts';
+import { seededRandom } from '#base/prng.ts';
+import { type Entry, EntryType } from '#proto/raftdeck/raft.ts';
 import {
   entry,
   listSegments,

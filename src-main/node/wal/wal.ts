@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { assert } from '../../base/assert.ts';
-import type { HardState } from '../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import type { HardState } from '#proto/raftdeck/raft.ts';
 import { walError, writeFailed } from './errors.ts';
 import { systemFiles, type WalFile, type WalFiles, writeAll } from './files.ts';
 import { encodeRecord, encodeSegmentHeader, SEGMENT_HEADER_BYTES, segmentName } from './format.ts';

@@ -1,7 +1,7 @@
 /** Tests the guards against versions and databases of kine that the test set-up cannot provide. */
 import { expect, it } from 'vitest';
-import { KeyValue } from '../../proto/etcd/kv.ts';
-import { KVService, RangeRequest, RangeResponse } from '../../proto/etcd/rpc.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
+import { KVService, RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 import { Kine, type Send } from './kine.ts';
 
 function listAll(keys: string[]): Promise<RangeResponse> {

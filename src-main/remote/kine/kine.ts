@@ -2,10 +2,10 @@
  * kine serves the part of etcd's API that Kubernetes uses from a SQL database. This folder has all its differences:
  * reads are translated so that they return what etcd would, and every other call is refused without being sent.
  */
-import { successor } from '../../base/bytes.ts';
-import type { Text } from '../../base/message.ts';
-import { remoteMessage } from '../../messages/remote.ts';
-import { AuthService } from '../../proto/etcd/auth.ts';
+import { successor } from '#base/bytes.ts';
+import type { Text } from '#base/message.ts';
+import { remoteMessage } from '#messages/remote.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
 import {
   ClusterService,
   KVService,
@@ -19,7 +19,7 @@ import {
   ResponseHeader,
   StatusRequest,
   type StatusResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { type Method, methodName } from '../call-parts.ts';
 import { RemoteError } from '../errors.ts';
 import { RANGE } from '../range-response.ts';

@@ -1,5 +1,5 @@
 /** Corrects the keys that kine returns, in ranges and in watches. */
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 
 /** kine's own bookkeeping row. A get or a watch of this name is redirected to the API server's key. */
 export const COMPACT_KEY: Buffer = Buffer.from('compact_rev_key');

@@ -1,12 +1,12 @@
 /** Makes a watch stream to kine behave as one to etcd. */
 import { InterceptingCall, type InterceptingListener, type Interceptor } from '@grpc/grpc-js';
-import { type Event, Event_EventType, KeyValue } from '../../proto/etcd/kv.ts';
+import { type Event, Event_EventType, KeyValue } from '#proto/etcd/kv.ts';
 import {
   type WatchCreateRequest,
   WatchCreateRequest_FilterType,
   type WatchRequest,
   type WatchResponse,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { boundedEnd } from './bounds.ts';
 import { correctRow } from './rows.ts';
 

@@ -4,11 +4,11 @@ import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { isLoopback } from '../endpoint.ts';
-import { tunnelThrough } from '../fallback-tunnel.ts';
-import { environmentProxy } from '../proxy-env.ts';
-import { ProxyTunnel } from '../proxy-tunnel.ts';
-import { clientTlsContext } from '../tls-context.ts';
-import type { Tunnel } from '../tunnel.ts';
+import { clientTlsContext } from '../tls/tls-context.ts';
+import { tunnelThrough } from '../tunnels/fallback-tunnel.ts';
+import { environmentProxy } from '../tunnels/proxy-env.ts';
+import { ProxyTunnel } from '../tunnels/proxy-tunnel.ts';
+import type { Tunnel } from '../tunnels/tunnel.ts';
 import { type Credentials, material } from './credentials.ts';
 import type { KubeCluster } from './kubeconfig.ts';
 

@@ -1,8 +1,8 @@
 /** Resolves the user of a kubeconfig to credentials for the API server. */
 
 import { readFile } from 'node:fs/promises';
-import { errorMessage } from '../../base/errors.ts';
-import { tunnelMessage } from '../../messages/tunnels.ts';
+import { errorMessage } from '#base/errors.ts';
+import { tunnelMessage } from '#messages/tunnels.ts';
 import { kubeError } from './errors.ts';
 import type { KubeCluster, KubeContext, KubeUser } from './kubeconfig.ts';
 import { pluginStatus } from './plugin.ts';

@@ -1,10 +1,10 @@
 /** Converts errors of the Kubernetes API to contract errors with a next step. */
 
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { Text } from '../../base/message.ts';
-import type { KubeRefusal } from '../../contract/clusters/kubernetes.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { tunnelMessage } from '../../messages/tunnels.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import type { KubeRefusal } from '#contract/clusters/kubernetes.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { tunnelMessage } from '#messages/tunnels.ts';
 import { type MissingPermission, manifestFor } from './rbac.ts';
 
 const UNAUTHORIZED = 401;

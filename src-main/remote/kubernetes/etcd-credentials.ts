@@ -1,9 +1,9 @@
 /** Finds client credentials for an etcd pod, in its Secrets or on its node. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
-import type { KubeCredentials } from '../../contract/clusters/kubernetes.ts';
-import type { SecretFile } from '../../contract/clusters/secret-file.ts';
-import { pemBlocks } from '../pem.ts';
+import type { KubeCredentials } from '#contract/clusters/kubernetes.ts';
+import type { SecretFile } from '#contract/clusters/secret-file.ts';
+import { pemBlocks } from '../tls/pem.ts';
 import { etcdContainer, type Pod, setting } from './etcd-pods.ts';
 import { pathOnNode, secretFilesAt, secretsOf } from './pod-files.ts';
 

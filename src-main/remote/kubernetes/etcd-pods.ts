@@ -1,6 +1,6 @@
 /** Recognizes etcd pods and reads their settings from labels, images, flags and environment variables. */
 import { z } from 'zod';
-import type { KubeEtcd, KubeEtcdKind } from '../../contract/clusters/kubernetes.ts';
+import type { KubeEtcd, KubeEtcdKind } from '#contract/clusters/kubernetes.ts';
 
 const strings = z.record(z.string(), z.string()).default({});
 const containerSchema = z.object({

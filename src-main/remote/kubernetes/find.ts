@@ -6,10 +6,10 @@ import type {
   KubeCredentials,
   KubeEtcd,
   ViaKubernetes,
-} from '../../contract/clusters/kubernetes.ts';
-import { tunnelMessage } from '../../messages/tunnels.ts';
-import { tlsErrorKind } from '../tls-errors.ts';
-import { probeTls } from '../tls-probe.ts';
+} from '#contract/clusters/kubernetes.ts';
+import { tunnelMessage } from '#messages/tunnels.ts';
+import { tlsErrorKind } from '../tls/tls-errors.ts';
+import { probeTls } from '../tls/tls-probe.ts';
 import { ApiServer, type KubeTarget } from './api-server.ts';
 import { KubeForbidden, kubeError } from './errors.ts';
 import {

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { tunnelMessage } from '../../messages/tunnels.ts';
-import { PortUnreachable } from '../tunnel.ts';
+import { tunnelMessage } from '#messages/tunnels.ts';
+import { PortUnreachable } from '../tunnels/tunnel.ts';
 import { kubeError } from './errors.ts';
 
 /** Each message starts with a channel number. One channel carries data and the other carries errors. */

@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
-import { type Clock, systemClock } from '../../base/clock.ts';
-import type { ViaKubernetes } from '../../contract/clusters/kubernetes.ts';
-import type { SecretFile } from '../../contract/clusters/secret-file.ts';
-import type { PemSource } from '../tls-material.ts';
-import type { Tunnel } from '../tunnel.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { ViaKubernetes } from '#contract/clusters/kubernetes.ts';
+import type { SecretFile } from '#contract/clusters/secret-file.ts';
+import type { PemSource } from '../tls/tls-material.ts';
+import type { Tunnel } from '../tunnels/tunnel.ts';
 import type { Secrets } from './etcd-credentials.ts';
 import type { MemberPods } from './member-pods.ts';
 

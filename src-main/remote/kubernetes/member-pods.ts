@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
 import { z } from 'zod';
-import { type Clock, systemClock } from '../../base/clock.ts';
-import type { KubeCredentials, ViaKubernetes } from '../../contract/clusters/kubernetes.ts';
-import { tunnelMessage } from '../../messages/tunnels.ts';
-import type { Tunnel } from '../tunnel.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { KubeCredentials, ViaKubernetes } from '#contract/clusters/kubernetes.ts';
+import { tunnelMessage } from '#messages/tunnels.ts';
+import type { Tunnel } from '../tunnels/tunnel.ts';
 import { ApiServer } from './api-server.ts';
 import { KubeForbidden, KubeMissing, kubeError } from './errors.ts';
 import {

@@ -1,5 +1,5 @@
-import type { Disposable } from '../../base/disposable.ts';
-import type { PluginOutput } from '../../contract/clusters/kubernetes.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { PluginOutput } from '#contract/clusters/kubernetes.ts';
 
 type Listener = (running: PluginOutput[]) => void;
 

@@ -1,6 +1,6 @@
 /** Follows a path in the etcd container through the pod's mounts to its source, as the kubelet does. */
 import { posix } from 'node:path';
-import type { SecretFile } from '../../contract/clusters/secret-file.ts';
+import type { SecretFile } from '#contract/clusters/secret-file.ts';
 import { etcdContainer, type Pod } from './etcd-pods.ts';
 
 type Volume = Pod['spec']['volumes'][number];

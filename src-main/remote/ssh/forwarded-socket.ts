@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { cleanUpSync } from '../../base/fs/clean-up.ts';
+import { cleanUpSync } from '#base/fs/clean-up.ts';
 import { runSsh } from './ssh.ts';
 
 export interface SocketForward {

@@ -1,11 +1,11 @@
 /** Names the step at which ssh failed: reaching the host, its key, the login, forwarding, or the port behind it. */
-import { CodedError } from '../../base/errors.ts';
-import type { Text } from '../../base/message.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { remoteMessage } from '../../messages/remote.ts';
-import { tunnelMessage } from '../../messages/tunnels.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { remoteMessage } from '#messages/remote.ts';
+import { tunnelMessage } from '#messages/tunnels.ts';
 import { isSocketPath } from '../endpoint.ts';
-import { PortUnreachable } from '../tunnel.ts';
+import { PortUnreachable } from '../tunnels/tunnel.ts';
 
 /** The output of -v. */
 const VERBOSE = /^(debug\d|OpenSSH_|Authenticated |Transferred:|Bytes per second).*$/gm;

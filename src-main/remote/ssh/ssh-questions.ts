@@ -6,10 +6,10 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
-import type { Disposable } from '../../base/disposable.ts';
-import { cleanUpSync } from '../../base/fs/clean-up.ts';
-import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
-import type { SshQuestion } from '../../contract/clusters/ssh.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { cleanUpSync } from '#base/fs/clean-up.ts';
+import { makeSocketFolder } from '#base/fs/socket-folder.ts';
+import type { SshQuestion } from '#contract/clusters/ssh.ts';
 
 type Listener = (questions: SshQuestion[]) => void;
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { closedEndpoint } from '../../base/testing/free-ports.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { SshQuestion } from '../../contract/clusters/ssh.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
+import type { SshQuestion } from '#contract/clusters/ssh.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 import { ANY_ENGINE } from '../testing/etcd.ts';

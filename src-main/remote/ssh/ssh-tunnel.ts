@@ -6,9 +6,9 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, fstatSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
-import { type Clock, sleep, systemClock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
-import type { Tunnel } from '../tunnel.ts';
+import { type Clock, sleep, systemClock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Tunnel } from '../tunnels/tunnel.ts';
 import { escapePath, openForwardedSocket } from './forwarded-socket.ts';
 import { type PipedChild, ProcessStream } from './process-stream.ts';
 import { runSsh, type Ssh, type SshLogin } from './ssh.ts';

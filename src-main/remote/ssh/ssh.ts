@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import type { Disposable } from '../../base/disposable.ts';
-import { cleanUpSync } from '../../base/fs/clean-up.ts';
-import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { cleanUpSync } from '#base/fs/clean-up.ts';
+import { makeSocketFolder } from '#base/fs/socket-folder.ts';
 import { SshQuestions } from './ssh-questions.ts';
 
 const COMMAND_TIMEOUT_MS = 10_000;

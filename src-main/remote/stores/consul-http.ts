@@ -2,9 +2,9 @@
 import { setMaxListeners } from 'node:events';
 import { Agent, type ClientRequest, type IncomingHttpHeaders, request } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { type Clock, sleep } from '../../base/clock.ts';
-import { CodedError, systemErrorCode } from '../../base/errors.ts';
-import { driverMessage } from '../../messages/store-drivers.ts';
+import { type Clock, sleep } from '#base/clock.ts';
+import { CodedError, systemErrorCode } from '#base/errors.ts';
+import { driverMessage } from '#messages/store-drivers.ts';
 import type { ConsulOptions } from './key-store.ts';
 import {
   Failover,

@@ -1,12 +1,12 @@
 import { createServer, type RequestListener } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { hasConsul, TestConsul } from '../../../test/support/consul.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { hasConsul, TestConsul } from '#test/support/consul.ts';
+import { inFull } from '#test/support/full.ts';
 import { hostAndPort } from '../endpoint.ts';
-import { ProxyTunnel } from '../proxy-tunnel.ts';
 import { httpProxy } from '../testing/proxies.ts';
-import { clientTlsContext } from '../tls-context.ts';
+import { clientTlsContext } from '../tls/tls-context.ts';
+import { ProxyTunnel } from '../tunnels/proxy-tunnel.ts';
 import { ConsulStore } from './consul.ts';
 import type { ConsulOptions } from './key-store.ts';
 import {

@@ -1,10 +1,10 @@
 /** Reads the key-value store of a Consul datacenter. */
 import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
-import { batches } from '../../base/batches.ts';
-import { startsWith } from '../../base/bytes.ts';
-import { type Clock, systemClock } from '../../base/clock.ts';
-import { driverMessage } from '../../messages/store-drivers.ts';
+import { batches } from '#base/batches.ts';
+import { startsWith } from '#base/bytes.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import { driverMessage } from '#messages/store-drivers.ts';
 import {
   ConsulHttp,
   type ConsulRequest,

@@ -1,4 +1,4 @@
-import { idToHex, prefixEnd, successor } from '../../base/bytes.ts';
+import { idToHex, prefixEnd, successor } from '#base/bytes.ts';
 import type { EtcdConnection } from '../connection.ts';
 import { RemoteError } from '../errors.ts';
 import type { KeyBatch, KeyStore, ReadOptions, ReadResult, StoreInfo } from './key-store.ts';

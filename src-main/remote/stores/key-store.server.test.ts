@@ -1,10 +1,10 @@
 /** The behaviour that every KeyStore shares, on the real servers. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startMember } from '../../../test/support/cluster.ts';
-import { hasConsul, TestConsul } from '../../../test/support/consul.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { hasZooKeeper, TestZooKeeper } from '../../../test/support/zookeeper.ts';
-import { closedEndpoint } from '../../base/testing/free-ports.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { startMember } from '#test/support/cluster.ts';
+import { hasConsul, TestConsul } from '#test/support/consul.ts';
+import { inFull } from '#test/support/full.ts';
+import { hasZooKeeper, TestZooKeeper } from '#test/support/zookeeper.ts';
 import { EtcdConnection } from '../connection.ts';
 import { hasEtcd } from '../testing/etcd.ts';
 import { ConsulStore } from './consul.ts';

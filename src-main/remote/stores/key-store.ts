@@ -11,7 +11,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
-import type { KeyMetadata } from '../../contract/keys/metadata.ts';
+import type { KeyMetadata } from '#contract/keys/metadata.ts';
 
 export interface KeyStore {
   /** Checks with one or two small requests that the store responds and accepts the credentials. */

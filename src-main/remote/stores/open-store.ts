@@ -1,10 +1,10 @@
 /** Creates the driver for a ZooKeeper or Consul address, with the connection's tunnel, TLS settings and login. */
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { CodedError } from '../../base/errors.ts';
-import { readStoreAddress, type StoreAddress } from '../../contract/clusters/store-address.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { storesMessage } from '../../messages/stores.ts';
+import { CodedError } from '#base/errors.ts';
+import { readStoreAddress, type StoreAddress } from '#contract/clusters/store-address.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { storesMessage } from '#messages/stores.ts';
 import { Access, type AccessSettings, DEFAULT_TIMEOUT_MS } from '../access.ts';
 import { hostAndPort, parseEndpoint } from '../endpoint.ts';
 import type { KeyStore, StoreOptions, StoreServer } from './key-store.ts';

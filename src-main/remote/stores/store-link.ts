@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { Text } from '../../base/message.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { driverMessage } from '../../messages/store-drivers.ts';
-import { tlsErrorKind } from '../tls-errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { driverMessage } from '#messages/store-drivers.ts';
+import { tlsErrorKind } from '../tls/tls-errors.ts';
 import type { StoreOptions, StoreServer } from './key-store.ts';
 
 /** Neither store can page a list of keys, so this bounds the memory that one response takes. */

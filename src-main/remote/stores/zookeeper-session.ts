@@ -7,7 +7,7 @@
  */
 import type { Duplex } from 'node:stream';
 import zookeeper, { type Client, type Stat } from 'node-zookeeper-client';
-import { driverMessage } from '../../messages/store-drivers.ts';
+import { driverMessage } from '#messages/store-drivers.ts';
 import type { ZooKeeperOptions } from './key-store.ts';
 import { failure, MAX_RESPONSE_BYTES, type StoreLink, type Watchdog } from './store-link.ts';
 

@@ -2,11 +2,11 @@ import { createServer } from 'node:net';
 import { promisify } from 'node:util';
 import zookeeper, { type ACL, type Client } from 'node-zookeeper-client';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import { hasZooKeeper, TestZooKeeper } from '../../../test/support/zookeeper.ts';
-import { passes, until } from '../../base/testing/wait.ts';
-import { ProxyTunnel } from '../proxy-tunnel.ts';
+import { passes, until } from '#base/testing/wait.ts';
+import { inFull } from '#test/support/full.ts';
+import { hasZooKeeper, TestZooKeeper } from '#test/support/zookeeper.ts';
 import { httpProxy } from '../testing/proxies.ts';
+import { ProxyTunnel } from '../tunnels/proxy-tunnel.ts';
 import type { ZooKeeperOptions } from './key-store.ts';
 import {
   closedAfterTest,

@@ -1,8 +1,8 @@
 /** Reads the nodes of a ZooKeeper ensemble as keys. */
 import { isUtf8 } from 'node:buffer';
 import type { Stat } from 'node-zookeeper-client';
-import type { ZooKeeperAcl, ZooKeeperMetadata } from '../../contract/keys/metadata.ts';
-import { driverMessage } from '../../messages/store-drivers.ts';
+import type { ZooKeeperAcl, ZooKeeperMetadata } from '#contract/keys/metadata.ts';
+import { driverMessage } from '#messages/store-drivers.ts';
 import type {
   ChildCount,
   KeyBatch,

@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../base/testing/free-ports.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
 import { ETCD } from './etcd.ts';
 import { type Command, TestServer } from './server.ts';
 

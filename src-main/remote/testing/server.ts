@@ -1,6 +1,6 @@
 /** A server process that a test starts and stops: etcd, our node, or a proxy in front of them. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { until } from '../../base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import type { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 

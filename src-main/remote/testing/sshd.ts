@@ -4,14 +4,14 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { has, programPath } from '../../../test/support/programs/find.mjs';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { has, programPath } from '#test/support/programs/find.mjs';
 import {
   giveToServerUser,
   SERVER_USER,
   serverProgram,
   serverUserName,
-} from '../../../test/support/programs/unprivileged.ts';
-import { freePorts } from '../../base/testing/free-ports.ts';
+} from '#test/support/programs/unprivileged.ts';
 import { TestServer } from './server.ts';
 
 export const hasSshd: boolean = has('sshd', 'ssh');

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { access, constants, readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import type { About } from '../../contract/app/app.ts';
+import type { About } from '#contract/app/app.ts';
 import { packageRoot } from './package-root.ts';
 
 const TIMEOUT_MS = 3_000;

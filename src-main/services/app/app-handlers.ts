@@ -1,4 +1,4 @@
-import type { AppInfo } from '../../contract/app/app.ts';
+import type { AppInfo } from '#contract/app/app.ts';
 import type { ClustersService } from '../clusters/clusters.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
 import { about, readNotices } from './about.ts';

@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rotateIfLarger } from '../../base/fs/log-rotation.ts';
-import type { Logger } from '../../base/logger.ts';
+import { rotateIfLarger } from '#base/fs/log-rotation.ts';
+import type { Logger } from '#base/logger.ts';
 
 const FILE = 'app.log';
 const MAX_BYTES = 1024 * 1024;

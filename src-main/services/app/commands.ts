@@ -1,4 +1,4 @@
-import type { AppCommand } from '../../contract/app/app.ts';
+import type { AppCommand } from '#contract/app/app.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Signal } from '../shared/signal.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { remoteMessage } from '../../messages/remote.ts';
+import { remoteMessage } from '#messages/remote.ts';
 import { failure } from '../shared/errors.ts';
 import { asDatabaseError } from './database-errors.ts';
 

@@ -1,7 +1,7 @@
-import { CodedError } from '../../base/errors.ts';
-import { Message, type Text } from '../../base/message.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import { remoteMessage } from '../../messages/remote.ts';
+import { CodedError } from '#base/errors.ts';
+import { Message, type Text } from '#base/message.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import { remoteMessage } from '#messages/remote.ts';
 
 /** Hints that blame the quorum or the node. */
 const RAFT_HINTS = (['noLeaderHint', 'serverTimeoutHint', 'timeoutHint'] as const).map((key) =>

@@ -1,7 +1,7 @@
 import { homedir, release, totalmem } from 'node:os';
 import { zipSync } from 'fflate';
-import type { AppInfo, Diagnostics, Settings } from '../../contract/app/app.ts';
-import type { LogLine } from '../../contract/logs/logs.ts';
+import type { AppInfo, Diagnostics, Settings } from '#contract/app/app.ts';
+import type { LogLine } from '#contract/logs/logs.ts';
 import type { Cluster } from '../clusters/cluster.ts';
 import { about } from './about.ts';
 import type { AppLog } from './app-log.ts';

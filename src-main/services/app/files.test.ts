@@ -2,8 +2,8 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { DEFAULT_SETTINGS } from '../../contract/app/shared.ts';
+import { silentLogger } from '#base/logger.ts';
+import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
 import { SettingsService } from './settings.ts';
 
 let dir: string;

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent, request as httpsRequest } from 'node:https';
-import type { NewVersion } from '../../contract/app/app.ts';
-import { clientTlsContext } from '../../remote/tls-context.ts';
+import type { NewVersion } from '#contract/app/app.ts';
+import { clientTlsContext } from '#remote/tls/tls-context.ts';
 
 const TIMEOUT_MS = 10_000;
 

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { z } from 'zod';
-import type { Disposable } from '../../base/disposable.ts';
-import type { Logger } from '../../base/logger.ts';
-import { Sequencer } from '../../base/sequencer.ts';
-import type { Settings } from '../../contract/app/app.ts';
-import { settingsInput } from '../../contract/app/app.ts';
-import { DEFAULT_SETTINGS } from '../../contract/app/shared.ts';
-import type { CallParsed } from '../../contract/calls.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { Logger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import type { Settings } from '#contract/app/app.ts';
+import { settingsInput } from '#contract/app/app.ts';
+import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
+import type { CallParsed } from '#contract/calls.ts';
 import { JsonFile } from '../shared/json-file.ts';
 import { Signal } from '../shared/signal.ts';
 

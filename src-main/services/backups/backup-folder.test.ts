@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { Lineage } from '../../base/snapshot-reports.ts';
+import type { Lineage } from '#base/snapshot-reports.ts';
 import { BackupFolder } from './backup-folder.ts';
 import { prune } from './prune.ts';
 

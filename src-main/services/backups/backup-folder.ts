@@ -10,10 +10,10 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdir, readdir, rename, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, join } from 'node:path';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import { isAlive } from '../../base/fs/process-stat.ts';
-import { syncFolder } from '../../base/fs/sync-folder.ts';
-import { retryWhileHeld } from '../../base/held-file.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { isAlive } from '#base/fs/process-stat.ts';
+import { syncFolder } from '#base/fs/sync-folder.ts';
+import { retryWhileHeld } from '#base/held-file.ts';
 
 const BACKUP_SUFFIX = /^\d{8}T\d{6}\.\d{3}Z\.db$/;
 const ACCEPTED = '.accepted';

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { outlivesApp } from '../../supervisor/node-runtime.ts';
+import { outlivesApp } from '#supervisor/node-runtime.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { checkSnapshotFile } from '../snapshots/check.ts';
 import { backupRecordFile, readBackupRecord } from './backup-record.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Lineage } from '../../base/snapshot-reports.ts';
-import type { SnapshotOrigin } from '../../contract/storage/storage.ts';
+import type { Lineage } from '#base/snapshot-reports.ts';
+import type { SnapshotOrigin } from '#contract/storage/storage.ts';
 import { refineLineage } from './origins.ts';
 
 const OLDER: SnapshotOrigin = {

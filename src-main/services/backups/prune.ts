@@ -1,8 +1,8 @@
 /** Deletes the backups beyond --keep, if the latest backup continues their history. */
 import { rm } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
-import type { Lineage } from '../../base/snapshot-reports.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Lineage } from '#base/snapshot-reports.ts';
 import type { BackupFolder } from './backup-folder.ts';
 
 /** Rejects if a file cannot be read. */

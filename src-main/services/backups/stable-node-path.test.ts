@@ -1,7 +1,7 @@
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { tempDir } from '../../supervisor/testing/fixtures.ts';
+import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { stableNodePath } from './stable-node-path.ts';
 
 it("prefers a package manager's link to the versioned folder, but not a shell's own link", async () => {

@@ -1,8 +1,8 @@
 /** Adds what only the keys can show to a client's watches and leases. */
-import { equalBytes, idToHex } from '../../base/bytes.ts';
-import type { ClientDetail } from '../../contract/clients/rows.ts';
-import { lockNameOf } from '../../contract/leases/lock-keys.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { equalBytes, idToHex } from '#base/bytes.ts';
+import type { ClientDetail } from '#contract/clients/rows.ts';
+import { lockNameOf } from '#contract/leases/lock-keys.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { readQueue } from '../leases/lock-queue.ts';
 import { type Holdings, lockKeysOf } from './directory.ts';
 

@@ -6,7 +6,7 @@ import {
   TxnRequest,
   WatchRequest,
   WatchService,
-} from '../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { decodeAs, decodeMessage } from './decode.ts';
 
 const bytes = (text: string) => Buffer.from(text);

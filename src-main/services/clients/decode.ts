@@ -1,7 +1,7 @@
 /** Decodes etcd's messages by their schemas. Unlike the generated codecs, it accepts the start of a message. */
-import { idToHex } from '../../base/bytes.ts';
-import type { Fields, FieldValue } from '../../contract/clients/rows.ts';
-import { HTTP_ENUMS, HTTP_MESSAGES, HTTP_ROUTES } from '../../proto/etcd/http.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Fields, FieldValue } from '#contract/clients/rows.ts';
+import { HTTP_ENUMS, HTTP_MESSAGES, HTTP_ROUTES } from '#proto/etcd/http.ts';
 
 /** Deeper messages are omitted. Each nested transaction takes two levels. */
 const MAX_DEPTH = 24;

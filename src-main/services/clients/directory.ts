@@ -1,15 +1,10 @@
-import { idToHex } from '../../base/bytes.ts';
-import { OWN_USER_AGENT } from '../../base/etcd-release.ts';
-import { RecentMap } from '../../base/recent-map.ts';
-import type { ClientRef, ClientView } from '../../contract/clients/rows.ts';
-import { isLockKey } from '../../contract/leases/lock-keys.ts';
-import type {
-  Caller,
-  ClientsResponse,
-  HeldLease,
-  OpenWatch,
-} from '../../proto/raftdeck/recorder.ts';
-import type { NamedProcess } from '../../supervisor/port-clients.ts';
+import { idToHex } from '#base/bytes.ts';
+import { OWN_USER_AGENT } from '#base/etcd-release.ts';
+import { RecentMap } from '#base/recent-map.ts';
+import type { ClientRef, ClientView } from '#contract/clients/rows.ts';
+import { isLockKey } from '#contract/leases/lock-keys.ts';
+import type { Caller, ClientsResponse, HeldLease, OpenWatch } from '#proto/raftdeck/recorder.ts';
+import type { NamedProcess } from '#supervisor/ports/port-clients.ts';
 import type { RecordedRequest } from './recorded-request.ts';
 
 /** A port may be reused by another process, so a connection that nothing has mentioned for this long is forgotten. */

@@ -1,4 +1,4 @@
-import type { RequestBatch } from '../../contract/clients/rows.ts';
+import type { RequestBatch } from '#contract/clients/rows.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import type { Weight } from '../session/stream.ts';
 import type { ClientInspector } from './inspector.ts';

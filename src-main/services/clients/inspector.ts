@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import { Sequencer } from '../../base/sequencer.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import type {
   ClientDetail,
   ClientList,
@@ -8,10 +8,10 @@ import type {
   KeyClients,
   RecordingState,
   RequestBatch,
-} from '../../contract/clients/rows.ts';
-import type { StreamParsed } from '../../contract/streams.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { findConnectionOwners } from '../../supervisor/port-clients.ts';
+} from '#contract/clients/rows.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { findConnectionOwners } from '#supervisor/ports/port-clients.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';

@@ -1,10 +1,10 @@
 /** Formats recorded requests as the lines of `raftdeck requests --json`. Secret values are masked. */
-import { OWN_USER_AGENT } from '../../base/etcd-release.ts';
-import { bytesIn, isFields } from '../../contract/clients/fields.ts';
-import type { Fields, FieldValue, Reason, RequestRow } from '../../contract/clients/rows.ts';
-import { reasonText, resultText } from '../../contract/clients/wording.ts';
-import { isSensitive } from '../../contract/values/sensitive.ts';
-import type { RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+import { OWN_USER_AGENT } from '#base/etcd-release.ts';
+import { bytesIn, isFields } from '#contract/clients/fields.ts';
+import type { Fields, FieldValue, Reason, RequestRow } from '#contract/clients/rows.ts';
+import { reasonText, resultText } from '#contract/clients/wording.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+import type { RequestsResponse } from '#proto/raftdeck/recorder.ts';
 import { asText } from '../keys/files/as-text.ts';
 import { requestsOf } from './recorded-request.ts';
 

@@ -1,9 +1,9 @@
 /** Records a real Kubernetes API server from its start, and under as much load as it can take. */
 import { expect, it } from 'vitest';
-import { removeDir, startMember, tempDir } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { until } from '../../base/testing/wait.ts';
-import { hasKubernetes, TestKubernetes } from '../../remote/testing/kubernetes.ts';
+import { until } from '#base/testing/wait.ts';
+import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
+import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { openApp, TestClient, text } from '../testing/client.ts';
 import { requestJsonLine } from './json-lines.ts';

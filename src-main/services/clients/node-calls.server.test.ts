@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { systemClock } from '../../base/clock.ts';
-import { silentLogger } from '../../base/logger.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import { healthService } from '../../node/api/health.ts';
-import { createH2Server } from '../../node/rpc/h2/server.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
+import { systemClock } from '#base/clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import { healthService } from '#node/api/health.ts';
+import { createH2Server } from '#node/rpc/h2/server.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import { NodeCalls } from './node-calls.ts';
 
 it('suggests restarting a node that identifies as Raftdeck but has no recorder', async () => {

@@ -1,11 +1,11 @@
-import { type Clock, settlesWithin } from '../../base/clock.ts';
-import { errorText } from '../../base/errors.ts';
-import { silentLogger } from '../../base/logger.ts';
-import type { NodeCoverage } from '../../contract/clients/rows.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import { clientsMessage } from '../../messages/clients.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
+import { errorText } from '#base/errors.ts';
+import { silentLogger } from '#base/logger.ts';
+import type { NodeCoverage } from '#contract/clients/rows.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import { clientsMessage } from '#messages/clients.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 
 /** A round waits only this long, so that a hung node does not delay the others. */

@@ -1,7 +1,7 @@
-import type { Disposable } from '../../base/disposable.ts';
-import { ETCD_RELEASE } from '../../base/etcd-release.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 
 /** Detects whether a remote cluster runs Raftdeck's nodes, which report the same version as an etcd release. */

@@ -1,7 +1,7 @@
 /** Converts the notes of a record to the reasons for its result. */
-import { bytesIn, numberIn } from '../../contract/clients/fields.ts';
-import type { FalseComparison, Fields, Reason } from '../../contract/clients/rows.ts';
-import type { Notes, FalseComparison as Recorded } from '../../proto/raftdeck/recorder.ts';
+import { bytesIn, numberIn } from '#contract/clients/fields.ts';
+import type { FalseComparison, Fields, Reason } from '#contract/clients/rows.ts';
+import type { Notes, FalseComparison as Recorded } from '#proto/raftdeck/recorder.ts';
 import { decodeAs } from './decode.ts';
 
 /** The names of the fields that hold the operand, in both Compare and KeyValue. The zero value, VERSION, is absent. */

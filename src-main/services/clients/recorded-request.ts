@@ -1,7 +1,7 @@
-import { idToHex } from '../../base/bytes.ts';
-import { GRPC_STATUS_NAMES } from '../../base/grpc-status.ts';
-import { type PackedRecord, unpackRecords } from '../../base/request-record.ts';
-import { bytesIn, fieldsIn, listIn, numberIn } from '../../contract/clients/fields.ts';
+import { idToHex } from '#base/bytes.ts';
+import { GRPC_STATUS_NAMES } from '#base/grpc-status.ts';
+import { type PackedRecord, unpackRecords } from '#base/request-record.ts';
+import { bytesIn, fieldsIn, listIn, numberIn } from '#contract/clients/fields.ts';
 import type {
   ClientRef,
   Fields,
@@ -9,8 +9,8 @@ import type {
   RequestMessages,
   RequestResult,
   RequestRow,
-} from '../../contract/clients/rows.ts';
-import { Caller, Notes, type RequestsResponse } from '../../proto/raftdeck/recorder.ts';
+} from '#contract/clients/rows.ts';
+import { Caller, Notes, type RequestsResponse } from '#proto/raftdeck/recorder.ts';
 import { decodeMessage } from './decode.ts';
 import { reasonsOf } from './reasons.ts';
 

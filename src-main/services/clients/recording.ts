@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { RecordingState } from '../../contract/clients/rows.ts';
+import type { RecordingState } from '#contract/clients/rows.ts';
 import { NodeCalls, type NodeSource } from './node-calls.ts';
 import { type RecordedRequest, requestsOf } from './recorded-request.ts';
 

@@ -1,8 +1,8 @@
-import { compareBytes, prefixEnd, startsWith } from '../../base/bytes.ts';
-import { RecentMap } from '../../base/recent-map.ts';
-import { packedSize } from '../../base/request-record.ts';
-import type { RequestFilter } from '../../contract/clients/clients.ts';
-import type { KeyClients, KeySpan } from '../../contract/clients/rows.ts';
+import { compareBytes, prefixEnd, startsWith } from '#base/bytes.ts';
+import { RecentMap } from '#base/recent-map.ts';
+import { packedSize } from '#base/request-record.ts';
+import type { RequestFilter } from '#contract/clients/clients.ts';
+import type { KeyClients, KeySpan } from '#contract/clients/rows.ts';
 import type { RecordedRequest } from './recorded-request.ts';
 
 /** The oldest tenth of the requests is discarded beyond either limit. */

@@ -1,5 +1,5 @@
-import type { RecordingState, RequestBatch, RequestRow } from '../../contract/clients/rows.ts';
-import type { StreamParsed } from '../../contract/streams.ts';
+import type { RecordingState, RequestBatch, RequestRow } from '#contract/clients/rows.ts';
+import type { StreamParsed } from '#contract/streams.ts';
 import type { StreamSink } from '../session/stream.ts';
 import type { RecordedRequest } from './recorded-request.ts';
 import { matches, type RequestLog } from './request-log.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { ClusterAppearances } from './cluster-appearances.ts';
 
 let dir = '';

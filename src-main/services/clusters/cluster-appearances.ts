@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Logger } from '../../base/logger.ts';
-import { Sequencer } from '../../base/sequencer.ts';
-import { clusterColor, clusterGroup } from '../../contract/clusters/looks.ts';
-import type { ClusterTraits } from '../../contract/clusters/summary.ts';
+import type { Logger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { clusterColor, clusterGroup } from '#contract/clusters/looks.ts';
+import type { ClusterTraits } from '#contract/clusters/summary.ts';
 import { JsonFile } from '../shared/json-file.ts';
 
 const FILE = 'cluster-looks.json';

@@ -3,9 +3,9 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import { until } from '../../base/testing/wait.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { until } from '#base/testing/wait.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 

@@ -1,16 +1,16 @@
 import { join } from 'node:path';
-import { cleanUp, discard, warnOfLeftover } from '../../base/fs/clean-up.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { Sequencer } from '../../base/sequencer.ts';
-import type { Engine } from '../../supervisor/definition.ts';
-import type { Launcher } from '../../supervisor/launcher.ts';
-import type { ClusterRegistry } from '../../supervisor/registry.ts';
+import { cleanUp, discard, warnOfLeftover } from '#base/fs/clean-up.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Sequencer } from '#base/sequencer.ts';
+import type { Engine } from '#supervisor/definition.ts';
+import type { Launcher } from '#supervisor/launcher.ts';
+import type { ClusterRegistry } from '#supervisor/registry.ts';
 import { backupRecordFile } from '../backups/backup-record.ts';
 import type { Times } from './cluster.ts';
 import type { ClusterLogins } from './cluster-logins.ts';
 import type { ClusterPreferences } from './cluster-preferences.ts';
 import { type ClusterSet, type Connection, clusterNotFound } from './cluster-set.ts';
-import type { RemoteProfiles } from './profiles.ts';
+import type { RemoteProfiles } from './connections/profiles.ts';
 
 export interface ClusterEnvironment {
   registry: ClusterRegistry;

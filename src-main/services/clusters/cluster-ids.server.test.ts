@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { freeBasePort } from '../../base/testing/free-ports.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
-import { etcdctl } from '../../remote/testing/etcdctl.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import type { App } from '../app/app.ts';
 import { bytes, hasLeader, openApp, TestClient } from '../testing/client.ts';
 

@@ -1,10 +1,10 @@
 /** Remembers which etcd cluster each remote connection belongs to, in <dataDir>/cluster-ids.json. */
 import { join } from 'node:path';
 import { z } from 'zod';
-import { idToHex } from '../../base/bytes.ts';
-import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { ClusterTraits } from '../../contract/clusters/summary.ts';
+import { idToHex } from '#base/bytes.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { ClusterTraits } from '#contract/clusters/summary.ts';
 import { JsonFile } from '../shared/json-file.ts';
 
 const FILE = 'cluster-ids.json';

@@ -1,16 +1,16 @@
 import { readFile } from 'node:fs/promises';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import { Sequencer } from '../../base/sequencer.ts';
-import { ROOT } from '../../contract/users/rights.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import { certificateFiles, isSecure, userCertificate } from '../../supervisor/certificates.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { ROOT } from '#contract/users/rights.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import { certificateFiles, isSecure, userCertificate } from '#supervisor/certificates.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { failure } from '../shared/errors.ts';
 import { disableAccess, enableAccess } from '../users/auth-switch.ts';
 import { prepareRoot, setPassword } from '../users/user-changes.ts';
 import { checkLogin, isEnabled, type Login } from '../users/users.ts';
 import type { Cluster } from './cluster.ts';
-import type { RemoteProfiles } from './profiles.ts';
+import type { RemoteProfiles } from './connections/profiles.ts';
 
 /** Manages the app's own login to each cluster, so that a change of users never locks the app out. */
 export class ClusterLogins {

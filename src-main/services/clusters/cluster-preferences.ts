@@ -1,4 +1,4 @@
-import type { ClusterSummary, ClusterTraits } from '../../contract/clusters/summary.ts';
+import type { ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import type { ClusterMarks } from '../session/protection.ts';
 import type { ClusterAppearance, ClusterAppearances } from './cluster-appearances.ts';
 import type { ClusterSet } from './cluster-set.ts';

@@ -4,14 +4,14 @@ import { copyFile, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
-import { inFull } from '../../../test/support/full.ts';
-import { programPath } from '../../../test/support/programs/find.mjs';
-import { until } from '../../base/testing/wait.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
-import { etcdctl } from '../../remote/testing/etcdctl.ts';
-import { certificateFiles } from '../../supervisor/certificates.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
+import { certificateFiles } from '#supervisor/certificates.ts';
+import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { inFull } from '#test/support/full.ts';
+import { programPath } from '#test/support/programs/find.mjs';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 

@@ -1,6 +1,6 @@
-import type { Disposable } from '../../base/disposable.ts';
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 import { failure } from '../shared/errors.ts';
 import { Signal } from '../shared/signal.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,8 +1,8 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { errorMessage } from '../../base/errors.ts';
-import type { Settings } from '../../contract/app/app.ts';
-import { can } from '../../contract/clusters/capabilities.ts';
-import { DEFAULT_NODES } from '../../supervisor/limits.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Settings } from '#contract/app/app.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { DEFAULT_NODES } from '#supervisor/limits.ts';
 import { toContractError } from '../shared/errors.ts';
 import type { ClusterContext } from './cluster-context.ts';
 import type { LocalClusters } from './local-clusters.ts';

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { startMember } from '../../../test/support/cluster.ts';
-import { systemClock } from '../../base/clock.ts';
-import { until } from '../../base/testing/wait.ts';
-import { Access } from '../../remote/access.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
-import { type WatchReport, WatchSubscription } from '../../remote/watch.ts';
+import { systemClock } from '#base/clock.ts';
+import { until } from '#base/testing/wait.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { type WatchReport, WatchSubscription } from '#remote/watch.ts';
+import { startMember } from '#test/support/cluster.ts';
 import { Cable } from '../testing/cable.ts';
 import { Cluster } from './cluster.ts';
 

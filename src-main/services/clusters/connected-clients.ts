@@ -1,6 +1,6 @@
-import type { ConnectedProgram } from '../../contract/clusters/local.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
-import { findPortClients } from '../../supervisor/port-clients.ts';
+import type { ConnectedProgram } from '#contract/clusters/local.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { findPortClients } from '#supervisor/ports/port-clients.ts';
 
 /** Lists the other processes that are connected to the cluster's nodes; null if the system cannot report them. */
 export async function connectedClients(

@@ -1,10 +1,10 @@
-import type { DatabaseUrl } from '../../contract/clusters/database-url.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import type { ClusterProcesses, ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
-import { databaseOf } from '../../supervisor/definition.ts';
-import { describeExit, type NodeSnapshot } from '../../supervisor/node-state.ts';
+import type { DatabaseUrl } from '#contract/clusters/database-url.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import type { ClusterProcesses, ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { databaseOf } from '#supervisor/definition.ts';
+import { describeExit, type NodeSnapshot } from '#supervisor/node-state.ts';
 import { failure } from '../shared/errors.ts';
-import type { RemoteProfiles } from './profiles.ts';
+import type { RemoteProfiles } from './connections/profiles.ts';
 
 /**
  * Waits until one of the nodes serves, which proves that the database is usable. If all of them exit, throws

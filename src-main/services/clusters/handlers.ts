@@ -1,8 +1,8 @@
-import { can } from '../../contract/clusters/capabilities.ts';
-import { discover } from '../../remote/discovery.ts';
-import { pluginOutput } from '../../remote/kubernetes/plugin-output.ts';
-import { sshHosts } from '../../remote/ssh/ssh-hosts.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { discover } from '#remote/discovery.ts';
+import { pluginOutput } from '#remote/kubernetes/plugin-output.ts';
+import { sshHosts } from '#remote/ssh/ssh-hosts.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import type { ClustersService } from './clusters.ts';
 import { connectedClients } from './connected-clients.ts';
@@ -138,4 +138,4 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
 }
 
 /** Loaded on first use, because most users never need it. */
-const kubernetes = () => import('../../remote/kubernetes/find.ts');
+const kubernetes = () => import('#remote/kubernetes/find.ts');

@@ -1,6 +1,6 @@
-import { leasePauseFile, setLeaseExpiryPaused } from '../../base/lease-pause.ts';
-import { failuresMessage } from '../../messages/failures.ts';
-import { LEASE_PAUSE_FLAG } from '../../supervisor/node-args.ts';
+import { leasePauseFile, setLeaseExpiryPaused } from '#base/lease-pause.ts';
+import { failuresMessage } from '#messages/failures.ts';
+import { LEASE_PAUSE_FLAG } from '#supervisor/node-args.ts';
 import { unsupported } from '../session/protection.ts';
 import { failure } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,8 +1,8 @@
-import type { CallParsed } from '../../contract/calls.ts';
-import type { EtcdBinary } from '../../contract/clusters/local.ts';
-import { databaseOf, type Engine, TIMINGS } from '../../supervisor/definition.ts';
-import { findEtcd, inspectEtcd } from '../../supervisor/etcd-binary.ts';
-import type { CreateCluster } from '../../supervisor/registry.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { EtcdBinary } from '#contract/clusters/local.ts';
+import { databaseOf, type Engine, TIMINGS } from '#supervisor/definition.ts';
+import { findEtcd, inspectEtcd } from '#supervisor/etcd-binary.ts';
+import type { CreateCluster } from '#supervisor/registry.ts';
 
 export interface NewClusterSettings extends CreateCluster {
   /** Stored with the secrets, not in the cluster definition. */

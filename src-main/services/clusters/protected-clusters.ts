@@ -1,7 +1,7 @@
 /** Finds the read-only and guarded connections that lead to the same cluster as another connection. */
-import { idToHex } from '../../base/bytes.ts';
-import type { ProtectedCluster } from '../../contract/clusters/summary.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { ProtectedCluster } from '#contract/clusters/summary.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { Cluster } from './cluster.ts';
 
 export function listProtected(clusters: readonly Cluster[]): Promise<ProtectedCluster[]> {

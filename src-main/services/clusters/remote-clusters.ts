@@ -1,13 +1,9 @@
-import type { CallOutput, CallParsed } from '../../contract/calls.ts';
-import type {
-  EndpointTest,
-  ImportedProfiles,
-  ProfileView,
-} from '../../contract/clusters/profiles.ts';
-import { productOf } from '../../contract/clusters/store-address.ts';
-import type { ClusterSummary, ClusterTraits, Reach } from '../../contract/clusters/summary.ts';
-import { storesMessage } from '../../messages/stores.ts';
-import { Access } from '../../remote/access.ts';
+import type { CallOutput, CallParsed } from '#contract/calls.ts';
+import type { EndpointTest, ImportedProfiles, ProfileView } from '#contract/clusters/profiles.ts';
+import { productOf } from '#contract/clusters/store-address.ts';
+import type { ClusterSummary, ClusterTraits, Reach } from '#contract/clusters/summary.ts';
+import { storesMessage } from '#messages/stores.ts';
+import { Access } from '#remote/access.ts';
 import { failure } from '../shared/errors.ts';
 import { schemaFile } from '../values/schema-store.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
@@ -15,9 +11,9 @@ import { Cluster } from './cluster.ts';
 import { type ClusterContext, operationsDir, removeCluster } from './cluster-context.ts';
 import type { ClusterIds } from './cluster-ids.ts';
 import type { Connection } from './cluster-set.ts';
-import { clusterIdToSave, testEndpoints } from './endpoint-test.ts';
-import { isSameTarget, type RemoteProfile } from './profiles.ts';
-import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
+import { clusterIdToSave, testEndpoints } from './connections/endpoint-test.ts';
+import { isSameTarget, type RemoteProfile } from './connections/profiles.ts';
+import { profilesAsFile, profilesFromFile } from './connections/profiles-file.ts';
 import { StoreConnection } from './store-connection.ts';
 
 /** Adds, edits, tests and removes connections to remote clusters. */

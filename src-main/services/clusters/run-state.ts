@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Logger } from '../../base/logger.ts';
-import type { ContractError } from '../../contract/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { ContractError } from '#contract/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
 
 const schema = z.object({ schemaVersion: z.literal(1), clusterIds: z.array(z.string()) });

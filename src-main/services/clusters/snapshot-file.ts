@@ -1,10 +1,10 @@
 // Checks a snapshot before a cluster is created from it. A node would reject it only after the cluster exists.
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
-import { clustersMessage } from '../../messages/clusters.ts';
-import { snapshotsMessage } from '../../messages/snapshots.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
-import { describeExit } from '../../supervisor/node-state.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { describeExit } from '#supervisor/node-state.ts';
 import { failure } from '../shared/errors.ts';
 import { checkPages } from '../snapshots/check.ts';
 import { verifyChecksum } from '../snapshots/checksum.ts';

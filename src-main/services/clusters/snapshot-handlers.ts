@@ -1,4 +1,4 @@
-import type { AppCommand } from '../../contract/app/app.ts';
+import type { AppCommand } from '#contract/app/app.ts';
 import { done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import type { OpenedSnapshots } from './opened-snapshots.ts';
 

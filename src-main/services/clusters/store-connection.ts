@@ -1,27 +1,23 @@
-import { systemClock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { EndpointTest } from '../../contract/clusters/profiles.ts';
-import type { StoreAddress } from '../../contract/clusters/store-address.ts';
-import type {
-  ClusterHealth,
-  ClusterSummary,
-  ClusterTraits,
-} from '../../contract/clusters/summary.ts';
-import { NO_DIAGNOSIS } from '../../contract/diagnosis/findings.ts';
-import { quorumOf } from '../../contract/members/quorum.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import type { AccessSettings } from '../../remote/access.ts';
-import { parseEndpoint } from '../../remote/endpoint.ts';
-import type { KeyStore } from '../../remote/stores/key-store.ts';
-import { parseStoreAddress, StoreOpener } from '../../remote/stores/open-store.ts';
+import { systemClock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { EndpointTest } from '#contract/clusters/profiles.ts';
+import type { StoreAddress } from '#contract/clusters/store-address.ts';
+import type { ClusterHealth, ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
+import { NO_DIAGNOSIS } from '#contract/diagnosis/findings.ts';
+import { quorumOf } from '#contract/members/quorum.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { AccessSettings } from '#remote/access.ts';
+import { parseEndpoint } from '#remote/endpoint.ts';
+import type { KeyStore } from '#remote/stores/key-store.ts';
+import { parseStoreAddress, StoreOpener } from '#remote/stores/open-store.ts';
 import { StoreKeys } from '../keys/store-keys.ts';
 import { etcdOnly } from '../session/protection.ts';
 import { Poller } from '../shared/poller.ts';
 import { Signal } from '../shared/signal.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import type { Times } from './cluster.ts';
-import { checkPath, EndpointFailure } from './endpoint-path.ts';
+import { checkPath, EndpointFailure } from './connections/endpoint-path.ts';
 
 const PROBE_MS = 5_000;
 

@@ -4,8 +4,8 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 

@@ -1,9 +1,9 @@
-import { isServed } from '../../contract/overview/served.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import type { NodeDefinition } from '../../supervisor/definition.ts';
-import { peerUrl } from '../../supervisor/layout.ts';
-import { portsOfSiblings } from '../../supervisor/node-data.ts';
-import { APP_BASE_PORT, findFreeBlock, probePort } from '../../supervisor/ports.ts';
+import { isServed } from '#contract/overview/served.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import type { NodeDefinition } from '#supervisor/definition.ts';
+import { peerUrl } from '#supervisor/layout.ts';
+import { portsOfSiblings } from '#supervisor/node-data.ts';
+import { APP_BASE_PORT, findFreeBlock, probePort } from '#supervisor/ports/ports.ts';
 import { failure } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';
 

@@ -2,18 +2,18 @@ import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Disposable } from '../../base/disposable.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { isAlive, processStat } from '../../base/fs/process-stat.ts';
-import { isLeaseExpiryPaused, leasePauseFile } from '../../base/lease-pause.ts';
-import { Sequencer } from '../../base/sequencer.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { errorMessage } from '#base/errors.ts';
+import { isAlive, processStat } from '#base/fs/process-stat.ts';
+import { isLeaseExpiryPaused, leasePauseFile } from '#base/lease-pause.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import {
   RECORD_FILE,
   TEST_FOLDER_PREFIX,
   type TestClusterRecord,
-} from '../../base/test-cluster-record.ts';
-import type { ClusterTraits, TlsFacts } from '../../contract/clusters/summary.ts';
-import { Access } from '../../remote/access.ts';
+} from '#base/test-cluster-record.ts';
+import type { ClusterTraits, TlsFacts } from '#contract/clusters/summary.ts';
+import { Access } from '#remote/access.ts';
 import { Poller } from '../shared/poller.ts';
 import { Cluster } from './cluster.ts';
 import { type ClusterContext, operationsDir, removeCluster } from './cluster-context.ts';

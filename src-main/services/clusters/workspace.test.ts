@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { tempDir } from '../../supervisor/testing/fixtures.ts';
+import { silentLogger } from '#base/logger.ts';
+import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { Workspace } from './workspace.ts';
 
 function linesOf(workspace: Workspace): string[] {

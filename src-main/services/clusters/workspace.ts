@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Disposable } from '../../base/disposable.ts';
-import type { Logger } from '../../base/logger.ts';
-import { Sequencer } from '../../base/sequencer.ts';
-import type { WorkspaceEntry } from '../../contract/app/app.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { Logger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import type { WorkspaceEntry } from '#contract/app/app.ts';
 import { JsonFile } from '../shared/json-file.ts';
 import { Signal } from '../shared/signal.ts';
 

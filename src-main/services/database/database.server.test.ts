@@ -3,11 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TestCluster } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { hasPostgres, TestPostgres } from '../../../test/support/postgres.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { TestCluster } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { hasPostgres, TestPostgres } from '#test/support/postgres.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
 

@@ -1,9 +1,9 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import { can } from '../../contract/clusters/capabilities.ts';
-import type { DatabaseSample, DatabaseView } from '../../contract/database/database.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { Access } from '../../remote/access.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { DatabaseSample, DatabaseView } from '#contract/database/database.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { Access } from '#remote/access.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';

@@ -1,9 +1,5 @@
 /** Reads the metrics of a node that runs on a database. The counters start at 0 with each process. */
-import type {
-  DatabaseTable,
-  DatabaseWork,
-  DatabaseWorker,
-} from '../../contract/database/database.ts';
+import type { DatabaseTable, DatabaseWork, DatabaseWorker } from '#contract/database/database.ts';
 import type { Metrics } from '../shared/prometheus-text.ts';
 
 const MS_PER_S = 1_000;

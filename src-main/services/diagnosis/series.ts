@@ -1,5 +1,5 @@
 /** Turns the scrapes of the diagnosis into the points of the overview's plots. */
-import type { MemberSeries, MetricsPoint } from '../../contract/diagnosis/diagnosis.ts';
+import type { MemberSeries, MetricsPoint } from '#contract/diagnosis/diagnosis.ts';
 import type { Durations, Observations, Scrape } from './rules/observations.ts';
 
 /** The scrapes of an examination are closer together, and would make the plots jagged. */

@@ -1,8 +1,8 @@
 /** One open comparison: it scans both sides once, and then serves pages, values and the changes to apply. */
 
 import { randomUUID } from 'node:crypto';
-import { equalBytes } from '../../base/bytes.ts';
-import { CodedError } from '../../base/errors.ts';
+import { equalBytes } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
 import type {
   DiffEntry,
   DiffFilter,
@@ -14,9 +14,9 @@ import type {
   DiffVersion,
   SideName,
   StorePosition,
-} from '../../contract/diff/diff.ts';
-import type { StreamParsed } from '../../contract/streams.ts';
-import { diffMessage } from '../../messages/diff.ts';
+} from '#contract/diff/diff.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { diffMessage } from '#messages/diff.ts';
 import type { BulkChange } from '../keys/bulk/bulk-change.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';

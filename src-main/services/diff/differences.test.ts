@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { DIFF_KINDS, DIFF_PAGE_ROWS } from '../../contract/diff/kinds.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
+import { DIFF_KINDS, DIFF_PAGE_ROWS } from '#contract/diff/kinds.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import { Differences } from './differences.ts';
 import { GroupedRows } from './grouped-rows.ts';
 

@@ -1,7 +1,7 @@
 /** The result of a comparison, on disk. It includes the values, so that it can be applied after a compaction. */
-import type { DiffFilter, DiffPreview, DiffSelection, SideName } from '../../contract/diff/diff.ts';
-import { folderOf } from '../../contract/diff/kinds.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import type { DiffFilter, DiffPreview, DiffSelection, SideName } from '#contract/diff/diff.ts';
+import { folderOf } from '#contract/diff/kinds.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { Spool } from '../shared/spool.ts';
 import { type Difference, kindOf } from './merge.ts';

@@ -1,6 +1,6 @@
 /** Arranges differences for the list: a heading for each folder, followed by the keys directly in it. */
-import type { DiffFolder } from '../../contract/diff/diff.ts';
-import { DIFF_PAGE_ROWS, folderOf } from '../../contract/diff/kinds.ts';
+import type { DiffFolder } from '#contract/diff/diff.ts';
+import { DIFF_PAGE_ROWS, folderOf } from '#contract/diff/kinds.ts';
 import type { StoredDifference } from './differences.ts';
 import { SpooledList } from './spooled-list.ts';
 

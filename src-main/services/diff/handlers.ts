@@ -1,10 +1,10 @@
-import type { DiffRows, DiffSide } from '../../contract/diff/diff.ts';
-import { isUnreliable, type SnapshotInfo } from '../../contract/snapshots/info.ts';
-import type { StreamParsed } from '../../contract/streams.ts';
-import { diffMessage } from '../../messages/diff.ts';
-import { storesMessage } from '../../messages/stores.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { KeyStore } from '../../remote/stores/key-store.ts';
+import type { DiffRows, DiffSide } from '#contract/diff/diff.ts';
+import { isUnreliable, type SnapshotInfo } from '#contract/snapshots/info.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { diffMessage } from '#messages/diff.ts';
+import { storesMessage } from '#messages/stores.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { KeyStore } from '#remote/stores/key-store.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { rangesOf, scopeRows } from '../keys/bulk/bulk-plan.ts';
 import { type KeyReader, readerOf } from '../keys/stale-reads.ts';

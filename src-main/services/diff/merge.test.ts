@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { kindOf, locateSides, mergeScans, type Scan } from './merge.ts';
 import { summarizeTexts } from './summary.ts';
 

@@ -1,7 +1,7 @@
 /** Merges two sorted scans into their differences, holding one page of each. */
-import { startsWith } from '../../base/bytes.ts';
-import type { SideName, StorePosition } from '../../contract/diff/diff.ts';
-import type { DiffKind } from '../../contract/diff/kinds.ts';
+import { startsWith } from '#base/bytes.ts';
+import type { SideName, StorePosition } from '#contract/diff/diff.ts';
+import type { DiffKind } from '#contract/diff/kinds.ts';
 
 interface Row {
   key: Uint8Array;

@@ -1,9 +1,9 @@
 /** Finds what a copy to etcd cannot carry over. */
-import { compareBytes, startsWith } from '../../base/bytes.ts';
-import type { ObstacleKind, Obstacles } from '../../contract/diff/obstacles.ts';
-import type { BulkScope } from '../../contract/keys/bulk.ts';
-import type { ZooKeeperAcl } from '../../contract/keys/metadata.ts';
-import type { KeyStore, StoreEntry } from '../../remote/stores/key-store.ts';
+import { compareBytes, startsWith } from '#base/bytes.ts';
+import type { ObstacleKind, Obstacles } from '#contract/diff/obstacles.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { ZooKeeperAcl } from '#contract/keys/metadata.ts';
+import type { KeyStore, StoreEntry } from '#remote/stores/key-store.ts';
 import { scopeTest } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { nameOf } from '../keys/key-lookup.ts';

@@ -1,10 +1,10 @@
 /** Reads the two sides of a comparison from etcd. */
-import { successor } from '../../base/bytes.ts';
-import type { SideName, StorePosition } from '../../contract/diff/diff.ts';
-import type { StreamParsed } from '../../contract/streams.ts';
-import { diffMessage } from '../../messages/diff.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { successor } from '#base/bytes.ts';
+import type { SideName, StorePosition } from '#contract/diff/diff.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { diffMessage } from '#messages/diff.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { KeyLookup } from '../keys/key-lookup.ts';

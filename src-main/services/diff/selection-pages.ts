@@ -1,7 +1,7 @@
 /** Reads a selection of keys and ranges on either side of a comparison, without the keys between them. */
-import { compareBytes, prefixEnd, startsWith } from '../../base/bytes.ts';
-import type { BulkScope } from '../../contract/keys/bulk.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { compareBytes, prefixEnd, startsWith } from '#base/bytes.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import { type PlanEtcd, type PlanOptions, scopeRows, scopeTest } from '../keys/bulk/bulk-plan.ts';
 import { NO_END } from '../keys/range-cursor.ts';
 

@@ -1,7 +1,7 @@
 /** Describes a difference in one line. Secrets stay masked, because the text comes from the decoder. */
-import type { DiffSummary } from '../../contract/diff/diff.ts';
-import { utf8Decode } from '../../contract/escapes.ts';
-import { plainPreview } from '../../contract/values/preview.ts';
+import type { DiffSummary } from '#contract/diff/diff.ts';
+import { utf8Decode } from '#contract/escapes.ts';
+import { plainPreview } from '#contract/values/preview.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 
 /** Larger values get no summary, so that a page of the list stays fast. */

@@ -1,11 +1,11 @@
 /** Work that takes several calls stops when its cluster is replaced, instead of continuing on the new one. */
 import { rm } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import type { BulkProgress } from '../../contract/keys/bulk.ts';
-import type { ImportCheck } from '../../contract/keys/transfer.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { ImportCheck } from '#contract/keys/transfer.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { MAX_BULK_OPS } from './bulk/bulk-change.ts';

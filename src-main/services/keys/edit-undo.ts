@@ -1,7 +1,7 @@
 /** Decides whether a change to one key can be undone. */
-import { isLockKey } from '../../contract/leases/lock-keys.ts';
-import { editsMessage } from '../../messages/edits.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { isLockKey } from '#contract/leases/lock-keys.ts';
+import { editsMessage } from '#messages/edits.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
 import { leaseToHex } from '../shared/ids.ts';
 

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import type { BulkProgress } from '../../contract/keys/bulk.ts';
-import { type KeyOperation, MAX_EDITS_KEPT } from '../../contract/keys/operations.ts';
-import { KVService } from '../../proto/etcd/rpc.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import { type KeyOperation, MAX_EDITS_KEPT } from '#contract/keys/operations.ts';
+import { KVService } from '#proto/etcd/rpc.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { newFolder } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { BulkOperations } from './bulk/bulk-operations.ts';

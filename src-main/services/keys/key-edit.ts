@@ -1,7 +1,7 @@
 /** Writes or deletes one key and records its previous state, so that the change can be undone. */
-import type { CallOutput, CallParsed } from '../../contract/calls.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { CallOutput, CallParsed } from '#contract/calls.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease } from '../shared/ids.ts';
 import { deleteKeys, putKey } from './keys.ts';

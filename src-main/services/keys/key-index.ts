@@ -1,5 +1,5 @@
-import { storesMessage } from '../../messages/stores.ts';
-import type { KeyStore } from '../../remote/stores/key-store.ts';
+import { storesMessage } from '#messages/stores.ts';
+import type { KeyStore } from '#remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
 import { nameOf } from './key-lookup.ts';
 

@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '../../contract/keys/bulk.ts';
-import { type RangeRequest, RangeRequest_SortTarget } from '../../proto/etcd/rpc.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import { type RangeRequest, RangeRequest_SortTarget } from '#proto/etcd/rpc.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
-import { keyHistory } from './key-history.ts';
+import { keyHistory } from './history/key-history.ts';
 import { keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
-import { searchKeys } from './key-search.ts';
+import { searchKeys } from './search/key-search.ts';
 
 /** Behaves like etcd 3.7, where `keys_only` omits leases unless the keys are sorted by value. */
 class NewerEtcd extends EtcdConnection {

@@ -2,14 +2,10 @@
  * Reads the leases of keys without their values. etcd 3.7 serves `keys_only` from an index that has no leases, and
  * loads the stored keys only if it has to sort by value.
  */
-import { successor } from '../../base/bytes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import {
-  type RangeRequest,
-  RangeRequest_SortTarget,
-  type RangeResponse,
-} from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { successor } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { type RangeRequest, RangeRequest_SortTarget, type RangeResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 
 /**
  * Use this instead of plain `keysOnly` for one key or for a range without a limit. A limit would apply after the sort

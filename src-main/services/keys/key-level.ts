@@ -3,13 +3,13 @@
  * the next key. Its cost depends on the number of entries in the level, not on the number of keys below them.
  */
 
-import { prefixEnd } from '../../base/bytes.ts';
-import { type Clock, systemClock } from '../../base/clock.ts';
-import type { CallParsed } from '../../contract/calls.ts';
-import type { KeyLevel, KeyLevelEntry } from '../../contract/keys/level.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { KeyLevel, KeyLevelEntry } from '#contract/keys/level.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 import { rowsPerChunk } from './key-chunks.ts';
 import { withLeases } from './key-leases.ts';
 import { listedRange } from './key-list.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import type { ImportCheck } from '../../contract/keys/transfer.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import type { ImportCheck } from '#contract/keys/transfer.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { runBulk } from './bulk/bulk-runner.ts';

@@ -1,9 +1,9 @@
 /** Lists keys page by page, without their values. */
-import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
-import type { CallParsed } from '../../contract/calls.ts';
-import type { KeyPage, KeyRow } from '../../contract/keys/rows.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { KeyPage, KeyRow } from '#contract/keys/rows.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 import { rowsPerChunk } from './key-chunks.ts';
 import { withLeases } from './key-leases.ts';
 import { seekOffset } from './key-seek.ts';

@@ -1,9 +1,9 @@
-import { compareBytes, successor } from '../../base/bytes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import { RangeRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+import { compareBytes, successor } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { RangeRequest, type RequestOp } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 
 /** Individual reads per transaction. */
 const READS_PER_TXN = 128;

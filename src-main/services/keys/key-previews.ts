@@ -1,8 +1,8 @@
 /** Reads the values of the visible rows, and returns only their sizes and previews. */
-import type { CallParsed } from '../../contract/calls.ts';
-import type { KeyPreview } from '../../contract/keys/search.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { KeyPreview } from '#contract/keys/search.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 
 /** Each key has its own request, because a few values together can exceed the size limit of a response. */

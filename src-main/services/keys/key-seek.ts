@@ -3,10 +3,10 @@
  * start to differ, all pieces are counted in one transaction, and the piece that contains the offset is split again. A
  * million keys take about ten requests instead of two hundred pages.
  */
-import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
-import { RangeRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import { RangeRequest, type RequestOp } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 import { NO_END } from './range-cursor.ts';
 
 /** Reading this many keys is cheaper than another split. */

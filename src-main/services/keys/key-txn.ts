@@ -1,11 +1,11 @@
-import { prefixEnd } from '../../base/bytes.ts';
-import type { CallParsed } from '../../contract/calls.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import type { CallParsed } from '#contract/calls.ts';
 import {
   MAX_TXN_ROWS,
   MAX_TXN_SHOWN_BYTES,
   type TxnOutcome,
   type TxnResult,
-} from '../../contract/keys/txn.ts';
+} from '#contract/keys/txn.ts';
 import {
   Compare,
   Compare_CompareResult,
@@ -15,9 +15,9 @@ import {
   RangeRequest,
   type RequestOp,
   type ResponseOp,
-} from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+} from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 import { hexToLease } from '../shared/ids.ts';
 
 type Input = CallParsed<'keys.txn'>;

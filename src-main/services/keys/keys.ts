@@ -1,8 +1,8 @@
-import { successor } from '../../base/bytes.ts';
-import type { CallOutput, CallParsed } from '../../contract/calls.ts';
-import type { KeyDetail, KeyRow } from '../../contract/keys/rows.ts';
-import { keysMessage } from '../../messages/keys.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { successor } from '#base/bytes.ts';
+import type { CallOutput, CallParsed } from '#contract/calls.ts';
+import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   Compare,
   Compare_CompareResult,
@@ -12,10 +12,10 @@ import {
   RangeRequest,
   type RequestOp,
   type TxnResponse,
-} from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { isOverLimit, RemoteError } from '../../remote/errors.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+} from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { isOverLimit, RemoteError } from '#remote/errors.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import type { PageEnds } from './page-ends.ts';

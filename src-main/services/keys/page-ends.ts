@@ -3,7 +3,7 @@
  * takes a quarter of a second for a million keys. Requesting only the keys before the remembered end is fast. If that
  * end is out of date, the listing continues from there. For later pages, it remembers how wide the last request was.
  */
-import { compareBytes } from '../../base/bytes.ts';
+import { compareBytes } from '#base/bytes.ts';
 
 /** Number of most recent listings that are remembered. */
 const MAX_ENDS = 64;

@@ -2,9 +2,9 @@
  * Reads all keys below a prefix page by page at one revision. Each page's row limit is derived from the largest row of
  * the previous page, to keep responses below the gRPC client limit (4 MiB by default).
  */
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { RangeRequest } from '../../proto/etcd/rpc.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { RangeRequest } from '#proto/etcd/rpc.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { LeaseReader } from './key-leases.ts';
 import { listedRange } from './key-list.ts';
 import { RangeCursor } from './range-cursor.ts';

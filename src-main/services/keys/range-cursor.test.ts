@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { prefixEnd } from '../../base/bytes.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
-import type { RangeRequest, RangeResponse, TxnRequest, TxnResponse } from '../../proto/etcd/rpc.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
+import type { RangeRequest, RangeResponse, TxnRequest, TxnResponse } from '#proto/etcd/rpc.ts';
 import { listKeys } from './key-list.ts';
 import { seekOffset } from './key-seek.ts';
 import { countKeys } from './keys.ts';

@@ -3,10 +3,10 @@
  * and with a million keys that count dominates the request. So only the first request covers the whole range. Later
  * requests cover keys that share a prefix with their first key, and widen whenever they find too few.
  */
-import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { RangeRequest, RangeResponse } from '../../proto/etcd/rpc.ts';
-import { clusterReplaced } from '../../remote/errors.ts';
+import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
+import { clusterReplaced } from '#remote/errors.ts';
 
 /** Counting this many keys takes negligible time. */
 const FEW_KEYS = 10_000;

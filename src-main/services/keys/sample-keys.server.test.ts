@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { addSampleKeys } from './sample-keys.ts';
 
 const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };

@@ -1,7 +1,7 @@
 /** Sample data for exploring the app: settings with a history, a lock, and registered services. */
-import type { CallOutput } from '../../contract/calls.ts';
-import { PutRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { CallOutput } from '#contract/calls.ts';
+import { PutRequest, type RequestOp } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { compareMod, deleteOp } from './keys.ts';
 
 const HOUR_SECONDS = 3_600;

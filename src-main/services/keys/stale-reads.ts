@@ -1,5 +1,5 @@
-import { LeaseTimeToLiveResponse, type RequestOp } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { LeaseTimeToLiveResponse, type RequestOp } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 
 /** The part of a connection that is needed to browse keys. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { prefixEnd } from '../../base/bytes.ts';
+import { prefixEnd } from '#base/bytes.ts';
 import { coveringPrefix } from './store-keys.ts';
 
 it.each([

@@ -1,21 +1,21 @@
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import { prefixEnd } from '../../base/bytes.ts';
-import type { CallParsed } from '../../contract/calls.ts';
-import type { UnreadableKeys } from '../../contract/clusters/summary.ts';
-import type { KeyLevel } from '../../contract/keys/level.ts';
-import type { KeyMetadata } from '../../contract/keys/metadata.ts';
-import type { KeyDetail } from '../../contract/keys/rows.ts';
-import { storesMessage } from '../../messages/stores.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { UnreadableKeys } from '#contract/clusters/summary.ts';
+import type { KeyLevel } from '#contract/keys/level.ts';
+import type { KeyMetadata } from '#contract/keys/metadata.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { storesMessage } from '#messages/stores.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
 import {
   LeaseTimeToLiveResponse,
   type RangeRequest,
   type RangeResponse,
   ResponseHeader,
   type ResponseOp,
-} from '../../proto/etcd/rpc.ts';
-import { isTree, type KeyStore } from '../../remote/stores/key-store.ts';
+} from '#proto/etcd/rpc.ts';
+import { isTree, type KeyStore } from '#remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
 import { KeyIndex, keyOf, positionOf } from './key-index.ts';
 import { nameOf } from './key-lookup.ts';

@@ -1,8 +1,8 @@
 /** Lists one level of ZooKeeper's tree, with one request for the names and one for each node of the page. */
-import type { CallParsed } from '../../contract/calls.ts';
-import type { KeyLevel, KeyLevelEntry } from '../../contract/keys/level.ts';
-import { KeyValue } from '../../proto/etcd/kv.ts';
-import type { ChildCount, TreeStore } from '../../remote/stores/key-store.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { KeyLevel, KeyLevelEntry } from '#contract/keys/level.ts';
+import { KeyValue } from '#proto/etcd/kv.ts';
+import type { ChildCount, TreeStore } from '#remote/stores/key-store.ts';
 import { keyOf, positionOf } from './key-index.ts';
 import { nameOf } from './key-lookup.ts';
 import { toRow } from './keys.ts';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { removeDir, startMember, tempDir } from '../../../test/support/cluster.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 
 it.runIf(hasEtcd)('detects v2 keys as soon as the empty list has loaded', async () => {

@@ -1,5 +1,5 @@
 /** Detects keys in etcd's v2 store, which the v3 API cannot see. */
-import type { Access } from '../../remote/access.ts';
+import type { Access } from '#remote/access.ts';
 import { readText } from '../shared/prometheus-text.ts';
 
 /** Returns false if the member does not serve the v2 API, or requires a v2 login. */

@@ -1,7 +1,7 @@
 import { encode } from 'cborg';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { loadCodec } from './codec.ts';
 import { CUSTOM_TYPES } from './custom-types.ts';
 import { type JsonObject, toJson } from './json.ts';

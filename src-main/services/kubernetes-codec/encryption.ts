@@ -2,11 +2,11 @@
 import { createDecipheriv } from 'node:crypto';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
 import { isMap, isPair, isScalar, parseDocument } from 'yaml';
-import { startsWith } from '../../base/bytes.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { Message } from '../../base/message.ts';
-import { duplicateKeyAt } from '../../base/yaml-keys.ts';
-import { kubernetesCodecMessage as message } from '../../messages/kubernetes-codec.ts';
+import { startsWith } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Message } from '#base/message.ts';
+import { duplicateKeyAt } from '#base/yaml-keys.ts';
+import { kubernetesCodecMessage as message } from '#messages/kubernetes-codec.ts';
 import { isObject, type Json } from './json.ts';
 import { recognize } from './recognize.ts';
 import { bufferOf } from './wire.ts';

@@ -1,5 +1,5 @@
-import type { Message } from '../../base/message.ts';
-import { kubernetesCodecMessage } from '../../messages/kubernetes-codec.ts';
+import type { Message } from '#base/message.ts';
+import { kubernetesCodecMessage } from '#messages/kubernetes-codec.ts';
 
 /** A reason why an object is only partly decoded. */
 export interface Problem {

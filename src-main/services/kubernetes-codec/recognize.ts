@@ -1,5 +1,5 @@
 // Recognizes Kubernetes values and reads their identity. Nothing here needs the schema table.
-import { startsWith } from '../../base/bytes.ts';
+import { startsWith } from '#base/bytes.ts';
 import { isCbor, parseCbor } from './cbor.ts';
 import { isObject, type Json, type JsonObject, parseJson } from './json.ts';
 import { bufferOf, findField, readMessage, textOf, type WireMessage } from './wire.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { seededRandom } from '../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { toYaml } from './yaml.ts';
 
 it('orders keys and indents lists as kubectl does', () => {

@@ -1,5 +1,5 @@
 /** Turns a stored object into one that the API server accepts as new. */
-import type { ChangeNote } from '../../contract/kubernetes/manifests.ts';
+import type { ChangeNote } from '#contract/kubernetes/manifests.ts';
 import { isObject, type Json, type JsonObject } from '../kubernetes-codec/json.ts';
 
 const SERVER_METADATA = [

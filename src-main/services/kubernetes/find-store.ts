@@ -2,9 +2,9 @@
  * Finds the prefixes of Kubernetes stores with a bounded number of requests. It samples the first keys of each folder,
  * and reads the value of a key whose name looks like an object's.
  */
-import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
-import type { RangeRequest, RangeResponse } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import type { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
 import { BUILT_IN_KINDS, type ObjectPath, possiblePrefixes } from './object-keys.ts';
 import { below, hasCode, intersect, type KeyRange, readableRanges } from './readable-ranges.ts';

@@ -1,5 +1,5 @@
 /** Finds the objects of a scope that an extension API server keeps in its own key layout, so that an export can name them. */
-import { prefixEnd } from '../../base/bytes.ts';
+import { prefixEnd } from '#base/bytes.ts';
 import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
 import { BUILT_IN_KINDS, possiblePrefixes } from './object-keys.ts';
 import { intersect, type KeyRange } from './readable-ranges.ts';

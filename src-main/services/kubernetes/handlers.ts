@@ -1,8 +1,8 @@
-import type { Clock } from '../../base/clock.ts';
-import { type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
-import type { ManifestItem } from '../../contract/kubernetes/manifests.ts';
-import { isUnreliable } from '../../contract/snapshots/info.ts';
-import type { StreamParsed } from '../../contract/streams.ts';
+import type { Clock } from '#base/clock.ts';
+import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
+import type { ManifestItem } from '#contract/kubernetes/manifests.ts';
+import { isUnreliable } from '#contract/snapshots/info.ts';
+import type { StreamParsed } from '#contract/streams.ts';
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';

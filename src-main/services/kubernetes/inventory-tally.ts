@@ -4,7 +4,7 @@ import type {
   InventoryObject,
   ObjectTotals,
   UndecodedObject,
-} from '../../contract/kubernetes/inventory.ts';
+} from '#contract/kubernetes/inventory.ts';
 import type { RetainedVersion, ScanBounds, VersionCollector } from '../storage/version-scan.ts';
 import { HistoryClock } from './history-clock.ts';
 import { BUILT_IN_KINDS, parsePath } from './object-keys.ts';

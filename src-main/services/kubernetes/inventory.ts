@@ -1,6 +1,6 @@
-import { prefixEnd } from '../../base/bytes.ts';
-import type { Inventory } from '../../contract/kubernetes/inventory.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import type { Inventory } from '#contract/kubernetes/inventory.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { scanVersions, type VersionScanOptions } from '../storage/version-scan.ts';
 import { InventoryTally, MAX_LISTED, topBy } from './inventory-tally.ts';
 import { type Decrypter, objectReader } from './read-object.ts';

@@ -4,23 +4,23 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { prefixEnd } from '#base/bytes.ts';
+import { systemClock } from '#base/clock.ts';
+import { until } from '#base/testing/wait.ts';
+import { said } from '#hosts/cli/testing/in-process.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth } from '#remote/testing/etcdctl.ts';
 import {
   etcdctl,
   removeDir,
   startMember,
   type TestMember,
   tempDir,
-} from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { prefixEnd } from '../../base/bytes.ts';
-import { systemClock } from '../../base/clock.ts';
-import { until } from '../../base/testing/wait.ts';
-import { said } from '../../hosts/cli/testing/in-process.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
-import { enableAuth } from '../../remote/testing/etcdctl.ts';
+} from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
-import * as replay from '../keys/deletion-replay.ts';
+import * as replay from '../keys/history/deletion-replay.ts';
 import { envelope, field } from '../kubernetes-codec/testing/protobuf.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';

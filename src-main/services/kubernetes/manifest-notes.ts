@@ -1,6 +1,6 @@
-import { displayText } from '../../contract/escapes.ts';
-import type { ManifestNote } from '../../contract/kubernetes/manifests.ts';
-import { kubernetesMessage } from '../../messages/kubernetes.ts';
+import { displayText } from '#contract/escapes.ts';
+import type { ManifestNote } from '#contract/kubernetes/manifests.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
 
 const MAX_EXAMPLES = 5;
 /** The limit per note in the report, and per chunk of the file. */

@@ -1,7 +1,7 @@
 /** Exports stored objects as YAML that `kubectl apply` accepts. It holds one page of objects in memory at a time. */
-import { LOSSES, type ManifestItem, type SkipNote } from '../../contract/kubernetes/manifests.ts';
-import { kubernetesMessage } from '../../messages/kubernetes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { LOSSES, type ManifestItem, type SkipNote } from '#contract/kubernetes/manifests.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';
 import { toYaml } from '../kubernetes-codec/yaml.ts';

@@ -1,4 +1,4 @@
-import type { UndecodedObject } from '../../contract/kubernetes/inventory.ts';
+import type { UndecodedObject } from '#contract/kubernetes/inventory.ts';
 import { type DecodedObject, loadCodec } from '../kubernetes-codec/codec.ts';
 import { describeEncryption } from '../kubernetes-codec/encryption.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { etcdctl, startMember } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { findProgram, has } from '../../../test/support/programs/find.mjs';
-import { said } from '../../hosts/cli/testing/in-process.ts';
-import { hasKubernetes, TestKubernetes } from '../../remote/testing/kubernetes.ts';
-import { TestServer } from '../../remote/testing/server.ts';
+import { said } from '#hosts/cli/testing/in-process.ts';
+import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
+import { TestServer } from '#remote/testing/server.ts';
+import { etcdctl, startMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { findProgram, has } from '#test/support/programs/find.mjs';
 import { contentOf, listEverything } from './testing/cluster-content.ts';
 
 const KUBECTL = findProgram('kubectl') ?? '';

@@ -1,6 +1,6 @@
 /** Resolves the scope of an export to keys and revisions, and accounts for the deleted objects in it. */
-import type { ManifestScope } from '../../contract/kubernetes/kubernetes-store.ts';
-import { kubernetesMessage } from '../../messages/kubernetes.ts';
+import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
+import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { failure } from '../shared/errors.ts';
 import { isFinished } from './clean-object.ts';
 import { type ContainerDeletion, containerDeletion } from './container-deletion.ts';

@@ -1,8 +1,8 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import type { KubernetesStore } from '../../contract/kubernetes/store.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { KubernetesStore } from '#contract/kubernetes/store.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { findPrefixes } from './find-store.ts';
 

@@ -1,10 +1,10 @@
-import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { replayDeletions } from '../keys/deletion-replay.ts';
-import { historyBounds } from '../keys/history-bounds.ts';
+import { compareBytes, prefixEnd, successor } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { replayDeletions } from '../keys/history/deletion-replay.ts';
+import { historyBounds } from '../keys/history/history-bounds.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import type { KeyReader } from '../keys/stale-reads.ts';

@@ -1,6 +1,6 @@
-import type { CallOutput } from '../../contract/calls.ts';
-import type { LeaseChoice } from '../../contract/leases/leases.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { CallOutput } from '#contract/calls.ts';
+import type { LeaseChoice } from '#contract/leases/leases.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import type { LeaseReader } from './lease-reader.ts';

@@ -1,4 +1,4 @@
-import { type LeaseChange, type LeaseRow, MANY_LEASES } from '../../contract/leases/leases.ts';
+import { type LeaseChange, type LeaseRow, MANY_LEASES } from '#contract/leases/leases.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import type { LeaseRegister, RegisterChange } from './lease-register.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import type { OrphanCheck } from '../../contract/leases/leases.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { OrphanCheck } from '#contract/leases/leases.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { checkOrphans } from './lease-orphans.ts';
 import { LeaseRegister } from './lease-register.ts';
 

@@ -1,8 +1,8 @@
 /** Finds leases without keys, either by scanning all keys or by querying each lease, whichever is cheaper. */
 import { setImmediate } from 'node:timers/promises';
-import type { OrphanCheck } from '../../contract/leases/leases.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import type { OrphanCheck } from '#contract/leases/leases.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { withLeases } from '../keys/key-leases.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../keys/paged-scan.ts';
 import { pausable } from '../session/pausable.ts';

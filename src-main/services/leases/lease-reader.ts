@@ -1,8 +1,8 @@
-import { compareBytes } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { LeaseTimeToLiveResponse } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { compareBytes } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 
 /** A lease with this many keys has its key list read less often. */
 const MANY_KEYS = 1_000;

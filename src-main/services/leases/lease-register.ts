@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import type { LeaseRow } from '../../contract/leases/leases.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { Clock } from '#base/clock.ts';
+import type { LeaseRow } from '#contract/leases/leases.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { LeaseReader } from './lease-reader.ts';

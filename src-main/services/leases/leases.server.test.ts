@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { systemClock } from '../../base/clock.ts';
-import type { OrphanCheck } from '../../contract/leases/leases.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import { systemClock } from '#base/clock.ts';
+import type { OrphanCheck } from '#contract/leases/leases.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { lastItem } from '../testing/last-item.ts';

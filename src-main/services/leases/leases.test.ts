@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { systemClock } from '../../base/clock.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { type LeaseChange, MANY_LEASES } from '../../contract/leases/leases.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { systemClock } from '#base/clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { type LeaseChange, MANY_LEASES } from '#contract/leases/leases.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { followedLeases } from '../testing/leases.ts';
 import { leaseChoices } from './lease-choices.ts';
 import { LeaseReader } from './lease-reader.ts';

@@ -1,11 +1,11 @@
 /** Reads the queue of one lock or election. */
-import { equalBytes } from '../../base/bytes.ts';
-import { isLockKey, lockNameOf } from '../../contract/leases/lock-keys.ts';
-import type { Contender } from '../../contract/leases/locks.ts';
-import { plainPreview } from '../../contract/values/preview.ts';
-import { RangeRequest_SortOrder, RangeRequest_SortTarget } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { equalBytes } from '#base/bytes.ts';
+import { isLockKey, lockNameOf } from '#contract/leases/lock-keys.ts';
+import type { Contender } from '#contract/leases/locks.ts';
+import { plainPreview } from '#contract/values/preview.ts';
+import { RangeRequest_SortOrder, RangeRequest_SortTarget } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { leaseToHex } from '../shared/ids.ts';
 
 /** The holder and the first 50 waiters. */

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { LockTracker } from './lock-tracker.ts';
 

@@ -2,11 +2,11 @@
  * Finds and follows locks and elections. etcd has no list of them, but every contender's key is attached to a lease, so
  * the keys of the leases reveal their names without a scan of the key space. Each round has a budget of requests.
  */
-import { compareBytes } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import { isLockKey, lockNameOf } from '../../contract/leases/lock-keys.ts';
-import type { Lock, LockList } from '../../contract/leases/locks.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { compareBytes } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import { isLockKey, lockNameOf } from '#contract/leases/lock-keys.ts';
+import type { Lock, LockList } from '#contract/leases/locks.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';

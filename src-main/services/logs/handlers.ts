@@ -1,4 +1,4 @@
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { LogFollower, weighLogLines } from './logs.ts';
 

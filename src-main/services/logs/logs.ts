@@ -1,6 +1,6 @@
-import { DisposableStore } from '../../base/disposable.ts';
-import type { LogLine } from '../../contract/logs/logs.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import { DisposableStore } from '#base/disposable.ts';
+import type { LogLine } from '#contract/logs/logs.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 
 /** The maximum number of lines per stream item. */

@@ -1,10 +1,10 @@
 /** Adds and removes nodes on a database. They do not know each other, so no membership change is needed. */
 
-import { featuresMessage } from '../../messages/features.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
-import { clientUrl } from '../../supervisor/layout.ts';
-import { nextNode } from '../../supervisor/node-data.ts';
+import { featuresMessage } from '#messages/features.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { clientUrl } from '#supervisor/layout.ts';
+import { nextNode } from '#supervisor/node-data.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { failure } from '../shared/errors.ts';
 

@@ -1,15 +1,15 @@
 /** Recovers a local cluster that has permanently lost its quorum, with etcd's --force-new-cluster. */
 
-import { can } from '../../contract/clusters/capabilities.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import {
   areSurvivorsKnown,
   hasLostQuorum,
   SURVIVORS_TIMEOUT_MS,
   survivors,
-} from '../../contract/members/survivors.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
-import type { NodeDefinition } from '../../supervisor/definition.ts';
+} from '#contract/members/survivors.ts';
+import { featuresMessage } from '#messages/features.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import type { NodeDefinition } from '#supervisor/definition.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { failure } from '../shared/errors.ts';
 

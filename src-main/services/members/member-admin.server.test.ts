@@ -4,16 +4,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import type { MemberTable } from '../../contract/members/members.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
-import {
-  type NodeDefinition,
-  readDefinition,
-  writeDefinition,
-} from '../../supervisor/definition.ts';
-import { clientUrl, peerUrl } from '../../supervisor/layout.ts';
+import type { MemberTable } from '#contract/members/members.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { type NodeDefinition, readDefinition, writeDefinition } from '#supervisor/definition.ts';
+import { clientUrl, peerUrl } from '#supervisor/layout.ts';
+import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 import { addMember, removeMember } from '../testing/members.ts';

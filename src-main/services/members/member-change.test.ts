@@ -1,9 +1,9 @@
 /** Tests membership changes that are temporarily rejected or get no response. */
 import { describe, expect, it } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import type { Member } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { type Outcome, RemoteError, withUnknownOutcome } from '../../remote/errors.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { type Outcome, RemoteError, withUnknownOutcome } from '#remote/errors.ts';
 import { MemberChanger } from './member-change.ts';
 
 const told = (message: string, outcome: Outcome, code: 'Timeout' | 'Unavailable' = 'Unavailable') =>

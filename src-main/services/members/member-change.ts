@@ -1,13 +1,13 @@
-import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
-import type { Text } from '../../base/message.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import type { MemberWait } from '../../contract/members/members.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import type { Member } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
-import type { CallOptions } from '../../remote/fail-over.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { MemberWait } from '#contract/members/members.ts';
+import { featuresMessage } from '#messages/features.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import type { CallOptions } from '#remote/fail-over.ts';
 import { failure } from '../shared/errors.ts';
 
 /** etcd responds only after the change is applied, and rejects a concurrent change only after a delay. */

@@ -1,11 +1,11 @@
-import { idToHex } from '../../base/bytes.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import { MaintenanceService, type ResponseHeader, StatusRequest } from '../../proto/etcd/rpc.ts';
-import type { CallLimits, EndpointChannel, Method } from '../../remote/channel.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { parseEndpoint } from '../../remote/endpoint.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import { featuresMessage } from '#messages/features.ts';
+import { MaintenanceService, type ResponseHeader, StatusRequest } from '#proto/etcd/rpc.ts';
+import type { CallLimits, EndpointChannel, Method } from '#remote/channel.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { parseEndpoint } from '#remote/endpoint.ts';
 import { failure } from '../shared/errors.ts';
 
 /** With three members behind one address, this many connections miss a given member less than once in 10,000 times. */

@@ -1,9 +1,9 @@
-import { idToHex } from '../../base/bytes.ts';
-import type { MemberRow } from '../../contract/members/members.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { Member } from '../../proto/etcd/rpc.ts';
-import type { NodeDefinition } from '../../supervisor/definition.ts';
-import { peerUrl } from '../../supervisor/layout.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { MemberRow } from '#contract/members/members.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { NodeDefinition } from '#supervisor/definition.ts';
+import { peerUrl } from '#supervisor/layout.ts';
 import { uniqueNames } from '../overview/member-list.ts';
 
 /** Joins the member list with each member's status and, in a local cluster, its definition. Sorts the rows by name. */

@@ -1,8 +1,8 @@
-import { featuresMessage } from '../../messages/features.ts';
-import type { Member } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import type { NodeDefinition } from '../../supervisor/definition.ts';
-import { clientUrl } from '../../supervisor/layout.ts';
+import { featuresMessage } from '#messages/features.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { NodeDefinition } from '#supervisor/definition.ts';
+import { clientUrl } from '#supervisor/layout.ts';
 import { failure } from '../shared/errors.ts';
 import type { MemberChanger } from './member-change.ts';
 

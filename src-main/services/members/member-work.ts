@@ -1,6 +1,6 @@
-import type { Disposable } from '../../base/disposable.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import { featuresMessage } from '../../messages/features.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import { featuresMessage } from '#messages/features.ts';
 import { failure } from '../shared/errors.ts';
 
 type Work = 'snapshot' | 'defragment';

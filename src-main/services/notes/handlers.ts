@@ -1,4 +1,4 @@
-import type { NoteTopic } from '../../contract/notes/notes.ts';
+import type { NoteTopic } from '#contract/notes/notes.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
 import type { NotesExperiments } from './experiments/service.ts';
 import type { OwnNotes } from './own-notes.ts';

@@ -2,8 +2,8 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { NOTE_SYSTEMS, type NoteTopic } from '../../contract/notes/notes.ts';
+import { silentLogger } from '#base/logger.ts';
+import { NOTE_SYSTEMS, type NoteTopic } from '#contract/notes/notes.ts';
 import { packageRoot } from '../app/package-root.ts';
 import { EXPERIMENT_IDS } from './experiments/experiments.ts';
 import {

@@ -1,15 +1,15 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { errorMessage, systemErrorCode } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
+import { errorMessage, systemErrorCode } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import {
   type NoteClaim,
   type NoteSource,
   type NoteTest,
   type NoteTopic,
   noteId,
-} from '../../contract/notes/notes.ts';
+} from '#contract/notes/notes.ts';
 import { experimentOf } from './experiments/experiments.ts';
 import { RESULTS_FILE, testResultsSchema, testsByRow } from './test-results.ts';
 

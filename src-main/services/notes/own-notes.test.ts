@@ -2,8 +2,8 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { MAX_OWN_NOTE_CHARS, NOTE_CALLS } from '../../contract/notes/notes.ts';
+import { silentLogger } from '#base/logger.ts';
+import { MAX_OWN_NOTE_CHARS, NOTE_CALLS } from '#contract/notes/notes.ts';
 import { MAX_OWN_NOTES, OwnNotes } from './own-notes.ts';
 
 let dir: string;

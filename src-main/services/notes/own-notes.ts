@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Logger } from '../../base/logger.ts';
-import type { CallParsed } from '../../contract/calls.ts';
-import { MAX_OWN_NOTE_CHARS, noteId, type OwnNote } from '../../contract/notes/notes.ts';
-import { experimentsMessage } from '../../messages/experiments.ts';
+import type { Logger } from '#base/logger.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import { MAX_OWN_NOTE_CHARS, noteId, type OwnNote } from '#contract/notes/notes.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
 

@@ -3,7 +3,7 @@
  * this file formats it as text.
  */
 import { z } from 'zod';
-import type { NoteSystem, NoteTest, NoteText } from '../../contract/notes/notes.ts';
+import type { NoteSystem, NoteTest, NoteText } from '#contract/notes/notes.ts';
 
 export const RESULTS_FILE = 'test-results.json';
 

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { startMember, TestCluster, type TestMember } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { systemClock } from '../../base/clock.ts';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { ClusterTraits } from '../../contract/clusters/summary.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { Access } from '../../remote/access.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
-import type { NodeSnapshot } from '../../supervisor/node-state.ts';
+import { systemClock } from '#base/clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ClusterTraits } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { Access } from '#remote/access.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import type { NodeSnapshot } from '#supervisor/node-state.ts';
+import { startMember, TestCluster, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { ClusterMonitor } from './cluster-monitor.ts';
 import type { MemberAddress } from './member-list.ts';
 

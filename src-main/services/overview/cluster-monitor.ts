@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
 import type {
   ClusterKind,
   ClusterSummary,
   ClusterTraits,
   QuotaWarning,
-} from '../../contract/clusters/summary.ts';
-import { NO_DIAGNOSIS } from '../../contract/diagnosis/findings.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
+} from '#contract/clusters/summary.ts';
+import { NO_DIAGNOSIS } from '#contract/diagnosis/findings.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { Collector } from '../diagnosis/collect/collector.ts';
 import { type Assessment, diagnose } from '../diagnosis/rules/diagnose.ts';
 import type {

@@ -1,6 +1,6 @@
 /** Describes the result of the Status polls in the form that the diagnosis takes. */
-import { idToHex } from '../../base/bytes.ts';
-import type { StatusResponse } from '../../proto/etcd/rpc.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import type {
   Availability,
   ClusterSnapshot,

@@ -1,5 +1,5 @@
-import { idToHex } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
 import { DATABASE, findDatabase } from './database-nodes.ts';
 import { sinceLost } from './election.ts';
 import { EventLog } from './event-log.ts';

@@ -1,11 +1,7 @@
-import type {
-  ClusterSummary,
-  ClusterTraits,
-  QuotaWarning,
-} from '../../contract/clusters/summary.ts';
-import { isProblem } from '../../contract/diagnosis/findings.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import type { Access } from '../../remote/access.ts';
+import type { ClusterSummary, ClusterTraits, QuotaWarning } from '#contract/clusters/summary.ts';
+import { isProblem } from '#contract/diagnosis/findings.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { Access } from '#remote/access.ts';
 import type { Assessment, MemberAssessment } from '../diagnosis/rules/diagnose.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { databaseRules } from './database-nodes.ts';

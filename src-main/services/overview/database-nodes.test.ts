@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberReach } from '../../contract/overview/overview.ts';
-import { StatusResponse } from '../../proto/etcd/rpc.ts';
+import type { MemberReach } from '#contract/overview/overview.ts';
+import { StatusResponse } from '#proto/etcd/rpc.ts';
 import { areOnDatabase, DATABASE, databaseRules, findDatabase } from './database-nodes.ts';
 import { changesOf } from './overview-events.ts';
 import { type MemberFacts, toNodeView } from './overview-model.ts';

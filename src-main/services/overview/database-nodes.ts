@@ -2,7 +2,7 @@
  * The rules for nodes on a SQL database. They elect no leader: each serves for as long as it reaches the database.
  */
 
-import { can } from '../../contract/clusters/capabilities.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { MemberAddress } from './member-list.ts';
 import {
   type ClusterRules,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Event, EventKind, Role } from '../../proto/raftdeck/inspect.ts';
+import { Event, EventKind, Role } from '#proto/raftdeck/inspect.ts';
 import { electionIn, sinceLost } from './election.ts';
 import { EventLog } from './event-log.ts';
 

@@ -1,4 +1,4 @@
-import { type Event, EventKind, Role } from '../../proto/raftdeck/inspect.ts';
+import { type Event, EventKind, Role } from '#proto/raftdeck/inspect.ts';
 
 /** When a leader was elected and when the previous one was lost, in Unix milliseconds. */
 export interface Election {

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '../../contract/overview/overview.ts';
+import type { ClusterEvent } from '#contract/overview/overview.ts';
 import type { Election } from './election.ts';
 
 const MAX_EVENTS = 200;

@@ -1,6 +1,6 @@
 /** Collects fresh evidence on request: for a guard, for `clusters status` and for `doctor`. */
-import { type Clock, settlesWithin, sleep } from '../../base/clock.ts';
-import type { Depth } from '../../contract/diagnosis/diagnosis.ts';
+import { type Clock, settlesWithin, sleep } from '#base/clock.ts';
+import type { Depth } from '#contract/diagnosis/diagnosis.ts';
 import type { Collector } from '../diagnosis/collect/collector.ts';
 import { type Assessment, diagnose } from '../diagnosis/rules/diagnose.ts';
 import type { Observations } from '../diagnosis/rules/observations.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { throttleWhenIdle } from './idle-throttle.ts';
 
 function looks(health: 'healthy' | 'degraded') {

@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { Clock } from '#base/clock.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 
 /** Two poll intervals, less a margin for jitter. */
 const IDLE_INTERVAL_MS = 1_800;

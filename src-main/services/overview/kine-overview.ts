@@ -1,6 +1,6 @@
-import type { ClusterHealth } from '../../contract/clusters/summary.ts';
-import { NO_DIAGNOSIS } from '../../contract/diagnosis/findings.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { ClusterHealth } from '#contract/clusters/summary.ts';
+import { NO_DIAGNOSIS } from '#contract/diagnosis/findings.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { availabilityOf } from './cluster-snapshot.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
 import type { MemberFacts } from './overview-model.ts';

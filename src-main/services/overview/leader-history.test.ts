@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { seededRandom } from '../../base/prng.ts';
-import { ResponseHeader, StatusResponse } from '../../proto/etcd/rpc.ts';
+import { seededRandom } from '#base/prng.ts';
+import { ResponseHeader, StatusResponse } from '#proto/etcd/rpc.ts';
 import { EventLog } from './event-log.ts';
 import { LeaderHistory } from './leader-history.ts';
 import type { MemberFacts } from './overview-model.ts';

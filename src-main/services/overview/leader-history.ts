@@ -1,4 +1,4 @@
-import { idToHex } from '../../base/bytes.ts';
+import { idToHex } from '#base/bytes.ts';
 import { type EventLog, leaderLost } from './event-log.ts';
 import {
   canElect,

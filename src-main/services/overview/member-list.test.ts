@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Member } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { Member } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteMembers } from './member-list.ts';
 
 const member = (id: bigint, name: string, ...clientURLs: string[]): Member => ({

@@ -3,15 +3,15 @@
  * for a local cluster, because another client may have added a voter.
  */
 
-import { idToHex } from '../../base/bytes.ts';
-import { readAddress } from '../../contract/clusters/address.ts';
-import { can } from '../../contract/clusters/capabilities.ts';
-import { shownName } from '../../contract/escapes.ts';
-import type { Member } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { type Endpoint, isLoopback, parseEndpoint } from '../../remote/endpoint.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
-import type { NodeSnapshot } from '../../supervisor/node-state.ts';
+import { idToHex } from '#base/bytes.ts';
+import { readAddress } from '#contract/clusters/address.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { shownName } from '#contract/escapes.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { type Endpoint, isLoopback, parseEndpoint } from '#remote/endpoint.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import type { NodeSnapshot } from '#supervisor/node-state.ts';
 
 export interface MemberAddress {
   /** Unique among the members. */

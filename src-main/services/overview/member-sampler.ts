@@ -1,8 +1,8 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import { type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
-import type { Access } from '../../remote/access.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
+import type { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import { areOnDatabase } from './database-nodes.ts';
 import { type Election, electionIn } from './election.ts';
 import type { MemberAddress, MemberSource } from './member-list.ts';

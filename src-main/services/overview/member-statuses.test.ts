@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import { ResponseHeader, StatusResponse } from '../../proto/etcd/rpc.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { ResponseHeader, StatusResponse } from '#proto/etcd/rpc.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { MemberAddress } from './member-list.ts';
 import { MemberStatuses } from './member-statuses.ts';
 

@@ -3,12 +3,12 @@
  * because one address can lead to several members behind a load balancer or a proxy.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { idToHex } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { MemberReach } from '../../contract/overview/overview.ts';
-import type { StatusResponse } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { type RemoteError, toRemoteError } from '../../remote/errors.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import type { MemberReach } from '#contract/overview/overview.ts';
+import type { StatusResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { type RemoteError, toRemoteError } from '#remote/errors.ts';
 import { AdaptiveTimeout } from './adaptive-timeout.ts';
 import type { MemberAddress } from './member-list.ts';
 

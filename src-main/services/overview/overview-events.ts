@@ -1,4 +1,4 @@
-import { describeExit, type NodeSnapshot } from '../../supervisor/node-state.ts';
+import { describeExit, type NodeSnapshot } from '#supervisor/node-state.ts';
 import { DATABASE } from './database-nodes.ts';
 import type { NewEvent } from './event-log.ts';
 import { isAlive, type Leadership, type MemberFacts, ownWarnings } from './overview-model.ts';

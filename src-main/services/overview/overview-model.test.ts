@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { ConnectionType } from '../../contract/clusters/capabilities.ts';
-import type { MemberReach } from '../../contract/overview/overview.ts';
-import { StatusResponse } from '../../proto/etcd/rpc.ts';
-import type { NodeSnapshot } from '../../supervisor/node-state.ts';
+import type { ConnectionType } from '#contract/clusters/capabilities.ts';
+import type { MemberReach } from '#contract/overview/overview.ts';
+import { StatusResponse } from '#proto/etcd/rpc.ts';
+import type { NodeSnapshot } from '#supervisor/node-state.ts';
 import { changesOf, type Observation } from './overview-events.ts';
 import {
   alarmsIn,

@@ -1,16 +1,16 @@
 /** Pure functions that derive the leader, the roles and the cluster's availability from the members' Status responses. */
-import { idToHex } from '../../base/bytes.ts';
-import { type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import { type Quorum, quorumOf, type Voter } from '../../contract/members/quorum.ts';
+import { idToHex } from '#base/bytes.ts';
+import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { type Quorum, quorumOf, type Voter } from '#contract/members/quorum.ts';
 import type {
   MemberReach,
   NodeProcessState,
   NodeRole,
   NodeView,
-} from '../../contract/overview/overview.ts';
-import type { StatusResponse } from '../../proto/etcd/rpc.ts';
-import { describeExit, type NodeSnapshot } from '../../supervisor/node-state.ts';
+} from '#contract/overview/overview.ts';
+import type { StatusResponse } from '#proto/etcd/rpc.ts';
+import { describeExit, type NodeSnapshot } from '#supervisor/node-state.ts';
 import type { MemberAssessment } from '../diagnosis/rules/diagnose.ts';
 import type { Alarm, Availability } from '../diagnosis/rules/observations.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { MemberSampler } from './member-sampler.ts';
 import { isAlive } from './overview-model.ts';

@@ -2,8 +2,8 @@
  * Checks whether a cluster serves clients, regardless of which members the app can reach: a linearizable read succeeds
  * only if a quorum follows a leader.
  */
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { AdaptiveTimeout } from './adaptive-timeout.ts';
 
 /** A read that has been pending for this long counts as failed until it returns. Slow disks extend it to the maximum. */

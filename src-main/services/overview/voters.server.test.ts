@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import { closedEndpoint } from '../../base/testing/free-ports.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { inFull } from '#test/support/full.ts';
 import { hasLeader, openApp, TestClient } from '../testing/client.ts';
 import { addMember } from '../testing/members.ts';
 

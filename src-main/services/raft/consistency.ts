@@ -1,9 +1,9 @@
-import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { ConsistencyView, ReadView } from '../../contract/raft/reads.ts';
-import { KVService, RangeRequest } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { ConsistencyView, ReadView } from '#contract/raft/reads.ts';
+import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';

@@ -2,12 +2,12 @@
  * Triggers the failures that clients meet in production. The app and temporary clusters share this code, and differ
  * only in how they reach a node.
  */
-import { type Clock, settlesWithin, sleep } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import { newLossLease } from '../../base/loss-lease.ts';
-import { FAILURES, type Failure, type FailureResult } from '../../contract/raft/failures.ts';
-import { failuresMessage } from '../../messages/failures.ts';
-import { FailureStep, type StepRequest, type StepResponse } from '../../proto/raftdeck/inspect.ts';
+import { type Clock, settlesWithin, sleep } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import { newLossLease } from '#base/loss-lease.ts';
+import { FAILURES, type Failure, type FailureResult } from '#contract/raft/failures.ts';
+import { failuresMessage } from '#messages/failures.ts';
+import { FailureStep, type StepRequest, type StepResponse } from '#proto/raftdeck/inspect.ts';
 
 const LEADER_WITHIN_MS = 20_000;
 const PROBE_INTERVAL_MS = 20;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { NodeFaults } from '../../contract/raft/raft.ts';
-import { FaultSet } from '../../proto/raftdeck/inspect.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { NodeFaults } from '#contract/raft/raft.ts';
+import { FaultSet } from '#proto/raftdeck/inspect.ts';
 import { Signal } from '../shared/signal.ts';
 import { FAULTS_POLL_MS, InjectedFaults } from './injected-faults.ts';
 

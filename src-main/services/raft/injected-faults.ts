@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { FaultsView, NodeFaults } from '../../contract/raft/raft.ts';
-import type { FaultSet } from '../../proto/raftdeck/inspect.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { FaultsView, NodeFaults } from '#contract/raft/raft.ts';
+import type { FaultSet } from '#proto/raftdeck/inspect.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';
 import { Signal } from '../shared/signal.ts';

@@ -3,11 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { TestCluster, type TestMember } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { TestCluster, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { hasLeader, openApp, TestClient } from '../testing/client.ts';
 
 async function observe(members: number) {

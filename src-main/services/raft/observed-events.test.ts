@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ClusterEvent } from '../../contract/overview/overview.ts';
+import type { ClusterEvent } from '#contract/overview/overview.ts';
 import { observedEvents, withDurations } from './observed-events.ts';
 
 const event = (id: number, kind: ClusterEvent['kind'], node: string, term = 0): ClusterEvent => ({

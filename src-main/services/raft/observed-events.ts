@@ -1,5 +1,5 @@
-import type { ClusterEvent } from '../../contract/overview/overview.ts';
-import type { RaftEventView } from '../../contract/raft/raft.ts';
+import type { ClusterEvent } from '#contract/overview/overview.ts';
+import type { RaftEventView } from '#contract/raft/raft.ts';
 
 /** Events that a member cannot report about itself, because its process stopped or it became unreachable. */
 const PROCESS_KINDS: Partial<Record<ClusterEvent['kind'], RaftEventView['kind']>> = {

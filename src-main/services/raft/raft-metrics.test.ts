@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { Access } from '../../remote/access.ts';
+import { Access } from '#remote/access.ts';
 import { RaftMetrics } from './raft-metrics.ts';
 
 const PEER = 'etcd_network_peer_round_trip_time_seconds';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import type { RaftMetricsView } from '../../contract/raft/raft.ts';
-import type { Access } from '../../remote/access.ts';
+import type { Clock } from '#base/clock.ts';
+import type { RaftMetricsView } from '#contract/raft/raft.ts';
+import type { Access } from '#remote/access.ts';
 import { type Metrics, readMetrics } from '../shared/prometheus-text.ts';
 import type { Names } from './raft-model.ts';
 

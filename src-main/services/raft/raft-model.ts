@@ -1,14 +1,14 @@
 /**
  * Converts a member's Raft state to the contract's types: from Inspect for Raftdeck nodes, and from Status for etcd.
  */
-import { idToHex } from '../../base/bytes.ts';
-import type { NodeRole, NodeView } from '../../contract/overview/overview.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { NodeRole, NodeView } from '#contract/overview/overview.ts';
 import type {
   FaultsView,
   FollowerView,
   RaftEventView,
   RaftMemberView,
-} from '../../contract/raft/raft.ts';
+} from '#contract/raft/raft.ts';
 import {
   DiskError,
   type Event,
@@ -17,7 +17,7 @@ import {
   ProgressState,
   type RaftResponse,
   Role,
-} from '../../proto/raftdeck/inspect.ts';
+} from '#proto/raftdeck/inspect.ts';
 import { hexToId } from '../shared/ids.ts';
 
 /** Maps member ids in hex to names. */

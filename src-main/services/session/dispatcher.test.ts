@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { DEFAULT_SETTINGS } from '../../contract/app/shared.ts';
-import type { ServerFrame } from '../../contract/wire.ts';
-import { STREAM_QUEUE_ITEMS } from '../../contract/wire.ts';
+import { silentLogger } from '#base/logger.ts';
+import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
+import type { ServerFrame } from '#contract/wire.ts';
+import { STREAM_QUEUE_ITEMS } from '#contract/wire.ts';
 import { failure } from '../shared/errors.ts';
 import {
   type CallHandlers,

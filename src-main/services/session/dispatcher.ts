@@ -3,18 +3,13 @@
  * ContractError. Each client has its own Session, so a misbehaving client affects only itself.
  */
 import { z } from 'zod';
-import type { Disposable } from '../../base/disposable.ts';
-import type { Logger } from '../../base/logger.ts';
-import { CALLS, type CallName, type CallOutput, type CallParsed } from '../../contract/calls.ts';
-import type { ContractError } from '../../contract/errors.ts';
-import {
-  STREAMS,
-  type StreamItem,
-  type StreamName,
-  type StreamParsed,
-} from '../../contract/streams.ts';
-import type { ClientFrame, Confirmed, ServerFrame } from '../../contract/wire.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { Logger } from '#base/logger.ts';
+import { CALLS, type CallName, type CallOutput, type CallParsed } from '#contract/calls.ts';
+import type { ContractError } from '#contract/errors.ts';
+import { STREAMS, type StreamItem, type StreamName, type StreamParsed } from '#contract/streams.ts';
+import type { ClientFrame, Confirmed, ServerFrame } from '#contract/wire.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import {
   OutgoingStream,

@@ -1,6 +1,6 @@
 // Types and helpers for the handler table that each feature exports from its handlers.ts.
-import type { CallName } from '../../contract/calls.ts';
-import type { StreamName } from '../../contract/streams.ts';
+import type { CallName } from '#contract/calls.ts';
+import type { StreamName } from '#contract/streams.ts';
 import type { CallHandlers, StreamHandlers } from './dispatcher.ts';
 
 /** The handlers of all calls and streams that match `Names`, a union of names or a pattern. */

@@ -2,10 +2,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../base/logger.ts';
-import { CALLS, type CallName } from '../../contract/calls.ts';
-import type { Declared, Effect } from '../../contract/define.ts';
-import { STREAMS, type StreamName } from '../../contract/streams.ts';
+import { silentLogger } from '#base/logger.ts';
+import { CALLS, type CallName } from '#contract/calls.ts';
+import type { Declared, Effect } from '#contract/define.ts';
+import { STREAMS, type StreamName } from '#contract/streams.ts';
 import type { Handlers } from './dispatcher.ts';
 import { ClusterMarks, type Protection, protectClusters } from './protection.ts';
 

@@ -1,6 +1,6 @@
-import type { Disposable } from '../../base/disposable.ts';
-import type { ContractError } from '../../contract/errors.ts';
-import { type ServerFrame, STREAM_QUEUE_ITEMS } from '../../contract/wire.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { ContractError } from '#contract/errors.ts';
+import { type ServerFrame, STREAM_QUEUE_ITEMS } from '#contract/wire.ts';
 
 /** The producer of an open stream. Only a `queue` stream is ever paused. */
 export interface StreamSource extends Disposable {

@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
-import { Message, type Text } from '../../base/message.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { Message, type Text } from '#base/message.ts';
 import {
   CONTRACT_ERROR_CODES,
   type ContractError,
   type ContractErrorCode,
-} from '../../contract/errors.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import type { SupervisorErrorCode } from '../../supervisor/errors.ts';
+} from '#contract/errors.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 
 /** Maps the supervisor's error codes to those of the contract. */
 const FROM_SUPERVISOR: Record<SupervisorErrorCode, ContractErrorCode> = {

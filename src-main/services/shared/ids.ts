@@ -1,4 +1,4 @@
-import { idToHex } from '../../base/bytes.ts';
+import { idToHex } from '#base/bytes.ts';
 
 /** Parses a lease or member ID in hex without 0x. The contract has already validated it. */
 export function hexToId(hex: string): bigint {

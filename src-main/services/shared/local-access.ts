@@ -1,7 +1,7 @@
-import type { ClientCertificates } from '../../contract/clusters/summary.ts';
-import type { AccessSettings } from '../../remote/access.ts';
-import { certificateFiles, isSecure } from '../../supervisor/certificates.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import type { ClientCertificates } from '#contract/clusters/summary.ts';
+import type { AccessSettings } from '#remote/access.ts';
+import { certificateFiles, isSecure } from '#supervisor/certificates.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 
 type Place = Pick<ClusterSupervisor, 'definition' | 'clusterDir'>;
 

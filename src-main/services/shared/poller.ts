@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
 import { Signal } from './signal.ts';
 
 /** Calls `read` repeatedly while there are listeners, so that any number of views share one poll. */

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { Access } from '../../remote/access.ts';
+import { Access } from '#remote/access.ts';
 import { Metrics, readMetrics } from './prometheus-text.ts';
 
 const TEXT = [

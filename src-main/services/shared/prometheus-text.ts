@@ -3,8 +3,8 @@ import { type ClientRequest, request as httpRequest, type IncomingMessage } from
 import { request as httpsRequest } from 'node:https';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import type { Access } from '../../remote/access.ts';
-import { certificateName, isSocketPath, parseEndpoint } from '../../remote/endpoint.ts';
+import type { Access } from '#remote/access.ts';
+import { certificateName, isSocketPath, parseEndpoint } from '#remote/endpoint.ts';
 
 const TIMEOUT_MS = 1_500;
 const MAX_BYTES = 4 * 1024 * 1024;

@@ -17,7 +17,7 @@
 import { deserialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { decode, encode } from '@msgpack/msgpack';
-import { clustersMessage } from '../../messages/clusters.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 
 const LENGTH_BYTES = 4;
 const VERSION_AT = 4;

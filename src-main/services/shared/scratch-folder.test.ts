@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { cleanUpSync } from '../../base/fs/clean-up.ts';
+import { cleanUpSync } from '#base/fs/clean-up.ts';
 import { makeScratchFolder, sweepScratchFolders } from './scratch-folder.ts';
 
 it('sweeps the folder of an exited process, but not that of a process in another container', async () => {

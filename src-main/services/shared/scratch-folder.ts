@@ -3,9 +3,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import { lstat, mkdir, readdir, readlink } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { cleanUp } from '../../base/fs/clean-up.ts';
-import { isAlive } from '../../base/fs/process-stat.ts';
-import { temporaryFolder } from '../../base/fs/temporary-file.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { isAlive } from '#base/fs/process-stat.ts';
+import { temporaryFolder } from '#base/fs/temporary-file.ts';
 
 const PREFIX = 'raftdeck-scratch-';
 const NAME = new RegExp(`^${PREFIX}(\\d{1,9})-[0-9a-f-]{36}(?:\\.([0-9a-f]{8}))?$`);

@@ -1,4 +1,4 @@
-import type { Disposable } from '../../base/disposable.ts';
+import type { Disposable } from '#base/disposable.ts';
 
 /** A typed event emitter for one event. */
 export class Signal<T> {

@@ -1,6 +1,6 @@
 import { type FileHandle, statfs } from 'node:fs/promises';
-import { temporaryFile, temporaryFolder } from '../../base/fs/temporary-file.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
+import { temporaryFile, temporaryFolder } from '#base/fs/temporary-file.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 import { failure } from './errors.ts';
 
 const READ_BYTES = 256 * 1024;

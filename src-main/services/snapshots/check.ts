@@ -1,15 +1,15 @@
 // Verifies and compares snapshot files in a child process, without opening them in the app.
 import type { ChildProcess } from 'node:child_process';
 import type { FileHandle } from 'node:fs/promises';
-import { CodedError } from '../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import {
   CHECK_FLAG,
   type CheckedSnapshot,
   COMPARE_FLAG,
   type Lineage,
   type SnapshotReport,
-} from '../../base/snapshot-reports.ts';
-import { snapshotsMessage } from '../../messages/snapshots.ts';
+} from '#base/snapshot-reports.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 import { verifyChecksum } from './checksum.ts';
 import { openFile, unusable } from './files.ts';

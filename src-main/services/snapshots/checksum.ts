@@ -1,9 +1,9 @@
 // Verifies the length and the trailing SHA-256 of a snapshot.
 import { createHash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
-import { formatOf } from '../../contract/snapshots/formats.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { formatOf } from '#contract/snapshots/formats.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 import {
   DIGEST_BYTES,

@@ -1,4 +1,4 @@
-import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 
 const MEMBER_DATABASE = /(^|\/)member\/snap\/db$/;

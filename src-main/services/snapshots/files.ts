@@ -1,13 +1,13 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { isAbsolute } from 'node:path';
-import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
-import { expandHome } from '../../base/fs/home.ts';
-import { temporaryFolder } from '../../base/fs/temporary-file.ts';
-import type { Text } from '../../base/message.ts';
-import type { FileFormat } from '../../contract/snapshots/formats.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { expandHome } from '#base/fs/home.ts';
+import { temporaryFolder } from '#base/fs/temporary-file.ts';
+import type { Text } from '#base/message.ts';
+import type { FileFormat } from '#contract/snapshots/formats.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 
 /** Every page size is a multiple of this, so any remainder belongs to the checksum. */

@@ -3,21 +3,21 @@ import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { TestClient } from '../../../test/support/client.ts';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
-import { inFull } from '../../../test/support/full.ts';
-import { idToHex } from '../../base/bytes.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type DeepPartial,
   LeaseGrantRequest,
   RangeRequest,
   WatchCreateRequest,
   type WatchResponse,
-} from '../../proto/etcd/rpc.ts';
-import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
-import { etcdctl } from '../../remote/testing/etcdctl.ts';
+} from '#proto/etcd/rpc.ts';
+import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
+import { TestClient } from '#test/support/client.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { inFull } from '#test/support/full.ts';
 import { openFile } from './files.ts';
 import { loadSnapshot } from './load.ts';
 

@@ -1,6 +1,6 @@
 import type { FileHandle } from 'node:fs/promises';
-import { temporaryFile } from '../../base/fs/temporary-file.ts';
-import type { OpenProgress, SnapshotInfo } from '../../contract/snapshots/info.ts';
+import { temporaryFile } from '#base/fs/temporary-file.ts';
+import type { OpenProgress, SnapshotInfo } from '#contract/snapshots/info.ts';
 import { explainFullDisk, PAGE_BYTES } from './files.ts';
 import { ServerProcess } from './server-process.ts';
 import { isArchive, type Unpacked, unpack } from './unpack.ts';

@@ -3,18 +3,18 @@ import type { FileHandle } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cleanUpSync } from '../../base/fs/clean-up.ts';
+import { cleanUpSync } from '#base/fs/clean-up.ts';
 import {
   COPY_FLAG,
   SNAPSHOT_MODE,
   type SnapshotContents,
   type SnapshotFailure,
   type SnapshotReport,
-} from '../../base/snapshot-reports.ts';
-import { clustersMessage } from '../../messages/clusters.ts';
-import { snapshotsMessage } from '../../messages/snapshots.ts';
-import type { Tunnel } from '../../remote/tunnel.ts';
-import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '../../supervisor/node-runtime.ts';
+} from '#base/snapshot-reports.ts';
+import { clustersMessage } from '#messages/clusters.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
+import type { Tunnel } from '#remote/tunnels/tunnel.ts';
+import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
 import { failure } from '../shared/errors.ts';
 import { noSpace, notASnapshot } from './files.ts';
 

@@ -4,7 +4,7 @@ import { deflateSync, gzipSync } from 'node:zlib';
 import { zipSync } from 'fflate';
 import { pack } from 'tar-stream';
 import { expect, test } from 'vitest';
-import { temporaryFile } from '../../base/fs/temporary-file.ts';
+import { temporaryFile } from '#base/fs/temporary-file.ts';
 import { readAt } from './files.ts';
 import { isArchive, type UnpackOptions, unpack } from './unpack.ts';
 

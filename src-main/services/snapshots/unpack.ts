@@ -2,11 +2,11 @@
 import type { FileHandle } from 'node:fs/promises';
 import { pipeline, Readable, type Transform } from 'node:stream';
 import { constants, crc32, createGunzip, createInflateRaw, gunzipSync } from 'node:zlib';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { Text } from '../../base/message.ts';
-import { type FileFormat, formatOf, HEAD_BYTES } from '../../contract/snapshots/formats.ts';
-import { type ArchiveFormat, MAX_UNPACKED_GIB } from '../../contract/snapshots/info.ts';
-import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import { type FileFormat, formatOf, HEAD_BYTES } from '#contract/snapshots/formats.ts';
+import { type ArchiveFormat, MAX_UNPACKED_GIB } from '#contract/snapshots/info.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 import { EntryChoice } from './entry-choice.ts';
 import { type ForeignFormat, foreignFormat, readAt, writeAt } from './files.ts';

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
-import { temporaryFile } from '../../base/fs/temporary-file.ts';
-import { MAX_UNPACKED_GIB } from '../../contract/snapshots/info.ts';
-import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { temporaryFile } from '#base/fs/temporary-file.ts';
+import { MAX_UNPACKED_GIB } from '#contract/snapshots/info.ts';
+import { snapshotsMessage } from '#messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 import { explainFullDisk } from './files.ts';
 

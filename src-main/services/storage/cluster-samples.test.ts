@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 
 function overview(atMs: number, ...sizes: (number | null)[]): ClusterOverview {

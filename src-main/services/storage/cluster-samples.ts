@@ -1,5 +1,5 @@
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import type { ClusterSample } from '../../contract/storage/view.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { ClusterSample } from '#contract/storage/view.ts';
 
 const STEP_MS = 2_000;
 /** Allows for poll jitter. */

@@ -1,7 +1,7 @@
 /** Describes the result of a comparison of hashes for the diagnosis. */
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { HashComparison } from '../../contract/storage/storage.ts';
-import { diagnosisMessage } from '../../messages/diagnosis.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { HashComparison } from '#contract/storage/storage.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import type { Comparison } from '../diagnosis/rules/observations.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 

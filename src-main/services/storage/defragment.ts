@@ -1,12 +1,8 @@
-import type { Clock } from '../../base/clock.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import {
-  DefragmentRequest,
-  MaintenanceService,
-  type StatusResponse,
-} from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { Clock } from '#base/clock.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import { featuresMessage } from '#messages/features.ts';
+import { DefragmentRequest, MaintenanceService, type StatusResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { MemberClient } from '../members/member-client.ts';
 import { failure } from '../shared/errors.ts';
 

@@ -1,4 +1,4 @@
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';

@@ -2,12 +2,12 @@
  * Replays a span of revisions through watches. etcd serves a watch that is catching up 1,000 revisions per round, and
  * reads all newer history in every round. A long span is therefore divided among several watches, which share rounds.
  */
-import type { Clock } from '../../base/clock.ts';
-import { storageMessage } from '../../messages/storage.ts';
-import type { Event } from '../../proto/etcd/kv.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { clusterReplaced } from '../../remote/errors.ts';
-import { type WatchReport, WatchSubscription } from '../../remote/watch.ts';
+import type { Clock } from '#base/clock.ts';
+import { storageMessage } from '#messages/storage.ts';
+import type { Event } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { clusterReplaced } from '#remote/errors.ts';
+import { type WatchReport, WatchSubscription } from '#remote/watch.ts';
 import { failure } from '../shared/errors.ts';
 
 const MIN_REVISIONS_PER_WATCH = 4_000;

@@ -1,4 +1,4 @@
-import type { RevisionAt } from '../../contract/storage/storage.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
 
 /** Entries from the last RECENT_MS are kept at a finer resolution than older ones. */
 const RECENT_STEP_MS = 2_000;

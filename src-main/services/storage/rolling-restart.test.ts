@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { FakeClock } from '../../base/testing/fake-clock.ts';
-import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import { RollingRestart } from './rolling-restart.ts';
 
 /** Fakes three nodes that restart immediately or never. The leader transfers leadership when it stops. */

@@ -1,9 +1,9 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/disposable.ts';
-import type { Text } from '../../base/message.ts';
-import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import type { Text } from '#base/message.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { featuresMessage } from '#messages/features.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { failure } from '../shared/errors.ts';
 import { Signal } from '../shared/signal.ts';

@@ -2,15 +2,15 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { systemClock } from '../../base/clock.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { ClusterTraits } from '../../contract/clusters/summary.ts';
-import type { SnapshotItem } from '../../contract/storage/storage.ts';
-import { Access } from '../../remote/access.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { systemClock } from '#base/clock.ts';
+import { until } from '#base/testing/wait.ts';
+import type { ClusterTraits } from '#contract/clusters/summary.ts';
+import type { SnapshotItem } from '#contract/storage/storage.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { Cluster } from '../clusters/cluster.ts';
 import { openSnapshot } from './snapshot-download.ts';
 

@@ -1,18 +1,18 @@
-import { idToHex } from '../../base/bytes.ts';
-import { DisposableStore } from '../../base/disposable.ts';
-import type { NodeRole, NodeView } from '../../contract/overview/overview.ts';
-import type { SnapshotItem, SnapshotOrigin } from '../../contract/storage/storage.ts';
-import { featuresMessage } from '../../messages/features.ts';
+import { idToHex } from '#base/bytes.ts';
+import { DisposableStore } from '#base/disposable.ts';
+import type { NodeRole, NodeView } from '#contract/overview/overview.ts';
+import type { SnapshotItem, SnapshotOrigin } from '#contract/storage/storage.ts';
+import { featuresMessage } from '#messages/features.ts';
 import {
   KVService,
   MaintenanceService,
   RangeRequest,
   SnapshotRequest,
   type SnapshotResponse,
-} from '../../proto/etcd/rpc.ts';
-import type { EndpointChannel } from '../../remote/channel.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { isServiceError, toRemoteError } from '../../remote/errors.ts';
+} from '#proto/etcd/rpc.ts';
+import type { EndpointChannel } from '#remote/channel.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { isServiceError, toRemoteError } from '#remote/errors.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { pausable } from '../session/pausable.ts';

@@ -1,6 +1,6 @@
-import { idToHex } from '../../base/bytes.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { SnapshotOrigin } from '../../contract/storage/storage.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { SnapshotOrigin } from '#contract/storage/storage.ts';
 import type { MemberClient } from '../members/member-client.ts';
 import type { StorageInspector } from './storage.ts';
 

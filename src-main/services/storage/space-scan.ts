@@ -1,5 +1,5 @@
-import type { SpaceGroup, SpaceReport } from '../../contract/storage/storage.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
+import type { SpaceGroup, SpaceReport } from '#contract/storage/storage.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import { type RangeReader, scanPages } from '../keys/paged-scan.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 

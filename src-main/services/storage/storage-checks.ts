@@ -1,21 +1,13 @@
 /** Checks for maintenance: what a compaction would remove, and whether the members' data is identical. */
-import { idToHex } from '../../base/bytes.ts';
-import { errorMessage } from '../../base/errors.ts';
-import type { CallParsed } from '../../contract/calls.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type {
-  CompactionEffect,
-  HashComparison,
-  MemberHash,
-} from '../../contract/storage/storage.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import {
-  type HashKVResponse,
-  MaintenanceService,
-  type StatusResponse,
-} from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { idToHex } from '#base/bytes.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { CompactionEffect, HashComparison, MemberHash } from '#contract/storage/storage.ts';
+import { featuresMessage } from '#messages/features.ts';
+import { type HashKVResponse, MaintenanceService, type StatusResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { CallContext } from '../session/dispatcher.ts';

@@ -1,11 +1,11 @@
 /** The parts of the storage tools that need no cluster. */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { SpaceReport } from '../../contract/storage/storage.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import type { RangeRequest } from '../../proto/etcd/rpc.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { SpaceReport } from '#contract/storage/storage.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { RangeRequest } from '#proto/etcd/rpc.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { Cluster } from '../clusters/cluster.ts';
 import type { RangeReader } from '../keys/paged-scan.ts';
 import { TrailingDigest } from '../snapshots/checksum.ts';

@@ -1,16 +1,16 @@
 /** Tests the data of the storage view, and member maintenance, on a real etcd. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { inFull } from '../../../test/support/full.ts';
-import { idToHex } from '../../base/bytes.ts';
-import { systemClock } from '../../base/clock.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { StorageView } from '../../contract/storage/view.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../proto/etcd/rpc.ts';
-import { Access } from '../../remote/access.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { idToHex } from '#base/bytes.ts';
+import { systemClock } from '#base/clock.ts';
+import { until } from '#base/testing/wait.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { RemoteMembers } from '../overview/member-list.ts';
 import { defragment } from './defragment.ts';

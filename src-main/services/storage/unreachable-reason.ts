@@ -1,6 +1,6 @@
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { StorageView } from '../../contract/storage/view.ts';
-import { featuresMessage } from '../../messages/features.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { featuresMessage } from '#messages/features.ts';
 
 type Unreachable = StorageView['unreachable'][number];
 

@@ -1,4 +1,4 @@
-import type { UsageTotals } from '../../contract/storage/usage.ts';
+import type { UsageTotals } from '#contract/storage/usage.ts';
 import type { RetainedVersion } from './version-scan.ts';
 
 /** Versions after these revisions count as writes and as observed writes. */

@@ -10,7 +10,7 @@ import {
   type UsageLevel,
   type UsageOrder,
   type UsageTotals,
-} from '../../contract/storage/usage.ts';
+} from '#contract/storage/usage.ts';
 import { addVersion, emptyTotals, subtractTotals, type WriteWindow } from './usage-totals.ts';
 import type { RetainedVersion, VersionCollector } from './version-scan.ts';
 

@@ -1,18 +1,13 @@
 /** Checks the usage scan against known workloads on real servers. */
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import {
-  type ClusterOptions,
-  removeDir,
-  startMember,
-  tempDir,
-} from '../../../test/support/cluster.ts';
-import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
-import { inFull } from '../../../test/support/full.ts';
-import { hasPostgres } from '../../../test/support/postgres.ts';
-import { systemClock } from '../../base/clock.ts';
-import { until } from '../../base/testing/wait.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { systemClock } from '#base/clock.ts';
+import { until } from '#base/testing/wait.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { type ClusterOptions, removeDir, startMember, tempDir } from '#test/support/cluster.ts';
+import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { inFull } from '#test/support/full.ts';
+import { hasPostgres } from '#test/support/postgres.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { addVersion, emptyTotals } from './usage-totals.ts';
 import { scanVersions, type VersionScanOptions } from './version-scan.ts';

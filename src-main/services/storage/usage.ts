@@ -1,8 +1,8 @@
-import type { Clock } from '../../base/clock.ts';
-import type { CallParsed } from '../../contract/calls.ts';
-import { can } from '../../contract/clusters/capabilities.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
-import type { RevisionAt } from '../../contract/storage/storage.ts';
+import type { Clock } from '#base/clock.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
 import {
   type FileSplit,
   MIN_OBSERVED_MS,
@@ -12,10 +12,10 @@ import {
   type UsageReport,
   type UsageScan,
   type UsageTotals,
-} from '../../contract/storage/usage.ts';
-import type { StatusResponse } from '../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { historyBounds } from '../keys/history-bounds.ts';
+} from '#contract/storage/usage.ts';
+import type { StatusResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { historyBounds } from '../keys/history/history-bounds.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { PAGE_TIMEOUT_MS } from '../keys/paged-scan.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';

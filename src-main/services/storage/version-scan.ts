@@ -2,14 +2,14 @@
  * Reads every version that a store retains, each value once. etcd has no call for that, so the scan has three phases:
  * it lists the current keys, reads the versions that survived the last compaction, and replays the history since.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
-import { CodedError } from '../../base/errors.ts';
-import type { ScanProgress } from '../../contract/storage/usage.ts';
-import { storageMessage } from '../../messages/storage.ts';
-import { Event_EventType, type KeyValue } from '../../proto/etcd/kv.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { replayAnywhere } from '../keys/deletion-replay.ts';
-import { historyBounds } from '../keys/history-bounds.ts';
+import { type Clock, sleep } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ScanProgress } from '#contract/storage/usage.ts';
+import { storageMessage } from '#messages/storage.ts';
+import { Event_EventType, type KeyValue } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { replayAnywhere } from '../keys/history/deletion-replay.ts';
+import { historyBounds } from '../keys/history/history-bounds.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { failure } from '../shared/errors.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import type { BulkPut, BulkStep } from '../keys/bulk/bulk-change.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 

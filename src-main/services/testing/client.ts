@@ -1,13 +1,13 @@
-import { builtNodes } from '../../../test/support/built-nodes.ts';
-import { silentLogger } from '../../base/logger.ts';
-import { freeBasePort } from '../../base/testing/free-ports.ts';
-import { until } from '../../base/testing/wait.ts';
-import type { CallInput, CallName, CallOutput } from '../../contract/calls.ts';
-import type { ContractError } from '../../contract/errors.ts';
-import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import type { StreamInput, StreamItem, StreamName } from '../../contract/streams.ts';
-import type { ServerFrame } from '../../contract/wire.ts';
-import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
+import { silentLogger } from '#base/logger.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
+import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
+import type { ContractError } from '#contract/errors.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
+import type { ServerFrame } from '#contract/wire.ts';
+import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
+import { builtNodes } from '#test/support/built-nodes.ts';
 import { type App, createApp } from '../app/app.ts';
 
 /** Opens an app whose new local clusters run the real etcd, or our node if there is none or TEST_APP_ENGINE is `raftdeck`. */

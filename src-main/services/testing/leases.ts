@@ -1,4 +1,4 @@
-import type { LeaseChange, LeaseRow } from '../../contract/leases/leases.ts';
+import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
 
 export interface FollowedLeases {
   /** The row of each listed lease, or null if only its id is known. */

@@ -2,8 +2,8 @@
  * Changes membership without the app. etcd rejects a change until its voters have been connected for five seconds, and
  * may lose one just after an election, so these functions retry as the app does.
  */
-import { systemClock } from '../../base/clock.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { systemClock } from '#base/clock.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { MemberChanger } from '../members/member-change.ts';
 
 export async function addMember(

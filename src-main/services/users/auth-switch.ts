@@ -1,8 +1,8 @@
 /** Enables and disables authentication. */
-import { ROOT } from '../../contract/users/rights.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import { AuthDisableRequest, AuthEnableRequest, AuthService } from '../../proto/etcd/auth.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import { ROOT } from '#contract/users/rights.ts';
+import { featuresMessage } from '#messages/features.ts';
+import { AuthDisableRequest, AuthEnableRequest, AuthService } from '#proto/etcd/auth.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { isEnabled, type LoginResult, tryLogin } from './users.ts';
 import { applyChange } from './verified-change.ts';
 

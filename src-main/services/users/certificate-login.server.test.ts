@@ -1,9 +1,9 @@
 /** Tests enabling authentication through a connection that uses a client certificate. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { hasOpenssl } from '../../remote/testing/certificates.ts';
-import { hasEtcd } from '../../remote/testing/etcd.ts';
-import { SecureEtcd } from '../../remote/testing/secure-etcd.ts';
+import { hasOpenssl } from '#remote/testing/certificates.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 
 it.skipIf(!hasEtcd || !hasOpenssl)(

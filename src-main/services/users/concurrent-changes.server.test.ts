@@ -1,7 +1,7 @@
 /** What a user can really do during and after a change, and what happens to the changes of another client. */
 import { describe, expect, it } from 'vitest';
-import type { Permission } from '../../contract/users/users.ts';
-import { AuthService } from '../../proto/etcd/auth.ts';
+import type { Permission } from '#contract/users/users.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
 import { AuthRig, permission, SERVERS } from './testing/auth-rig.ts';
 
 const KEYS = ['/gw', '/gw/a', '/x'];

@@ -1,4 +1,4 @@
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { removeRole, setRole } from './role-changes.ts';
 import { addUser, removeUser, setRoles } from './user-changes.ts';

@@ -1,7 +1,7 @@
 /** Computes the grants and revocations that turn a role's permissions into the wanted ones. It does no I/O. */
-import { compareBytes, equalBytes, successor } from '../../base/bytes.ts';
-import type { Permission } from '../../contract/users/users.ts';
-import { featuresMessage } from '../../messages/features.ts';
+import { compareBytes, equalBytes, successor } from '#base/bytes.ts';
+import type { Permission } from '#contract/users/users.ts';
+import { featuresMessage } from '#messages/features.ts';
 import { failure } from '../shared/errors.ts';
 
 export interface Operation {

@@ -1,10 +1,10 @@
 /** Creates, changes and deletes roles. */
-import type { Text } from '../../base/message.ts';
-import { ROOT } from '../../contract/users/rights.ts';
-import type { Permission } from '../../contract/users/users.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import { AuthService } from '../../proto/etcd/auth.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { Text } from '#base/message.ts';
+import { ROOT } from '#contract/users/rights.ts';
+import type { Permission } from '#contract/users/users.ts';
+import { featuresMessage } from '#messages/features.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
 import {
   hasExactly,

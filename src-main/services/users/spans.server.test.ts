@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import { prefixEnd } from '../../base/bytes.ts';
-import { CASE_PREFIX, SPAN_CASES } from '../../contract/users/testing/span-cases.ts';
-import { Access } from '../../remote/access.ts';
-import { EtcdConnection } from '../../remote/connection.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { CASE_PREFIX, SPAN_CASES } from '#contract/users/testing/span-cases.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { inFull } from '#test/support/full.ts';
 import { AuthRig, SERVERS } from './testing/auth-rig.ts';
 
 for (const [name, options, command] of SERVERS) {

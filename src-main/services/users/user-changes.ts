@@ -1,12 +1,12 @@
 /** Creates, changes and deletes users. */
-import { ROOT } from '../../contract/users/rights.ts';
-import { featuresMessage } from '../../messages/features.ts';
+import { ROOT } from '#contract/users/rights.ts';
+import { featuresMessage } from '#messages/features.ts';
 import {
   AuthService,
   AuthUserAddRequest,
   AuthUserChangePasswordRequest,
-} from '../../proto/etcd/auth.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+} from '#proto/etcd/auth.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
 import {
   findUser,

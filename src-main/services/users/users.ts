@@ -1,15 +1,15 @@
 /** Reads users, roles and whether authentication is enabled. */
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import { type Right, ROOT } from '../../contract/users/rights.ts';
-import type { CurrentUser, Permission, UserTable } from '../../contract/users/users.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { type Right, ROOT } from '#contract/users/rights.ts';
+import type { CurrentUser, Permission, UserTable } from '#contract/users/users.ts';
 import {
   AuthRoleListRequest,
   AuthService,
   AuthStatusRequest,
   AuthUserListRequest,
-} from '../../proto/etcd/auth.ts';
-import { Permission_Type } from '../../proto/etcd/authpb.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+} from '#proto/etcd/auth.ts';
+import { Permission_Type } from '#proto/etcd/authpb.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 
 export const PERMISSION_TYPES: Readonly<Record<Right, Permission_Type>> = {
   read: Permission_Type.READ,

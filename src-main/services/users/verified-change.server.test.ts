@@ -1,8 +1,8 @@
 /** Every `users.*` call that changes a cluster, with each fault at each of its requests. */
 import { describe, expect, it } from 'vitest';
-import { inFull } from '../../../test/support/full.ts';
-import { USER_CALLS } from '../../contract/users/users.ts';
-import { AuthService } from '../../proto/etcd/auth.ts';
+import { USER_CALLS } from '#contract/users/users.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
+import { inFull } from '#test/support/full.ts';
 import { AuthRig, permission, SERVERS } from './testing/auth-rig.ts';
 import type { Fault } from './testing/faulty-proxy.ts';
 

@@ -3,12 +3,12 @@
  * transactions for these calls, and it acknowledges some requests that have no effect.
  */
 
-import { errorText } from '../../base/errors.ts';
-import type { Text } from '../../base/message.ts';
-import { Sequencer } from '../../base/sequencer.ts';
-import { featuresMessage } from '../../messages/features.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { RemoteError } from '../../remote/errors.ts';
+import { errorText } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { featuresMessage } from '#messages/features.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { failure } from '../shared/errors.ts';
 
 /** One request of a change. */

@@ -1,9 +1,9 @@
 /** Decompresses values for a search, which would otherwise miss the text that the viewer shows. */
 import { unzipSync } from 'node:zlib';
-import { startsWith } from '../../base/bytes.ts';
-import type { StoredValue, UnsearchedValues } from '../../contract/values/decoded.ts';
-import { MAX_UNPACKED_BYTES, packingOf } from '../../contract/values/packing.ts';
-import { isSensitive } from '../../contract/values/sensitive.ts';
+import { startsWith } from '#base/bytes.ts';
+import type { StoredValue, UnsearchedValues } from '#contract/values/decoded.ts';
+import { MAX_UNPACKED_BYTES, packingOf } from '#contract/values/packing.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
 
 const MAX_PAGE_BYTES = 16 * MAX_UNPACKED_BYTES;
 /** The magic bytes of zstd, xz, LZ4 and framed Snappy. */

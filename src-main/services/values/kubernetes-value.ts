@@ -1,13 +1,8 @@
 // Presents a Kubernetes object, or a value that is encrypted at rest, as a DecodedValue.
-import type { Message } from '../../base/message.ts';
-import { utf8Decode } from '../../contract/escapes.ts';
-import type {
-  DecodedValue,
-  DecodeOptions,
-  Encryption,
-  Note,
-} from '../../contract/values/decoded.ts';
-import { valuesMessage } from '../../messages/values.ts';
+import type { Message } from '#base/message.ts';
+import { utf8Decode } from '#contract/escapes.ts';
+import type { DecodedValue, DecodeOptions, Encryption, Note } from '#contract/values/decoded.ts';
+import { valuesMessage } from '#messages/values.ts';
 import type { DecodedObject } from '../kubernetes-codec/codec.ts';
 import { isObject, type Json, type JsonObject, toJson } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';

@@ -1,4 +1,4 @@
-import { PREVIEW_LENGTH, type ValuePreview } from '../../contract/values/preview.ts';
+import { PREVIEW_LENGTH, type ValuePreview } from '#contract/values/preview.ts';
 import { isObject, type Json } from '../kubernetes-codec/json.ts';
 import type { Unprinted } from './kubernetes-value.ts';
 

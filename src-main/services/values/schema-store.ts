@@ -1,8 +1,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { silentLogger } from '../../base/logger.ts';
-import type { Assignment, SchemaFile } from '../../contract/values/decoded.ts';
+import { silentLogger } from '#base/logger.ts';
+import type { Assignment, SchemaFile } from '#contract/values/decoded.ts';
 import { JsonFile } from '../shared/json-file.ts';
 
 export interface SavedSchemas {

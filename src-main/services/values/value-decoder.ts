@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { CodedError } from '../../base/errors.ts';
-import { Message } from '../../base/message.ts';
-import { Sequencer } from '../../base/sequencer.ts';
-import { displayBytes } from '../../contract/escapes.ts';
+import { CodedError } from '#base/errors.ts';
+import { Message } from '#base/message.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import { displayBytes } from '#contract/escapes.ts';
 import {
   type Assignment,
   assignmentOf,
@@ -12,10 +12,10 @@ import {
   type SchemaFile,
   type StoredValue,
   searchGapOf,
-} from '../../contract/values/decoded.ts';
-import { plainPreview, type ValuePreview } from '../../contract/values/preview.ts';
-import { isSensitive } from '../../contract/values/sensitive.ts';
-import { valuesMessage } from '../../messages/values.ts';
+} from '#contract/values/decoded.ts';
+import { plainPreview, type ValuePreview } from '#contract/values/preview.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+import { valuesMessage } from '#messages/values.ts';
 import { loadCodec } from '../kubernetes-codec/codec.ts';
 import { DecryptionKeys, describeEncryption } from '../kubernetes-codec/encryption.ts';
 import { recognize } from '../kubernetes-codec/recognize.ts';

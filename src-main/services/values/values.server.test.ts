@@ -2,8 +2,8 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startMember } from '../../../test/support/cluster.ts';
-import { ANY_ENGINE } from '../../remote/testing/etcd.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember } from '#test/support/cluster.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
 import { ENCRYPTION_CONFIGURATION } from './testing/secrets.ts';
 

@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
+import type { Clock } from '#base/clock.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { openWatch, weighWatchItem } from './watch.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Clock } from '../../base/clock.ts';
-import { EventBatch } from '../../contract/watch/batch.ts';
-import type { WatchEventView } from '../../contract/watch/watch.ts';
+import type { Clock } from '#base/clock.ts';
+import { EventBatch } from '#contract/watch/batch.ts';
+import type { WatchEventView } from '#contract/watch/watch.ts';
 import { GATHER_MS, MAX_BATCH_BYTES, MAX_BATCH_EVENTS, WatchBatcher } from './watch-batcher.ts';
 
 function event(revision: number, valueBytes = 1): WatchEventView {

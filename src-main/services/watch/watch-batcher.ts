@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import { packEvents, packedBytes } from '../../contract/watch/batch.ts';
-import type { WatchEventView } from '../../contract/watch/watch.ts';
+import type { Clock } from '#base/clock.ts';
+import { packEvents, packedBytes } from '#contract/watch/batch.ts';
+import type { WatchEventView } from '#contract/watch/watch.ts';
 
 /** Events that arrive within this time of the last batch are sent together. */
 export const GATHER_MS = 40;

@@ -1,9 +1,9 @@
-import type { Clock } from '../../base/clock.ts';
-import type { StreamParsed } from '../../contract/streams.ts';
-import type { WatchEventView, WatchItem } from '../../contract/watch/watch.ts';
-import { type Event, Event_EventType } from '../../proto/etcd/kv.ts';
-import type { EtcdConnection } from '../../remote/connection.ts';
-import { type WatchReport, WatchSubscription } from '../../remote/watch.ts';
+import type { Clock } from '#base/clock.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import type { WatchEventView, WatchItem } from '#contract/watch/watch.ts';
+import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { type WatchReport, WatchSubscription } from '#remote/watch.ts';
 import { toRange } from '../keys/keys.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';

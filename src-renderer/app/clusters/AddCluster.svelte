@@ -1,15 +1,15 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { asSentence } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Segments from '../../components/Segments.svelte';
-import TextArea from '../../components/TextArea.svelte';
-import TextField from '../../components/TextField.svelte';
-import { inShell } from '../../lib/code/command.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { quorumOf } from '../../lib/health.ts';
+import { asSentence } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Segments from '#components/Segments.svelte';
+import TextArea from '#components/TextArea.svelte';
+import TextField from '#components/TextField.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { inShell } from '#lib/code/command.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { quorumOf } from '#lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ConnectionsFile from '../connect/ConnectionsFile.svelte';
 import { connectMessages } from '../connect/messages.ts';

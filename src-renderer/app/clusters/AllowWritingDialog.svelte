@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useT } from '../../lib/context.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
 

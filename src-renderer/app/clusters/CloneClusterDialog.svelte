@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import Checkbox from '../../components/Checkbox.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
-import { MAX_CLUSTER_NAME_CHARS } from '../../lib/limits.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import TextField from '#components/TextField.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { freeName, nameProblem } from './add-cluster.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';

@@ -1,9 +1,9 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import Icon from '../../components/Icon.svelte';
-import UnverifiedTls from '../../components/UnverifiedTls.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
+import Icon from '#components/Icon.svelte';
+import UnverifiedTls from '#components/UnverifiedTls.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
 

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useT } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import Notice from '#components/Notice.svelte';
+import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 
 interface Props {

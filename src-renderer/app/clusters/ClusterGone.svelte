@@ -1,8 +1,8 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useT } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 
 const { app }: { app: AppState } = $props();

@@ -1,12 +1,12 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import ExactText from '../../components/ExactText.svelte';
-import Icon from '../../components/Icon.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { clusterTone, kindText, statusDetails } from '../../lib/health.ts';
+import ExactText from '#components/ExactText.svelte';
+import Icon from '#components/Icon.svelte';
+import IconButton from '#components/IconButton.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { clusterTone, kindText, statusDetails } from '#lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterGroups } from './cluster-groups.ts';
 import { guardMessages } from './guard-messages.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
-import type { ClusterColor } from '../../../src-main/contract/clusters/looks.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import TextField from '../../components/TextField.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { MAX_GROUP_CHARS } from '../../lib/limits.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import TextField from '#components/TextField.svelte';
+import type { ClusterColor } from '#contract/clusters/looks.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { MAX_GROUP_CHARS } from '#lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { nameProblem } from './add-cluster.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';

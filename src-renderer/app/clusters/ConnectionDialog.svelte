@@ -1,19 +1,19 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import { reachAs } from '../../../src-main/contract/clusters/reach.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import CodeLine from '../../components/CodeLine.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import Select from '../../components/Select.svelte';
-import Tabs from '../../components/Tabs.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { type ConnectionForm, connectionForms, connectionText } from '../../lib/connection-code.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { ROOT } from '../../lib/permissions.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import CodeLine from '#components/CodeLine.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Dialog from '#components/Dialog.svelte';
+import Select from '#components/Select.svelte';
+import Tabs from '#components/Tabs.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import { reachAs } from '#contract/clusters/reach.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { type ConnectionForm, connectionForms, connectionText } from '#lib/connection-code.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { ROOT } from '#lib/permissions.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterLookMessages } from './look-messages.ts';
 

@@ -1,9 +1,9 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import TextField from '../../components/TextField.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useMessages, useT } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import TextField from '#components/TextField.svelte';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { actionText } from './guard.svelte.ts';
 import { guardMessages } from './guard-messages.ts';

@@ -1,10 +1,10 @@
 <!-- Shown above every view of a cluster that has been replaced, or that has an address of another cluster. -->
 <script lang="ts">
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { ContractCallError, errorText } from '../../api/errors.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useMessages } from '../../lib/context.ts';
+import { ContractCallError, errorText } from '#api/errors.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ReadOnlyOffer from '../connect/ReadOnlyOffer.svelte';
 import SnapshotNotice from '../snapshots/SnapshotNotice.svelte';

@@ -1,11 +1,11 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import FormRow from '../../components/FormRow.svelte';
-import Segments from '../../components/Segments.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import FormRow from '#components/FormRow.svelte';
+import Segments from '#components/Segments.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import { databaseProblem } from './database-problem.ts';
 import { localClusterMessages } from './local-messages.ts';
 import type { LocalOptions } from './local-options.svelte.ts';

@@ -1,13 +1,13 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import Dialog from '#components/Dialog.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { localClusterMessages } from './local-messages.ts';
 

@@ -1,8 +1,8 @@
 <script lang="ts">
-import type { ConnectedProgram } from '../../../src-main/contract/clusters/local.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { useMessages } from '../../lib/context.ts';
-import { canWrite, ROOT } from '../../lib/permissions.ts';
+import type { ConnectedProgram } from '#contract/clusters/local.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages } from '#lib/context.ts';
+import { canWrite, ROOT } from '#lib/permissions.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { securityMessages } from './security-messages.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 

@@ -1,6 +1,6 @@
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import { MAX_CLUSTER_NAME_CHARS } from '../../lib/limits.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 import { LocalOptions } from './local-options.svelte.ts';
 
 export type NameProblem = 'errName' | 'errNameLong' | 'errNameTaken';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient, summary } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { freeName, LocalForm, nameProblem } from './add-cluster.svelte.ts';
 
 const others = [summary({ name: 'dev' }), summary({ name: 'dev-2' })];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { summary } from '../../testing/fake-client.ts';
+import { summary } from '#testing/fake-client.ts';
 import { clusterGroups, movedOrder } from './cluster-groups.ts';
 
 const cluster = (name: string, kind: 'local' | 'remote', group: string | null = null) =>

@@ -1,4 +1,4 @@
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 
 export interface ClusterGroup {
   /** Null for the sections of ungrouped clusters: local, remote, snapshots and test clusters. */

@@ -1,10 +1,10 @@
-import type { CallInput, CallName } from '../../../src-main/contract/calls.ts';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { asCallError, errorText } from '../../api/client.ts';
-import type { MenuItem } from '../../components/Menu.svelte';
-import { copyText } from '../../lib/clipboard.ts';
-import { clusterLabel } from '../../lib/cluster-label.ts';
+import { asCallError, errorText } from '#api/client.ts';
+import type { MenuItem } from '#components/Menu.svelte';
+import type { CallInput, CallName } from '#contract/calls.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { copyText } from '#lib/clipboard.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
 import type { AppState, OpenDialog } from '../app-state.svelte.ts';
 import { connectMessages } from '../connect/messages.ts';
 import { openSnapshotMessages } from '../snapshots/messages.ts';

@@ -1,4 +1,4 @@
-import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
+import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /**
  * Messages of the confirmation dialog. Every destructive call or stream has a `do_…` entry that describes its effect.

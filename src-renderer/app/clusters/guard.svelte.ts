@@ -1,5 +1,5 @@
-import type { Unconfirmed } from '../../api/confirming-transport.ts';
-import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { Unconfirmed } from '#api/confirming-transport.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { guardMessages } from './guard-messages.ts';
 
 export interface Prompt {

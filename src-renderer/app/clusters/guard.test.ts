@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { CALLS } from '../../../src-main/contract/calls.ts';
-import { STREAMS } from '../../../src-main/contract/streams.ts';
-import { I18n } from '../../lib/i18n/i18n.svelte.ts';
+import { CALLS } from '#contract/calls.ts';
+import { STREAMS } from '#contract/streams.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { actionKey, actionText, Guard } from './guard.svelte.ts';
 import { guardMessages } from './guard-messages.ts';
 

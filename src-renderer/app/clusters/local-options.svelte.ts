@@ -1,7 +1,7 @@
-import type { CallInput } from '../../../src-main/contract/calls.ts';
-import { parseDatabaseUrl } from '../../../src-main/contract/clusters/database-url.ts';
-import type { EtcdBinary, TimingPreset } from '../../../src-main/contract/clusters/local.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { CallInput } from '#contract/calls.ts';
+import { parseDatabaseUrl } from '#contract/clusters/database-url.ts';
+import type { EtcdBinary, TimingPreset } from '#contract/clusters/local.ts';
 
 type Created = CallInput<'clusters.createLocal'>;
 export type EngineChoice = 'bundled' | 'found' | 'path' | 'database';

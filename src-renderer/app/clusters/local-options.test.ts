@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { LocalOptions } from './local-options.svelte.ts';
 
 function opened() {

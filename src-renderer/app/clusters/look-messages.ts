@@ -1,4 +1,4 @@
-import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
+import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages for a cluster's name, colour and group, for cloning, and for client connection settings. */
 const en = {

@@ -1,4 +1,4 @@
-import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
+import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages for enabling and disabling TLS and authentication on an existing local cluster. */
 const en = {

@@ -1,7 +1,7 @@
 <script lang="ts">
-import Checkbox from '../../components/Checkbox.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import { connectMessages } from './messages.ts';
 import PemInput from './PemInput.svelte';
 import type { TlsFields } from './tls-fields.svelte.ts';

@@ -1,10 +1,10 @@
 <script lang="ts">
-import { readSecretFile } from '../../../src-main/contract/clusters/secret-file.ts';
-import Button from '../../components/Button.svelte';
-import Segments from '../../components/Segments.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import Segments from '#components/Segments.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { readSecretFile } from '#contract/clusters/secret-file.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import ConnectCertificates from './ConnectCertificates.svelte';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import KubernetesFields from './KubernetesFields.svelte';

@@ -1,13 +1,13 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Notice from '../../components/Notice.svelte';
-import TextArea from '../../components/TextArea.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { reveal } from '../../lib/reveal.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Notice from '#components/Notice.svelte';
+import TextArea from '#components/TextArea.svelte';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { reveal } from '#lib/reveal.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ConnectFields from './ConnectFields.svelte';
 import { ConnectForm } from './connect-form.svelte.ts';

@@ -1,15 +1,15 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import type { KubeEtcd } from '../../../src-main/contract/clusters/kubernetes.ts';
-import { asSentence } from '../../api/errors.ts';
-import Button from '../../components/Button.svelte';
-import CodeLine from '../../components/CodeLine.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Select from '../../components/Select.svelte';
-import TextArea from '../../components/TextArea.svelte';
-import TextField from '../../components/TextField.svelte';
-import { inShell } from '../../lib/code/command.ts';
-import { useMessages } from '../../lib/context.ts';
+import { asSentence } from '#api/errors.ts';
+import Button from '#components/Button.svelte';
+import CodeLine from '#components/CodeLine.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Select from '#components/Select.svelte';
+import TextArea from '#components/TextArea.svelte';
+import TextField from '#components/TextField.svelte';
+import type { KubeEtcd } from '#contract/clusters/kubernetes.ts';
+import { inShell } from '#lib/code/command.ts';
+import { useMessages } from '#lib/context.ts';
 import { pasteCertificates } from './apply-paste.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import { kubeMessages } from './kube-messages.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import { connectMessages } from './messages.ts';
 import { METRICS_PORT, suggestedMetrics } from './metrics-addresses.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import TextArea from '../../components/TextArea.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import TextArea from '#components/TextArea.svelte';
+import { useMessages } from '#lib/context.ts';
 import { connectMessages } from './messages.ts';
 import type { PemField } from './tls-fields.svelte.ts';
 

@@ -1,11 +1,11 @@
 <script lang="ts">
-import type { PluginOutput } from '../../../src-main/contract/clusters/kubernetes.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { follow } from '../../api/follow.ts';
-import Button from '../../components/Button.svelte';
-import CodeLine from '../../components/CodeLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import { useMessages } from '../../lib/context.ts';
+import type { ContractClient } from '#api/client.ts';
+import { follow } from '#api/follow.ts';
+import Button from '#components/Button.svelte';
+import CodeLine from '#components/CodeLine.svelte';
+import Dialog from '#components/Dialog.svelte';
+import type { PluginOutput } from '#contract/clusters/kubernetes.ts';
+import { useMessages } from '#lib/context.ts';
 import { kubeMessages } from './kube-messages.ts';
 
 /** A plugin that prints a warning and exits is not waiting for the user. */

@@ -1,12 +1,12 @@
 <!-- Offers once to make the connection to a Kubernetes store read-only. -->
 <script lang="ts">
 import { untrack } from 'svelte';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../api/errors.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/errors.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { offerMessages } from './offer-messages.ts';
 import { markOffered, wasOffered } from './read-only-offer.svelte.ts';

@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { SshQuestion } from '../../../src-main/contract/clusters/ssh.ts';
-import { follow } from '../../api/follow.ts';
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
+import { follow } from '#api/follow.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import TextField from '#components/TextField.svelte';
+import type { SshQuestion } from '#contract/clusters/ssh.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { connectMessages } from './messages.ts';
 

@@ -1,13 +1,13 @@
 <script lang="ts">
-import type { EndpointTest } from '../../../src-main/contract/clusters/profiles.ts';
-import { PRODUCT_NAMES, productOf } from '../../../src-main/contract/clusters/store-address.ts';
-import { asSentence, localize } from '../../api/errors.ts';
-import CommandLine from '../../components/CommandLine.svelte';
-import Icon from '../../components/Icon.svelte';
-import UnverifiedTls from '../../components/UnverifiedTls.svelte';
-import { inShell } from '../../lib/code/command.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatLatency } from '../../lib/format.ts';
+import { asSentence, localize } from '#api/errors.ts';
+import CommandLine from '#components/CommandLine.svelte';
+import Icon from '#components/Icon.svelte';
+import UnverifiedTls from '#components/UnverifiedTls.svelte';
+import type { EndpointTest } from '#contract/clusters/profiles.ts';
+import { PRODUCT_NAMES, productOf } from '#contract/clusters/store-address.ts';
+import { inShell } from '#lib/code/command.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatLatency } from '#lib/format.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import { connectMessages } from './messages.ts';
 import { failedStep, furthest, STEPS, type Step, stateOf } from './try-steps.ts';

@@ -1,10 +1,6 @@
-import {
-  hasWrongPort,
-  isEndpoint,
-  readSocket,
-} from '../../../src-main/contract/clusters/address.ts';
-import { productOf, readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
-import { MAX_ENDPOINTS } from '../../lib/limits.ts';
+import { hasWrongPort, isEndpoint, readSocket } from '#contract/clusters/address.ts';
+import { productOf, readStoreAddress } from '#contract/clusters/store-address.ts';
+import { MAX_ENDPOINTS } from '#lib/limits.ts';
 
 export type AddressProblem =
   | { key: 'errNone' }

@@ -1,5 +1,5 @@
 // Fills the connection form from pasted text.
-import { hasTlsScheme, readSocket } from '../../../src-main/contract/clusters/address.ts';
+import { hasTlsScheme, readSocket } from '#contract/clusters/address.ts';
 import type { ConnectionFields } from './connection-fields.svelte.ts';
 import type { Field } from './paste/settings.ts';
 import { type Pasted, readPasted } from './paste.ts';

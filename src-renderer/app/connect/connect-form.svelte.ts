@@ -1,9 +1,9 @@
-import { readAddress, readSocket } from '../../../src-main/contract/clusters/address.ts';
-import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
-import { readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import { MAX_CLUSTER_NAME_CHARS } from '../../lib/limits.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import { readAddress, readSocket } from '#contract/clusters/address.ts';
+import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
+import { readStoreAddress } from '#contract/clusters/store-address.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 import { freeName, type NameProblem, nameProblem } from '../clusters/add-cluster.svelte.ts';
 import { isLoopback, splitAddresses } from './addresses.ts';
 import { applyPaste } from './apply-paste.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { EndpointTest } from '../../../src-main/contract/clusters/profiles.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient, summary } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { EndpointTest } from '#contract/clusters/profiles.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { addressProblem } from './addresses.ts';
 import { ConnectForm } from './connect-form.svelte.ts';
 import { metricsProblem, suggestedMetrics } from './metrics-addresses.ts';

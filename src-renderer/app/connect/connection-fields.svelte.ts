@@ -1,18 +1,14 @@
-import { withTls } from '../../../src-main/contract/clusters/address.ts';
-import type { KubeEtcd } from '../../../src-main/contract/clusters/kubernetes.ts';
-import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
-import { readSecretFile } from '../../../src-main/contract/clusters/secret-file.ts';
-import {
-  productOf,
-  readStoreAddress,
-  withStoreTls,
-} from '../../../src-main/contract/clusters/store-address.ts';
-import type { ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { withTls } from '#contract/clusters/address.ts';
+import type { KubeEtcd } from '#contract/clusters/kubernetes.ts';
+import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
+import { readSecretFile } from '#contract/clusters/secret-file.ts';
+import { productOf, readStoreAddress, withStoreTls } from '#contract/clusters/store-address.ts';
 import {
   MAX_KEEP_ALIVE_SECONDS,
   MAX_TIMEOUT_SECONDS,
   MIN_KEEP_ALIVE_SECONDS,
-} from '../../lib/limits.ts';
+} from '#lib/limits.ts';
 import { addressProblem, isLoopback, splitAddresses } from './addresses.ts';
 import { LoginFields } from './login-fields.svelte.ts';
 import { metricsProblem } from './metrics-addresses.ts';

@@ -1,5 +1,5 @@
-import type { EndpointTest } from '../../../src-main/contract/clusters/profiles.ts';
-import type { ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { EndpointTest } from '#contract/clusters/profiles.ts';
 import type { ConnectionFields, Transport } from './connection-fields.svelte.ts';
 import type { Pasted } from './paste.ts';
 

@@ -1,11 +1,11 @@
+import { type ContractClient, errorText } from '#api/client.ts';
 import type {
   FoundInKubernetes,
   KubeContexts,
   KubeCredentials,
   KubeEtcd,
   ViaKubernetes,
-} from '../../../src-main/contract/clusters/kubernetes.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
+} from '#contract/clusters/kubernetes.ts';
 
 const SYSTEM = 'kube-system';
 /** Shorter than the limit for cluster names, which leaves space for a numeric suffix. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { KubeCredentials, KubeEtcd } from '../../../src-main/contract/clusters/kubernetes.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import type { KubeCredentials, KubeEtcd } from '#contract/clusters/kubernetes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { ConnectForm } from './connect-form.svelte.ts';
 
 const etcd = (namespace: string, isSecure: boolean): KubeEtcd => ({

@@ -1,4 +1,4 @@
-import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
+import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages for connecting to an etcd in Kubernetes. */
 const en = {

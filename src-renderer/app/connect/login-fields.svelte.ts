@@ -1,5 +1,5 @@
-import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
-import { TOKEN_USER } from '../../../src-main/contract/clusters/store-address.ts';
+import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
+import { TOKEN_USER } from '#contract/clusters/store-address.ts';
 
 /** The user and password of the connection form. For Consul, the password is the token. */
 export class LoginFields {

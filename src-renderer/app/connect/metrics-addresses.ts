@@ -1,7 +1,7 @@
 // Validates and suggests the addresses at which members serve /metrics apart from their client port.
-import { readAddress } from '../../../src-main/contract/clusters/address.ts';
-import type { Via } from '../../../src-main/contract/clusters/profiles.ts';
-import { productOf } from '../../../src-main/contract/clusters/store-address.ts';
+import { readAddress } from '#contract/clusters/address.ts';
+import type { Via } from '#contract/clusters/profiles.ts';
+import { productOf } from '#contract/clusters/store-address.ts';
 import { type AddressProblem, addressProblem, splitAddresses } from './addresses.ts';
 
 /** The port that kubeadm, k3s and RKE2 give to etcd's --listen-metrics-urls. */

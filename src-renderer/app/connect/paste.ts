@@ -3,13 +3,8 @@
  * Each is parsed by its own syntax. A value is taken exactly or reported as unreadable, never guessed.
  */
 
-import {
-  hasWrongPort,
-  isEndpoint,
-  readAddress,
-  readSocket,
-} from '../../../src-main/contract/clusters/address.ts';
-import { readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
+import { hasWrongPort, isEndpoint, readAddress, readSocket } from '#contract/clusters/address.ts';
+import { readStoreAddress } from '#contract/clusters/store-address.ts';
 import { splitAddresses } from './addresses.ts';
 import { dialectOf, POSIX, UNKNOWN } from './paste/dialects.ts';
 import { documentSources } from './paste/document.ts';

@@ -1,5 +1,5 @@
 import { SvelteSet } from 'svelte/reactivity';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 
 const STORAGE_PREFIX = 'raftdeck.readOnlyOffered.';
 /** Makes this session's decisions reactive. */

@@ -1,15 +1,10 @@
-import type {
-  AccessInput,
-  PemInput,
-  PemView,
-  ProfileView,
-} from '../../../src-main/contract/clusters/profiles.ts';
+import type { AccessInput, PemInput, PemView, ProfileView } from '#contract/clusters/profiles.ts';
 import {
   readSecretFile,
   type SecretFile,
   writeSecretFile,
-} from '../../../src-main/contract/clusters/secret-file.ts';
-import { toBase64 } from '../../lib/bytes.ts';
+} from '#contract/clusters/secret-file.ts';
+import { toBase64 } from '#lib/bytes.ts';
 
 export const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 /** Matches PEM text and base64-encoded files. Any other value is a path. */

@@ -1,7 +1,4 @@
-import type {
-  EndpointProblem,
-  EndpointTest,
-} from '../../../src-main/contract/clusters/profiles.ts';
+import type { EndpointProblem, EndpointTest } from '#contract/clusters/profiles.ts';
 
 /** The steps of a connection test, in order. */
 export const STEPS = ['certificates', 'tunnel', 'reach', 'handshake', 'login', 'cluster'] as const;

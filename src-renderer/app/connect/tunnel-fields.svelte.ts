@@ -1,5 +1,5 @@
-import type { AccessInput, Via } from '../../../src-main/contract/clusters/profiles.ts';
-import type { ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { AccessInput, Via } from '#contract/clusters/profiles.ts';
 import { KubeChoice } from './kube-choice.svelte.ts';
 
 /** The contract's rule: a leading dash would make ssh read the host as an option. */

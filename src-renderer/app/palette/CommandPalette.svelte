@@ -1,9 +1,9 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { localize } from '../../api/client.ts';
-import ExactText from '../../components/ExactText.svelte';
-import Icon from '../../components/Icon.svelte';
-import { useT } from '../../lib/context.ts';
+import { localize } from '#api/client.ts';
+import ExactText from '#components/ExactText.svelte';
+import Icon from '#components/Icon.svelte';
+import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { enterView } from '../regions.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Language } from '../../lib/format.ts';
-import { FakeClient, summary } from '../../testing/fake-client.ts';
+import type { Language } from '#lib/format.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { AppState } from '../app-state.svelte.ts';
 import { KeySearch, search } from './palette.svelte.ts';
 import { paletteItems } from './palette-items.ts';

@@ -1,9 +1,9 @@
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { IconName } from '../../components/icons.ts';
-import { ICONS } from '../../components/icons.ts';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { findingTexts, kindText } from '../../lib/health.ts';
-import type { I18n } from '../../lib/i18n/i18n.svelte.ts';
+import type { IconName } from '#components/icons.ts';
+import { ICONS } from '#components/icons.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { findingTexts, kindText } from '#lib/health.ts';
+import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
 import { numberedSections, SECTION_ICONS, sectionName, sectionsOf } from '../sections.ts';

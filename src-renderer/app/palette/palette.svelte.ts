@@ -1,6 +1,6 @@
-import { asCallError, type ContractClient } from '../../api/client.ts';
-import type { IconName } from '../../components/icons.ts';
-import { displayBytes, typedBytes } from '../../lib/bytes.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import type { IconName } from '#components/icons.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { matchKeyword } from './keywords.ts';
 
 /** The maximum number of rows in the list. */

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ContractCallError } from '../../api/client.ts';
-import { utf8Encode } from '../../lib/bytes.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import {
   KeySearch,
   matchWords,

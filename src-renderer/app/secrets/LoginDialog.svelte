@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import Dialog from '../../components/Dialog.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useMessages } from '../../lib/context.ts';
-import LoginForm from '../../views/users/LoginForm.svelte';
-import { UsersModel } from '../../views/users/users-model.svelte.ts';
+import Dialog from '#components/Dialog.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useMessages } from '#lib/context.ts';
+import LoginForm from '#views/users/LoginForm.svelte';
+import { UsersModel } from '#views/users/users-model.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { secretsMessages } from './messages.ts';
 

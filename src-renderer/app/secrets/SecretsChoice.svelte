@@ -1,11 +1,11 @@
 <script lang="ts">
-import type { Keeping, SecretsState } from '../../../src-main/contract/clusters/secrets.ts';
-import { errorText } from '../../api/client.ts';
-import { followNewest } from '../../api/follow.ts';
-import Button from '../../components/Button.svelte';
-import Segments from '../../components/Segments.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import Button from '#components/Button.svelte';
+import Segments from '#components/Segments.svelte';
+import TextField from '#components/TextField.svelte';
+import type { Keeping, SecretsState } from '#contract/clusters/secrets.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { secretsMessages } from './messages.ts';
 import SecretsUnlock from './SecretsUnlock.svelte';

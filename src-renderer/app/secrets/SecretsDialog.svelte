@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { SecretsState } from '../../../src-main/contract/clusters/secrets.ts';
-import { followNewest } from '../../api/follow.ts';
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import { useMessages } from '../../lib/context.ts';
+import { followNewest } from '#api/follow.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import type { SecretsState } from '#contract/clusters/secrets.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { secretsMessages } from './messages.ts';
 import SecretsChoice from './SecretsChoice.svelte';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import { asCallError, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+import { asCallError, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { secretsMessages } from './messages.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { SecretsState } from '../../../src-main/contract/clusters/secrets.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import type { SecretsState } from '#contract/clusters/secrets.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { AppState } from '../app-state.svelte.ts';
 
 const locked: SecretsState = {

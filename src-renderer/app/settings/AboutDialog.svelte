@@ -1,13 +1,13 @@
 <script lang="ts">
-import type { About } from '../../../src-main/contract/app/app.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CopyButton from '../../components/CopyButton.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import Notice from '../../components/Notice.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { reveal } from '../../lib/reveal.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import Dialog from '#components/Dialog.svelte';
+import Notice from '#components/Notice.svelte';
+import type { About } from '#contract/app/app.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { reveal } from '#lib/reveal.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from './messages.ts';
 

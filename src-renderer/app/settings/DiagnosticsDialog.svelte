@@ -1,12 +1,12 @@
 <script lang="ts">
-import type { Diagnostics } from '../../../src-main/contract/app/app.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
-import { formatBytes, joinSentences } from '../../lib/format.ts';
-import { saveBlob } from '../../lib/save-file.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import Notice from '#components/Notice.svelte';
+import type { Diagnostics } from '#contract/app/app.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { formatBytes, joinSentences } from '#lib/format.ts';
+import { saveBlob } from '#lib/save-file.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from './messages.ts';
 

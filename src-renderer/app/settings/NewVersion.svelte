@@ -1,6 +1,6 @@
 <script lang="ts">
-import type { NewVersion } from '../../../src-main/contract/app/app.ts';
-import { useMessages } from '../../lib/context.ts';
+import type { NewVersion } from '#contract/app/app.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from './messages.ts';
 

@@ -1,16 +1,16 @@
 <script lang="ts">
-import type { Settings } from '../../../src-main/contract/app/app.ts';
-import { SHELLS } from '../../../src-main/contract/shell/command.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import CopyButton from '../../components/CopyButton.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import Notice from '../../components/Notice.svelte';
-import Segments from '../../components/Segments.svelte';
-import { SHELL_NAMES } from '../../lib/code/command.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { notificationPermission, requestNotifications } from '../../lib/notifications.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import Dialog from '#components/Dialog.svelte';
+import Notice from '#components/Notice.svelte';
+import Segments from '#components/Segments.svelte';
+import type { Settings } from '#contract/app/app.ts';
+import { SHELLS } from '#contract/shell/command.ts';
+import { SHELL_NAMES } from '#lib/code/command.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { notificationPermission, requestNotifications } from '#lib/notifications.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { secretsMessages } from '../secrets/messages.ts';
 import SecretsChoice from '../secrets/SecretsChoice.svelte';

@@ -1,4 +1,4 @@
-import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
+import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages for the settings, the About and Diagnostics dialogs, and notifications. */
 const en = {

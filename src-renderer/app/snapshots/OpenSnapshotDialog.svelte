@@ -1,14 +1,14 @@
 <script lang="ts">
-import { MAX_UNPACKED_GIB } from '../../../src-main/contract/snapshots/info.ts';
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import Meter from '../../components/Meter.svelte';
-import Notice from '../../components/Notice.svelte';
-import SnapshotProblem from '../../components/SnapshotProblem.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages, useT } from '../../lib/context.ts';
-import { formatPercent } from '../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import Meter from '#components/Meter.svelte';
+import Notice from '#components/Notice.svelte';
+import SnapshotProblem from '#components/SnapshotProblem.svelte';
+import TextField from '#components/TextField.svelte';
+import { MAX_UNPACKED_GIB } from '#contract/snapshots/info.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { formatPercent } from '#lib/format.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { openSnapshotMessages } from './messages.ts';
 

@@ -1,10 +1,10 @@
 <!-- Warns above every view of a snapshot that is damaged, or that is one of several in its archive. -->
 <script lang="ts">
-import { isUnreliable, type SnapshotInfo } from '../../../src-main/contract/snapshots/info.ts';
-import Notice from '../../components/Notice.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes, joinSentences } from '../../lib/format.ts';
+import Notice from '#components/Notice.svelte';
+import { isUnreliable, type SnapshotInfo } from '#contract/snapshots/info.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, joinSentences } from '#lib/format.ts';
 import { openSnapshotMessages } from './messages.ts';
 
 const MAX_NAMES = 3;

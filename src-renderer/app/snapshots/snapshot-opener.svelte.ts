@@ -1,11 +1,8 @@
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import {
-  type OpenProgress,
-  UPLOAD_CHUNK_BYTES,
-} from '../../../src-main/contract/snapshots/info.ts';
-import type { StreamInput } from '../../../src-main/contract/streams.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { isSnapshotFile } from '../../lib/file-drop.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { type OpenProgress, UPLOAD_CHUNK_BYTES } from '#contract/snapshots/info.ts';
+import type { StreamInput } from '#contract/streams.ts';
+import { isSnapshotFile } from '#lib/file-drop.ts';
 
 export interface Opening {
   name: string;

@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { DecodedValue } from '../../../src-main/contract/values/decoded.ts';
-import { asSentence } from '../../api/client.ts';
-import { useMessages } from '../../lib/context.ts';
+import { asSentence } from '#api/client.ts';
+import type { DecodedValue } from '#contract/values/decoded.ts';
+import { useMessages } from '#lib/context.ts';
 import { valueMessages } from './messages.ts';
 
 /** Lists what could not be decoded in one or more values, without repetition. */

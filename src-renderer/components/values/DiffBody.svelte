@@ -1,6 +1,6 @@
 <script lang="ts">
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import DiffView from '../DiffView.svelte';
 import DecodeNotes from './DecodeNotes.svelte';
 import { type DecodedDiff, MAX_SHOWN_BYTES } from './decoded-text.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { ValuePreview } from '../../../src-main/contract/values/preview.ts';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
+import type { ValuePreview } from '#contract/values/preview.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import ExactText from '../ExactText.svelte';
 import { valueMessages } from './messages.ts';
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { useMessages } from '../../lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import Button from '../Button.svelte';
 import { valueMessages } from './messages.ts';
 

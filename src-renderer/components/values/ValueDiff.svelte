@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { StoredValue } from '../../../src-main/contract/values/decoded.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import { useMessages } from '../../lib/context.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { StoredValue } from '#contract/values/decoded.ts';
+import { useMessages } from '#lib/context.ts';
 import DiffBody from './DiffBody.svelte';
 import { decodedDiff, type LineOptions } from './decoded-text.ts';
 import { decoderOf } from './decoder-client.svelte.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import { plainPreview, type ValuePreview } from '../../../src-main/contract/values/preview.ts';
-import type { ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { plainPreview, type ValuePreview } from '#contract/values/preview.ts';
 import { decoderOf } from './decoder-client.svelte.ts';
 import PreviewText from './PreviewText.svelte';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
-import { type ContractClient, errorText } from '../../api/client.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import ExactText from '../ExactText.svelte';
 import DecodeNotes from './DecodeNotes.svelte';
 import { decodedLines, MAX_SHOWN_BYTES } from './decoded-text.ts';

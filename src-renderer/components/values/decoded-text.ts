@@ -1,14 +1,10 @@
 // Turns values into the lines that a diff or a simple viewer shows.
-import type {
-  DecodedValue,
-  DecodeOptions,
-  StoredValue,
-} from '../../../src-main/contract/values/decoded.ts';
-import { wholeCharacters } from '../../../src-main/contract/values/preview.ts';
-import { exposesSecrets } from '../../../src-main/contract/values/sensitive.ts';
-import { equalBytes, isPlainText, utf8Decode } from '../../lib/bytes.ts';
-import { toHexText } from '../../lib/hex.ts';
-import { formatJson } from '../../lib/json-text.ts';
+import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
+import { wholeCharacters } from '#contract/values/preview.ts';
+import { exposesSecrets } from '#contract/values/sensitive.ts';
+import { equalBytes, isPlainText, utf8Decode } from '#lib/bytes.ts';
+import { toHexText } from '#lib/hex.ts';
+import { formatJson } from '#lib/json-text.ts';
 import {
   compareLines,
   countChanged,
@@ -16,7 +12,7 @@ import {
   type DiffRow,
   diffRows,
   splitLines,
-} from '../../lib/line-diff.ts';
+} from '#lib/line-diff.ts';
 import type { DecoderClient } from './decoder-client.svelte.ts';
 
 /** Longer values are cut, because formatting and comparing them would block the UI. */

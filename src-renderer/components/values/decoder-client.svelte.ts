@@ -1,3 +1,4 @@
+import type { ContractClient } from '#api/client.ts';
 import {
   type Assignment,
   assignmentOf,
@@ -7,10 +8,9 @@ import {
   MAX_DECODED_VALUES,
   type SchemaFile,
   type StoredValue,
-} from '../../../src-main/contract/values/decoded.ts';
-import { plainPreview, type ValuePreview } from '../../../src-main/contract/values/preview.ts';
-import { isSensitive, mayBeKubernetes } from '../../../src-main/contract/values/sensitive.ts';
-import type { ContractClient } from '../../api/client.ts';
+} from '#contract/values/decoded.ts';
+import { plainPreview, type ValuePreview } from '#contract/values/preview.ts';
+import { isSensitive, mayBeKubernetes } from '#contract/values/sensitive.ts';
 
 /** The size at which a list of values is split into several calls. */
 const MAX_CALL_BYTES = 4 * 1024 * 1024;

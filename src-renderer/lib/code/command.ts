@@ -1,5 +1,5 @@
 /** Commands that stay unrendered until the UI knows the user's shell. */
-import { type Command, commandFor, type Shell } from '../../../src-main/contract/shell/command.ts';
+import { type Command, commandFor, type Shell } from '#contract/shell/command.ts';
 
 export const SHELL_NAMES: Readonly<Record<Shell, string>> = {
   bash: 'bash',

@@ -2,9 +2,9 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { hasEtcd } from '../../../src-main/remote/testing/etcd.ts';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { findProgram } from '../../../test/support/programs/find.mjs';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { findProgram } from '#test/support/programs/find.mjs';
 import { utf8Encode as bytes } from '../bytes.ts';
 import type { KeyAction } from './actions.ts';
 import { toEtcdctl } from './etcdctl.ts';

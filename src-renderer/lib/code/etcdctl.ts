@@ -1,5 +1,5 @@
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import { type Command, commandFor } from '../../../src-main/contract/shell/command.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { type Command, commandFor } from '#contract/shell/command.ts';
 import type { Comparison, KeyAction, Transaction } from './actions.ts';
 import { inShell, type ShellText } from './command.ts';
 import { pemFiles } from './pem-files.ts';

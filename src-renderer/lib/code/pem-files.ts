@@ -1,5 +1,5 @@
-import type { PemView } from '../../../src-main/contract/clusters/profiles.ts';
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import type { PemView } from '#contract/clusters/profiles.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
 
 export interface PemFiles {
   ca: string | undefined;

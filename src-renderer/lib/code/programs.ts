@@ -1,6 +1,6 @@
 /** Generates sample programs that connect to a cluster and print its version. */
-import { hasTlsScheme } from '../../../src-main/contract/clusters/address.ts';
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import { hasTlsScheme } from '#contract/clusters/address.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
 import { pemFiles } from './pem-files.ts';
 
 /** Returns a string literal that is valid in Go, Python and Java. */

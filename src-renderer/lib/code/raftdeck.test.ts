@@ -1,11 +1,11 @@
 /** Splits the commands that the UI shows with bash, and parses them with the real CLI. */
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { seededRandom } from '../../../src-main/base/prng.ts';
-import type { BulkAction, BulkRange, BulkScope } from '../../../src-main/contract/keys/bulk.ts';
-import { type ScopeFlags, scopeOf } from '../../../src-main/hosts/cli/keys/scope.ts';
-import { parseArgument } from '../../../src-main/hosts/cli/keys/spelling.ts';
-import { buildProgram } from '../../../src-main/hosts/cli/program.ts';
+import { seededRandom } from '#base/prng.ts';
+import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
+import { type ScopeFlags, scopeOf } from '#hosts/cli/keys/scope.ts';
+import { parseArgument } from '#hosts/cli/keys/spelling.ts';
+import { buildProgram } from '#hosts/cli/program.ts';
 import { toHex, utf8Encode } from '../bytes.ts';
 import type { ShellText } from './command.ts';
 import { changeCommand, exportCommand, importCommand, undoCommand } from './raftdeck.ts';

@@ -2,8 +2,8 @@
  * Generates the `raftdeck keys` command for a bulk operation. Unlike a script around etcdctl, it has the UI's conflict
  * checks, resume and undo. Keys are escaped to plain ASCII, so they work in every shell.
  */
-import type { ClusterKind } from '../../../src-main/contract/clusters/summary.ts';
-import type { BulkAction, BulkRange, BulkScope } from '../../../src-main/contract/keys/bulk.ts';
+import type { ClusterKind } from '#contract/clusters/summary.ts';
+import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { equalBytes } from '../bytes.ts';
 import { inShell, type ShellText } from './command.ts';
 import { operands } from './etcdctl.ts';

@@ -1,5 +1,5 @@
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import type { BulkRange, BulkScope } from '../../../src-main/contract/keys/bulk.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
+import type { BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { linesOf, type ShellText } from './command.ts';
 import { toEtcdctl } from './etcdctl.ts';
 

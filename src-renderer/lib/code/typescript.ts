@@ -1,4 +1,4 @@
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
 import { toBase64, utf8Decode } from '../bytes.ts';
 import type { Comparison, KeyAction, KeyOperation, Transaction } from './actions.ts';
 import { pemFiles } from './pem-files.ts';

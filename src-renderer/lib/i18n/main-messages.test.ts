@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { defineMessages, fillTemplate } from '../../../src-main/base/message.ts';
-import { TEMPLATES } from '../../../src-main/messages/index.ts';
+import { defineMessages, fillTemplate } from '#base/message.ts';
+import { TEMPLATES } from '#messages/index.ts';
 import { refInChinese, textInChinese } from './main-messages.ts';
 
 const entries = Object.entries(TEMPLATES);

@@ -1,6 +1,6 @@
 // Translates messages of the main process into Chinese.
-import { fillTemplate, type MessageRef } from '../../../src-main/base/message.ts';
-import { inChinese, TEMPLATES } from '../../../src-main/messages/index.ts';
+import { fillTemplate, type MessageRef } from '#base/message.ts';
+import { inChinese, TEMPLATES } from '#messages/index.ts';
 
 /** Parameters with these names hold another message. All others, such as keys and user names, are never translated. */
 const NESTED = new Set(['cause', 'advice', 'step']);

@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { ClientView } from '../../../src-main/contract/clients/rows.ts';
-import Checkbox from '../../components/Checkbox.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatInteger } from '../../lib/format.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import type { ClientView } from '#contract/clients/rows.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import { clientsMessages } from './messages.ts';
 
 interface Props {

@@ -1,18 +1,14 @@
 <!-- The selected client, with its watches, leases and locks. -->
 <script lang="ts">
-import type {
-  ClientLease,
-  ClientView,
-  ClientWatch,
-} from '../../../src-main/contract/clients/rows.ts';
-import { spanText } from '../../../src-main/contract/clients/wording.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import ExactText from '../../components/ExactText.svelte';
-import FactStrip from '../../components/FactStrip.svelte';
-import { displayBytes, displayText } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatDuration } from '../../lib/format.ts';
-import { Polled } from '../../lib/poll.svelte.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import ExactText from '#components/ExactText.svelte';
+import FactStrip from '#components/FactStrip.svelte';
+import type { ClientLease, ClientView, ClientWatch } from '#contract/clients/rows.ts';
+import { spanText } from '#contract/clients/wording.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatDuration } from '#lib/format.ts';
+import { Polled } from '#lib/poll.svelte.ts';
 import { clientsMessages } from './messages.ts';
 
 interface Props {

@@ -1,11 +1,11 @@
 <!-- A decoded request or response. A value shows as a preview, and completely on a click. -->
 <script lang="ts">
-import type { Fields } from '../../../src-main/contract/clients/rows.ts';
-import type { ContractClient } from '../../api/client.ts';
-import ExactText from '../../components/ExactText.svelte';
-import ValuePreview from '../../components/values/ValuePreview.svelte';
-import ValueText from '../../components/values/ValueText.svelte';
-import { useMessages } from '../../lib/context.ts';
+import type { ContractClient } from '#api/client.ts';
+import ExactText from '#components/ExactText.svelte';
+import ValuePreview from '#components/values/ValuePreview.svelte';
+import ValueText from '#components/values/ValueText.svelte';
+import type { Fields } from '#contract/clients/rows.ts';
+import { useMessages } from '#lib/context.ts';
 import { messageLines } from './message-lines.ts';
 import { clientsMessages } from './messages.ts';
 

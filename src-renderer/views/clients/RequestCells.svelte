@@ -1,11 +1,11 @@
 <script lang="ts">
-import type { RequestRow } from '../../../src-main/contract/clients/rows.ts';
-import { clientText, resultText, spanText } from '../../../src-main/contract/clients/wording.ts';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatClockMs, formatInteger, formatLatency } from '../../lib/format.ts';
-import { inLanguage } from '../../lib/i18n/main-messages.ts';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import type { RequestRow } from '#contract/clients/rows.ts';
+import { clientText, resultText, spanText } from '#contract/clients/wording.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatClockMs, formatInteger, formatLatency } from '#lib/format.ts';
+import { inLanguage } from '#lib/i18n/main-messages.ts';
 import { clientsMessages } from './messages.ts';
 
 const { row }: { row: RequestRow } = $props();

@@ -1,26 +1,21 @@
 <script lang="ts">
-import { hasSecret } from '../../../src-main/contract/clients/fields.ts';
-import type { RequestRow } from '../../../src-main/contract/clients/rows.ts';
-import {
-  clientText,
-  reasonText,
-  resultText,
-  spanText,
-} from '../../../src-main/contract/clients/wording.ts';
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import ActionCode from '../../components/ActionCode.svelte';
-import Button from '../../components/Button.svelte';
-import Drawer from '../../components/Drawer.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import FactStrip from '../../components/FactStrip.svelte';
-import Notice from '../../components/Notice.svelte';
-import { Latest } from '../../components/values/latest.svelte.ts';
-import RevealButton from '../../components/values/RevealButton.svelte';
-import { displayBytes, displayText } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatClockMs, formatInteger, formatLatency } from '../../lib/format.ts';
-import { inLanguage } from '../../lib/i18n/main-messages.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import ActionCode from '#components/ActionCode.svelte';
+import Button from '#components/Button.svelte';
+import Drawer from '#components/Drawer.svelte';
+import ExactText from '#components/ExactText.svelte';
+import FactStrip from '#components/FactStrip.svelte';
+import Notice from '#components/Notice.svelte';
+import { Latest } from '#components/values/latest.svelte.ts';
+import RevealButton from '#components/values/RevealButton.svelte';
+import { hasSecret } from '#contract/clients/fields.ts';
+import type { RequestRow } from '#contract/clients/rows.ts';
+import { clientText, reasonText, resultText, spanText } from '#contract/clients/wording.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatClockMs, formatInteger, formatLatency } from '#lib/format.ts';
+import { inLanguage } from '#lib/i18n/main-messages.ts';
 import MessageFields from './MessageFields.svelte';
 import { clientsMessages } from './messages.ts';
 import { requestCommand } from './request-command.ts';

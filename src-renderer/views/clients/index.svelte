@@ -1,14 +1,14 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { ClientList } from '../../../src-main/contract/clients/rows.ts';
-import { ContractCallError, errorText } from '../../api/client.ts';
-import { followNewest } from '../../api/follow.ts';
-import Button from '../../components/Button.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { joinSentences } from '../../lib/format.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import { ContractCallError, errorText } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Notice from '#components/Notice.svelte';
+import type { ClientList } from '#contract/clients/rows.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
+import type { ViewProps } from '#lib/view.ts';
 import ClientNav from './ClientNav.svelte';
 import ClientPanel from './ClientPanel.svelte';
 import { clientsMessages } from './messages.ts';

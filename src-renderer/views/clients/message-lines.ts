@@ -1,6 +1,6 @@
-import { bytesIn, isFields } from '../../../src-main/contract/clients/fields.ts';
-import type { Fields, FieldValue } from '../../../src-main/contract/clients/rows.ts';
-import { displayBytes, displayText } from '../../lib/bytes.ts';
+import { bytesIn, isFields } from '#contract/clients/fields.ts';
+import type { Fields, FieldValue } from '#contract/clients/rows.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
 
 /** One field of a decoded message. A field that holds a message has neither text nor a value. */
 export interface MessageLine {

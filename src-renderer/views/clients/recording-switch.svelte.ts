@@ -1,6 +1,6 @@
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
-import { follow } from '../../api/follow.ts';
-import type { RetainedState } from '../../lib/context.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { follow } from '#api/follow.ts';
+import type { RetainedState } from '#lib/context.ts';
 
 /** Keeps a cluster's recording on while other views are shown. It ends with the window at the latest. */
 export class RecordingSwitch implements RetainedState {

@@ -1,10 +1,10 @@
 /** Checks that the command shown for a recorded request makes etcdctl send the same request again. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { EtcdConnection } from '../../../src-main/remote/connection.ts';
-import { requestsOf } from '../../../src-main/services/clients/recorded-request.ts';
-import { startMember, type TestMember } from '../../../test/support/cluster.ts';
-import { has } from '../../../test/support/programs/find.mjs';
+import { EtcdConnection } from '#remote/connection.ts';
+import { requestsOf } from '#services/clients/recorded-request.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { has } from '#test/support/programs/find.mjs';
 import { requestCommand } from './request-command.ts';
 
 describe.skipIf(!has('etcdctl'))('the command of a request', () => {

@@ -1,23 +1,12 @@
 /** Converts a recorded request to the etcdctl command that repeats it. */
-import {
-  bytesIn,
-  fieldsIn,
-  isFields,
-  listIn,
-  numberIn,
-} from '../../../src-main/contract/clients/fields.ts';
-import type { Fields } from '../../../src-main/contract/clients/rows.ts';
-import { isPrefix } from '../../../src-main/contract/clients/wording.ts';
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import { equalBytes, utf8Encode } from '../../lib/bytes.ts';
-import type { Comparison } from '../../lib/code/actions.ts';
-import type { ShellText } from '../../lib/code/command.ts';
-import {
-  type Invocation,
-  invocationCommand,
-  txnCommand,
-  watchCommand,
-} from '../../lib/code/etcdctl.ts';
+import { bytesIn, fieldsIn, isFields, listIn, numberIn } from '#contract/clients/fields.ts';
+import type { Fields } from '#contract/clients/rows.ts';
+import { isPrefix } from '#contract/clients/wording.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { equalBytes, utf8Encode } from '#lib/bytes.ts';
+import type { Comparison } from '#lib/code/actions.ts';
+import type { ShellText } from '#lib/code/command.ts';
+import { type Invocation, invocationCommand, txnCommand, watchCommand } from '#lib/code/etcdctl.ts';
 
 /** etcdctl's flag for each field. A request with any other field has no exact equivalent. */
 const RANGE_FLAGS: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
-import type { RequestFilter } from '../../../src-main/contract/clients/clients.ts';
-import type { RequestRow } from '../../../src-main/contract/clients/rows.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { follow } from '../../api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { follow } from '#api/follow.ts';
+import type { RequestFilter } from '#contract/clients/clients.ts';
+import type { RequestRow } from '#contract/clients/rows.ts';
 
 /** The main process keeps more, and a filter searches those too. */
 export const MAX_ROWS = 2_000;

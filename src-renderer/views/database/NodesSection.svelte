@@ -1,15 +1,12 @@
 <script lang="ts">
-import type {
-  DatabaseNodeView,
-  DatabaseView,
-} from '../../../src-main/contract/database/database.ts';
-import { localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import RoleMark from '../../components/RoleMark.svelte';
-import { formatRate } from '../../components/samples.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatInteger, formatLatency } from '../../lib/format.ts';
+import { localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import RoleMark from '#components/RoleMark.svelte';
+import { formatRate } from '#components/samples.ts';
+import type { DatabaseNodeView, DatabaseView } from '#contract/database/database.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger, formatLatency } from '#lib/format.ts';
 import type { DatabaseModel } from './database-model.svelte.ts';
 import { databaseMessages } from './messages.ts';
 import { ratesNow } from './rates.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { DatabaseSample } from '../../../src-main/contract/database/database.ts';
-import SamplePlot from '../../components/SamplePlot.svelte';
-import { formatRate, type Metric } from '../../components/samples.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatLatency } from '../../lib/format.ts';
+import SamplePlot from '#components/SamplePlot.svelte';
+import { formatRate, type Metric } from '#components/samples.ts';
+import type { DatabaseSample } from '#contract/database/database.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatLatency } from '#lib/format.ts';
 import { databaseMessages } from './messages.ts';
 import { rate, ratesNow } from './rates.ts';
 

@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { DatabaseView } from '../../../src-main/contract/database/database.ts';
-import Button from '../../components/Button.svelte';
-import CodeLine from '../../components/CodeLine.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatInteger } from '../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import CodeLine from '#components/CodeLine.svelte';
+import type { DatabaseView } from '#contract/database/database.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatInteger } from '#lib/format.ts';
 import { databaseMessages } from './messages.ts';
 import { isKnown, isVacuumBehind, vacuumCommand } from './tables.ts';
 

@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { DatabaseWorker } from '../../../src-main/contract/database/database.ts';
-import CodeLine from '../../components/CodeLine.svelte';
-import Meter from '../../components/Meter.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes, formatInteger } from '../../lib/format.ts';
+import CodeLine from '#components/CodeLine.svelte';
+import Meter from '#components/Meter.svelte';
+import type { DatabaseWorker } from '#contract/database/database.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatInteger } from '#lib/format.ts';
 import { databaseMessages } from './messages.ts';
 
 const { workers }: { workers: readonly DatabaseWorker[] } = $props();

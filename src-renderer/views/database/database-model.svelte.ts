@@ -1,10 +1,10 @@
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
 import type {
   DatabaseNodeView,
   DatabaseSample,
   DatabaseView,
-} from '../../../src-main/contract/database/database.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
-import { followNewest } from '../../api/follow.ts';
+} from '#contract/database/database.ts';
 
 /** Matches the number of samples that the main process keeps. */
 const MAX_SAMPLES = 600;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { DatabaseSample, DatabaseWork } from '../../../src-main/contract/database/database.ts';
+import type { DatabaseSample, DatabaseWork } from '#contract/database/database.ts';
 import { rate, ratesNow } from './rates.ts';
 import { isVacuumBehind, vacuumCommand } from './tables.ts';
 

@@ -1,5 +1,5 @@
 /** The SQL tables that the nodes use, and a check for autovacuum falling behind. */
-import type { DatabaseTable } from '../../../src-main/contract/database/database.ts';
+import type { DatabaseTable } from '#contract/database/database.ts';
 
 /** Tables that have a `holds_<name>` message. */
 export const KNOWN = [

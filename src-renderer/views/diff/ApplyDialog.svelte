@@ -1,14 +1,14 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Meter from '../../components/Meter.svelte';
-import Notice from '../../components/Notice.svelte';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { displayBytes, displayShort, displayText } from '../../lib/bytes.ts';
-import { useMessages, useT } from '../../lib/context.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Meter from '#components/Meter.svelte';
+import Notice from '#components/Notice.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import { isUnreliable } from '#contract/snapshots/info.ts';
+import { displayBytes, displayShort, displayText } from '#lib/bytes.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import ApplyPreview from './ApplyPreview.svelte';
 import { type ApplyChoice, ApplyRun } from './apply-run.svelte.ts';
 import type { DiffModel } from './diff-model.svelte.ts';

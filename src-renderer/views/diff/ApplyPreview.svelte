@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { SideName } from '../../../src-main/contract/diff/diff.ts';
-import type { DiffKind } from '../../../src-main/contract/diff/kinds.ts';
-import Checkbox from '../../components/Checkbox.svelte';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import type { SideName } from '#contract/diff/diff.ts';
+import type { DiffKind } from '#contract/diff/kinds.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import type { ApplyRun, Effect } from './apply-run.svelte.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { diffMessages } from './messages.ts';

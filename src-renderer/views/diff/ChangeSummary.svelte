@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { DiffEntry } from '../../../src-main/contract/diff/diff.ts';
-import ExactText from '../../components/ExactText.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import ExactText from '#components/ExactText.svelte';
+import type { DiffEntry } from '#contract/diff/diff.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { diffMessages } from './messages.ts';
 
 const { entry }: { entry: DiffEntry } = $props();

@@ -1,13 +1,13 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { DIFF_KINDS } from '../../../src-main/contract/diff/kinds.ts';
-import type { ContractClient } from '../../api/client.ts';
-import Notice from '../../components/Notice.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
+import type { ContractClient } from '#api/client.ts';
+import Notice from '#components/Notice.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { DIFF_KINDS } from '#contract/diff/kinds.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import ApplyDialog from './ApplyDialog.svelte';
 import type { ApplyChoice } from './apply-run.svelte.ts';
 import type { DiffModel } from './diff-model.svelte.ts';

@@ -1,15 +1,15 @@
 <script lang="ts">
-import type { DiffEntry, SideName } from '../../../src-main/contract/diff/diff.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import ManifestsButton from '../../components/ManifestsButton.svelte';
-import Notice from '../../components/Notice.svelte';
-import ValueDiff from '../../components/values/ValueDiff.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import ExactText from '#components/ExactText.svelte';
+import IconButton from '#components/IconButton.svelte';
+import ManifestsButton from '#components/ManifestsButton.svelte';
+import Notice from '#components/Notice.svelte';
+import ValueDiff from '#components/values/ValueDiff.svelte';
+import type { DiffEntry, SideName } from '#contract/diff/diff.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { diffMessages } from './messages.ts';
 import Sign from './Sign.svelte';

@@ -1,15 +1,15 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { DiffEntry, DiffFolder } from '../../../src-main/contract/diff/diff.ts';
-import { folderOf } from '../../../src-main/contract/diff/kinds.ts';
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
-import Button from '../../components/Button.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import VirtualList from '../../components/VirtualList.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatWhen } from '../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import VirtualList from '#components/VirtualList.svelte';
+import type { DiffEntry, DiffFolder } from '#contract/diff/diff.ts';
+import { folderOf } from '#contract/diff/kinds.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatWhen } from '#lib/format.ts';
 import ChangeSummary from './ChangeSummary.svelte';
 import type { DiffResult, DiffRow } from './diff-result.svelte.ts';
 import { Marks } from './marks.ts';

@@ -1,16 +1,16 @@
 <!-- Finds and lists what a copy from ZooKeeper or Consul cannot carry over. -->
 <script lang="ts">
-import type { StoreProduct } from '../../../src-main/contract/clusters/store-address.ts';
-import type { SideName } from '../../../src-main/contract/diff/diff.ts';
-import { OBSTACLE_KINDS, type Obstacles } from '../../../src-main/contract/diff/obstacles.ts';
-import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import Meter from '../../components/Meter.svelte';
-import Notice from '../../components/Notice.svelte';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import { displayBytes, typedBytes } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { parseScope } from '../../lib/scope-param.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Meter from '#components/Meter.svelte';
+import Notice from '#components/Notice.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import type { StoreProduct } from '#contract/clusters/store-address.ts';
+import type { SideName } from '#contract/diff/diff.ts';
+import { OBSTACLE_KINDS, type Obstacles } from '#contract/diff/obstacles.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { parseScope } from '#lib/scope-param.ts';
 import { diffMessages } from './messages.ts';
 import type { DiffRequest } from './request.ts';
 import { obstacleMessages } from './store-messages.ts';

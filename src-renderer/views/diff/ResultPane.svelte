@@ -1,16 +1,16 @@
 <script lang="ts">
-import type { DiffEntry } from '../../../src-main/contract/diff/diff.ts';
-import { DIFF_KINDS, type DiffKind } from '../../../src-main/contract/diff/kinds.ts';
-import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
-import type { ContractClient } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import Tabs from '../../components/Tabs.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { formatInteger } from '../../lib/format.ts';
+import type { ContractClient } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import Tabs from '#components/Tabs.svelte';
+import TextField from '#components/TextField.svelte';
+import type { DiffEntry } from '#contract/diff/diff.ts';
+import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
+import { isUnreliable } from '#contract/snapshots/info.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import DiffDetail from './DiffDetail.svelte';
 import DiffList from './DiffList.svelte';
 import type { DiffResult } from './diff-result.svelte.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import { DIFF_KINDS } from '../../../src-main/contract/diff/kinds.ts';
-import Button from '../../components/Button.svelte';
-import ManifestsButton from '../../components/ManifestsButton.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import ManifestsButton from '#components/ManifestsButton.svelte';
+import { DIFF_KINDS } from '#contract/diff/kinds.ts';
+import { useMessages } from '#lib/context.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { Marks } from './marks.ts';
 import { diffMessages } from './messages.ts';

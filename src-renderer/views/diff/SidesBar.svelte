@@ -1,14 +1,14 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import { PRODUCT_NAMES } from '../../../src-main/contract/clusters/store-address.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { SideName } from '../../../src-main/contract/diff/diff.ts';
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { SideName } from '#contract/diff/diff.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { diffMessages } from './messages.ts';
 import { type DiffRequest, revisionText, type SideForm } from './request.ts';
 import Sign from './Sign.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { DiffKind } from '../../../src-main/contract/diff/kinds.ts';
+import type { DiffKind } from '#contract/diff/kinds.ts';
 
 /** Without a label the sign is decorative. */
 const { kind, label }: { kind: DiffKind; label?: string } = $props();

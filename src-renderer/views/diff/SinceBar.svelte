@@ -1,7 +1,7 @@
 <script lang="ts">
-import Segments from '../../components/Segments.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import Segments from '#components/Segments.svelte';
+import TextField from '#components/TextField.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
 import { diffMessages } from './messages.ts';
 import { type DiffRequest, revisionText } from './request.ts';
 

@@ -1,7 +1,7 @@
-import type { DiffPreview, DiffSelection, SideName } from '../../../src-main/contract/diff/diff.ts';
-import { DIFF_KINDS, type DiffKind } from '../../../src-main/contract/diff/kinds.ts';
-import type { BulkProgress } from '../../../src-main/contract/keys/bulk.ts';
-import type { ContractClient, StreamHandle, StreamHandlers } from '../../api/client.ts';
+import type { ContractClient, StreamHandle, StreamHandlers } from '#api/client.ts';
+import type { DiffPreview, DiffSelection, SideName } from '#contract/diff/diff.ts';
+import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
 
 const SAMPLE_KEYS = 50;
 

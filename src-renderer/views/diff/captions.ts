@@ -1,7 +1,7 @@
 /** The sentences around a result: its headline, its caveats, and how far the history reaches. */
-import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
-import { formatWhen } from '../../lib/format.ts';
-import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import { isUnreliable } from '#contract/snapshots/info.ts';
+import { formatWhen } from '#lib/format.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { DiffModel } from './diff-model.svelte.ts';
 import type { diffMessages } from './messages.ts';
 import { timeOf } from './since.ts';

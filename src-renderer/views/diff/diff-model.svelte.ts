@@ -1,7 +1,7 @@
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { typedBytes } from '../../lib/bytes.ts';
-import { parseScope } from '../../lib/scope-param.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
+import { typedBytes } from '#lib/bytes.ts';
+import { parseScope } from '#lib/scope-param.ts';
 import { DiffResult } from './diff-result.svelte.ts';
 import type { DiffRequest, SideForm } from './request.ts';
 import { type History, type Start, startOf } from './since.ts';

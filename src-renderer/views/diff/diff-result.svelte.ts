@@ -1,4 +1,5 @@
 import { SvelteMap } from 'svelte/reactivity';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
 import type {
   DiffEntry,
   DiffFilter,
@@ -8,15 +9,9 @@ import type {
   DiffSelection,
   DiffSide,
   SideName,
-} from '../../../src-main/contract/diff/diff.ts';
-import {
-  DIFF_KINDS,
-  DIFF_PAGE_ROWS,
-  type DiffKind,
-  MAX_DIFF_MARKS,
-} from '../../../src-main/contract/diff/kinds.ts';
-import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
+} from '#contract/diff/diff.ts';
+import { DIFF_KINDS, DIFF_PAGE_ROWS, type DiffKind, MAX_DIFF_MARKS } from '#contract/diff/kinds.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
 import { Marks } from './marks.ts';
 
 const MAX_PAGES_KEPT = 50;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { SnapshotInfo } from '../../../src-main/contract/snapshots/info.ts';
-import { utf8Encode } from '../../lib/bytes.ts';
-import { parseScope, scopeParams } from '../../lib/scope-param.ts';
-import { summary } from '../../testing/fake-client.ts';
+import type { SnapshotInfo } from '#contract/snapshots/info.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { parseScope, scopeParams } from '#lib/scope-param.ts';
+import { summary } from '#testing/fake-client.ts';
 import { Marks } from './marks.ts';
 import { requestOf } from './request.ts';
 import { type History, startOf, timeOf } from './since.ts';

@@ -1,6 +1,6 @@
-import type { DiffEntry, DiffFilter, DiffSelection } from '../../../src-main/contract/diff/diff.ts';
-import { folderOf, MAX_DIFF_MARKS } from '../../../src-main/contract/diff/kinds.ts';
-import { toHex } from '../../lib/bytes.ts';
+import type { DiffEntry, DiffFilter, DiffSelection } from '#contract/diff/diff.ts';
+import { folderOf, MAX_DIFF_MARKS } from '#contract/diff/kinds.ts';
+import { toHex } from '#lib/bytes.ts';
 
 type Entry = Pick<DiffEntry, 'index' | 'name'>;
 

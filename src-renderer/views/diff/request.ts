@@ -1,8 +1,8 @@
 /** Reads what to compare from the route. */
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { DIFF_KINDS, type DiffKind } from '../../../src-main/contract/diff/kinds.ts';
-import type { ViewParams } from '../../lib/view.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
+import type { ViewParams } from '#lib/view.ts';
 
 /** A side as the user types it. An empty revision is the current one. */
 export interface SideForm {

@@ -1,6 +1,6 @@
 /** Turns "since ten minutes ago" into a revision. etcd records no times, so only the app's own samples can do that. */
-import type { HistoryBounds } from '../../../src-main/contract/keys/past.ts';
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
+import type { HistoryBounds } from '#contract/keys/past.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
 
 const AGES_MS: Readonly<Record<string, number>> = { '10m': 600_000, '1h': 3_600_000 };
 /** A change between two samples that are further apart than this has no known time. */

@@ -1,5 +1,5 @@
 // The texts for comparing with ZooKeeper or Consul, and for copying from them.
-import type { Messages } from '../../lib/i18n/catalogue.ts';
+import type { Messages } from '#lib/i18n/catalogue.ts';
 
 const en = {
   checking: 'Checking what cannot be copied…',

@@ -1,5 +1,5 @@
 /** Remembers the revision at which the user last viewed the changes of a cluster. */
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
 
 /** Returning sooner than this, for example from an opened key, continues the same visit. */
 const SAME_VISIT_MS = 600_000;

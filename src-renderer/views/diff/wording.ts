@@ -1,12 +1,12 @@
 /** Names the sides of a comparison, the kinds of differences and the ways to apply them. */
 
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import { PRODUCT_NAMES } from '../../../src-main/contract/clusters/store-address.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { SideName } from '../../../src-main/contract/diff/diff.ts';
-import type { DiffKind } from '../../../src-main/contract/diff/kinds.ts';
-import { displayShort, typedBytes, utf8Encode } from '../../lib/bytes.ts';
-import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { SideName } from '#contract/diff/diff.ts';
+import type { DiffKind } from '#contract/diff/kinds.ts';
+import { displayShort, typedBytes, utf8Encode } from '#lib/bytes.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { diffMessages } from './messages.ts';
 import type { DiffRequest } from './request.ts';
 

@@ -1,17 +1,17 @@
 <script lang="ts">
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import { asCallError, errorText } from '../../api/client.ts';
-import ActionCode from '../../components/ActionCode.svelte';
-import Button from '../../components/Button.svelte';
-import CancelButton from '../../components/CancelButton.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import Notice from '../../components/Notice.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { deleteIf } from '../../lib/code/actions.ts';
-import { toEtcdctl } from '../../lib/code/etcdctl.ts';
-import { toTypeScript } from '../../lib/code/typescript.ts';
-import { useMessages } from '../../lib/context.ts';
+import { asCallError, errorText } from '#api/client.ts';
+import ActionCode from '#components/ActionCode.svelte';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import ExactText from '#components/ExactText.svelte';
+import Notice from '#components/Notice.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { deleteIf } from '#lib/code/actions.ts';
+import { toEtcdctl } from '#lib/code/etcdctl.ts';
+import { toTypeScript } from '#lib/code/typescript.ts';
+import { useMessages } from '#lib/context.ts';
 import type { DeletePlan } from './delete-plan.svelte.ts';
 import { keysMessages } from './messages.ts';
 

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { tick } from 'svelte';
-import { displayShort, equalBytes } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { undoAction } from '../../lib/undo-edit.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import { displayShort, equalBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { undoAction } from '#lib/undo-edit.ts';
+import type { ViewProps } from '#lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
 import CreateDialog from './CreateDialog.svelte';
 import type { CreateForm } from './create-form.svelte.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import Button from '../../components/Button.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useMessages } from '#lib/context.ts';
 import type { KeysActions } from './keys-actions.ts';
 import type { KeysModel } from './keys-model.svelte.ts';
 import { isEveryKey, isOneKey, listedText } from './list/listed.ts';

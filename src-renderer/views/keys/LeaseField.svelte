@@ -1,11 +1,11 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import type { LeaseChoice } from '../../../src-main/contract/leases/leases.ts';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayShort } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatTtl } from '../../lib/format.ts';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import type { LeaseChoice } from '#contract/leases/leases.ts';
+import { displayShort } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatTtl } from '#lib/format.ts';
 import { keysMessages } from './messages.ts';
 
 interface Props {

@@ -1,16 +1,16 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
-import { asCallError, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Divider from '../../components/Divider.svelte';
-import Notice from '../../components/Notice.svelte';
-import type { Anchor } from '../../components/Popover.svelte';
-import { writeMessages } from '../../components/write-messages.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { afterLastRow } from '../../lib/last-row.svelte.ts';
-import { focusPart, isFocusLost } from '../../lib/lost-focus.ts';
+import { asCallError, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Divider from '#components/Divider.svelte';
+import Notice from '#components/Notice.svelte';
+import type { Anchor } from '#components/Popover.svelte';
+import { writeMessages } from '#components/write-messages.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { afterLastRow } from '#lib/last-row.svelte.ts';
+import { focusPart, isFocusLost } from '#lib/lost-focus.ts';
 import type { BulkKind } from './bulk/bulk-model.svelte.ts';
 import type { KeysModel } from './keys-model.svelte.ts';
 import FlatList from './list/FlatList.svelte';

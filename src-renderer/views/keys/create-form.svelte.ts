@@ -1,8 +1,8 @@
-import { MAX_PUT_BYTES } from '../../../src-main/contract/keys/size.ts';
-import type { LeaseChoice } from '../../../src-main/contract/leases/leases.ts';
-import { asCallError, type ContractClient } from '../../api/client.ts';
-import { typedBytes, utf8Encode } from '../../lib/bytes.ts';
-import { MAX_KEY_BYTES } from '../../lib/limits.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
+import type { LeaseChoice } from '#contract/leases/leases.ts';
+import { typedBytes, utf8Encode } from '#lib/bytes.ts';
+import { MAX_KEY_BYTES } from '#lib/limits.ts';
 
 export type CreateProblem =
   | { field: 'key'; kind: 'empty' }

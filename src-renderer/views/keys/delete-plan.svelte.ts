@@ -1,5 +1,5 @@
-import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
-import type { ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
 
 /** Deletes one key, provided that it has not changed since it was shown. */
 export class DeletePlan {

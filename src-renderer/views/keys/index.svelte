@@ -1,16 +1,16 @@
 <script lang="ts">
 import { onDestroy, tick, untrack } from 'svelte';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import { writeMessages } from '../../components/write-messages.ts';
-import { useAccess } from '../../lib/access.svelte.ts';
-import { displayBytes, displayText } from '../../lib/bytes.ts';
-import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
-import { acceptFiles, isSnapshotFile } from '../../lib/file-drop.ts';
-import { isFocusLost } from '../../lib/lost-focus.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import { writeMessages } from '#components/write-messages.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { useAccess } from '#lib/access.svelte.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
+import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
+import { acceptFiles, isSnapshotFile } from '#lib/file-drop.ts';
+import { isFocusLost } from '#lib/lost-focus.ts';
+import type { ViewProps } from '#lib/view.ts';
 import KeyPane from './detail/KeyPane.svelte';
 import KeysDialogs from './KeysDialogs.svelte';
 import KeysHead from './KeysHead.svelte';

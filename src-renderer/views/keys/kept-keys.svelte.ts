@@ -1,8 +1,8 @@
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { UserAccess } from '../../lib/access.svelte.ts';
-import type { AppContext, RetainedState } from '../../lib/context.ts';
-import type { TextStorage } from '../../lib/text-storage.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { UserAccess } from '#lib/access.svelte.ts';
+import type { AppContext, RetainedState } from '#lib/context.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
 import { KeysModel } from './keys-model.svelte.ts';
 
 /** Owns the model of the Keys view while other views are shown, with the inputs that the view last gave it. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { KeyDetail, KeyRow } from '../../../src-main/contract/keys/rows.ts';
-import { MAX_PUT_BYTES } from '../../../src-main/contract/keys/size.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
+import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { CreateForm } from './create-form.svelte.ts';
 import { DeletePlan } from './delete-plan.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';

@@ -1,9 +1,9 @@
-import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
-import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
-import type { KeyOrder } from '../../../src-main/contract/keys/search.ts';
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { equalBytes, toHex } from '../../lib/bytes.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import type { KeyOrder } from '#contract/keys/search.ts';
+import type { UserTable } from '#contract/users/users.ts';
+import { equalBytes, toHex } from '#lib/bytes.ts';
 import { Editor } from './detail/editor.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';
 import type { KeyPages } from './key-pages.svelte.ts';

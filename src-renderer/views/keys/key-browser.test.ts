@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { KeyBrowser, OPEN_DELAY_MS, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
 import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 

@@ -1,6 +1,6 @@
-import type { KeyPage, KeyRow } from '../../../src-main/contract/keys/rows.ts';
-import { asCallError, type ContractClient } from '../../api/client.ts';
-import { prefixRangeEnd, typedBytes } from '../../lib/bytes.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import type { KeyPage, KeyRow } from '#contract/keys/rows.ts';
+import { prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
 import { EVERY_KEY, type Listed } from './list/listed.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { CallInput } from '../../../src-main/contract/calls.ts';
-import type { KeyPage } from '../../../src-main/contract/keys/rows.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type { KeyPage } from '#contract/keys/rows.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { FIRST_ROWS, KeyPages, MAX_CACHED_PAGES, PAGE_ROWS } from './key-pages.svelte.ts';
 import { EVERY_KEY } from './list/listed.ts';
 

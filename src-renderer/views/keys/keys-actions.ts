@@ -1,5 +1,5 @@
-import { type PaletteAction, useMessages } from '../../lib/context.ts';
-import type { Shortcut } from '../../lib/keyboard.ts';
+import { type PaletteAction, useMessages } from '#lib/context.ts';
+import type { Shortcut } from '#lib/keyboard.ts';
 import { keysBulkMessages } from './bulk/messages.ts';
 import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';

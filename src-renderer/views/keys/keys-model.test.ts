@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { utf8Encode } from '../../lib/bytes.ts';
-import { FakeClient, summary } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { KeysModel, RETRY_MS } from './keys-model.svelte.ts';
 
 const row = (key: string): KeyRow => ({

@@ -1,5 +1,5 @@
 // The texts for ZooKeeper and Consul, which have metadata of their own and no revisions.
-import type { Messages } from '../../lib/i18n/catalogue.ts';
+import type { Messages } from '#lib/i18n/catalogue.ts';
 
 const en = {
   statusCount: { one: '1 key', other: '{n} keys' },

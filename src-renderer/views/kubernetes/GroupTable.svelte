@@ -1,14 +1,14 @@
 <!-- The totals of each kind or namespace. A row opens its breakdown, and a row of the breakdown opens its keys. -->
 <script lang="ts">
-import type { Inventory } from '../../../src-main/contract/kubernetes/inventory.ts';
-import Badge from '../../components/Badge.svelte';
-import ColumnHead from '../../components/ColumnHead.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Meter from '../../components/Meter.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatInteger, formatPercent } from '../../lib/format.ts';
+import Badge from '#components/Badge.svelte';
+import ColumnHead from '#components/ColumnHead.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Meter from '#components/Meter.svelte';
+import type { Inventory } from '#contract/kubernetes/inventory.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatInteger, formatPercent } from '#lib/format.ts';
 import {
   formatWrites,
   type Group,

@@ -1,17 +1,17 @@
 <!-- The largest or most rewritten objects, or those that cannot be decoded. A row opens its key. -->
 <script lang="ts">
+import Badge from '#components/Badge.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import IconButton from '#components/IconButton.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
 import type {
   Inventory,
   InventoryObject,
   UndecodedObject,
-} from '../../../src-main/contract/kubernetes/inventory.ts';
-import Badge from '../../components/Badge.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import { displayBytes, displayText } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+} from '#contract/kubernetes/inventory.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { formatWrites } from './groups.ts';
 import type { InventoryModel } from './inventory-model.svelte.ts';
 import { inventoryMessages } from './messages.ts';

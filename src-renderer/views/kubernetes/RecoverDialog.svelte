@@ -1,15 +1,15 @@
 <!-- Lets the user choose a namespace, a kind and a revision to export. -->
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { Inventory } from '../../../src-main/contract/kubernetes/inventory.ts';
-import type { ManifestScope } from '../../../src-main/contract/kubernetes/kubernetes-store.ts';
-import type { ContractClient } from '../../api/client.ts';
-import ManifestsDialog from '../../components/ManifestsDialog.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
+import type { ContractClient } from '#api/client.ts';
+import ManifestsDialog from '#components/ManifestsDialog.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { Inventory } from '#contract/kubernetes/inventory.ts';
+import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import { groupBy, type Slice, sortGroups } from './groups.ts';
 import { inventoryMessages } from './messages.ts';
 

@@ -1,8 +1,4 @@
-import type {
-  Inventory,
-  InventoryCell,
-  ObjectTotals,
-} from '../../../src-main/contract/kubernetes/inventory.ts';
+import type { Inventory, InventoryCell, ObjectTotals } from '#contract/kubernetes/inventory.ts';
 
 export type Dimension = 'resource' | 'namespace';
 export type SortColumn = keyof ObjectTotals | 'bytes' | 'name';

@@ -1,6 +1,6 @@
-import type { Inventory } from '../../../src-main/contract/kubernetes/inventory.ts';
-import type { ScanProgress } from '../../../src-main/contract/storage/usage.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { Inventory } from '#contract/kubernetes/inventory.ts';
+import type { ScanProgress } from '#contract/storage/usage.ts';
 import type { Slice, SortColumn } from './groups.ts';
 
 export type Tab = 'kinds' | 'namespaces' | 'largest' | 'rewritten' | 'undecoded';

@@ -1,4 +1,4 @@
-import type { Translation } from '../../lib/i18n/catalogue.ts';
+import type { Translation } from '#lib/i18n/catalogue.ts';
 
 const en = {
   title: 'Kubernetes',

@@ -1,14 +1,14 @@
 <script lang="ts">
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CancelButton from '../../components/CancelButton.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Notice from '../../components/Notice.svelte';
-import TextField from '../../components/TextField.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { etcdctl } from '../../lib/code/etcdctl.ts';
-import { useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Notice from '#components/Notice.svelte';
+import TextField from '#components/TextField.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { etcdctl } from '#lib/code/etcdctl.ts';
+import { useMessages } from '#lib/context.ts';
 import { GrantForm } from './grant-form.svelte.ts';
 import { leasesMessages } from './messages.ts';
 

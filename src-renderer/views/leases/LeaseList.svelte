@@ -1,9 +1,9 @@
 <script lang="ts">
-import Checkbox from '../../components/Checkbox.svelte';
-import ColumnHead from '../../components/ColumnHead.svelte';
-import VirtualList from '../../components/VirtualList.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import ColumnHead from '#components/ColumnHead.svelte';
+import VirtualList from '#components/VirtualList.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import LeaseRowCells from './LeaseRowCells.svelte';
 import { MAX_MARKED, type SortColumn } from './lease-table.svelte.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
-import Badge from '../../components/Badge.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import Icon from '../../components/Icon.svelte';
-import Meter from '../../components/Meter.svelte';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatTtl } from '../../lib/format.ts';
+import Badge from '#components/Badge.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import Icon from '#components/Icon.svelte';
+import Meter from '#components/Meter.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatTtl } from '#lib/format.ts';
 import { EXPIRING_MS, remainingShare, wholeSeconds } from './countdown.ts';
 import type { LeaseItem } from './lease-table.svelte.ts';
 import type { LockRole } from './locks/locks-model.svelte.ts';

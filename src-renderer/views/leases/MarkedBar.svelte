@@ -1,8 +1,8 @@
 <script lang="ts">
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
 import { leasesMessages } from './messages.ts';
 

@@ -1,9 +1,9 @@
 <script lang="ts">
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Meter from '../../components/Meter.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { formatClock } from '../../lib/format.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Meter from '#components/Meter.svelte';
+import { useMessages } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
 import { leasesMessages } from './messages.ts';
 import type { OrphanSearch } from './orphan-search.svelte.ts';
 

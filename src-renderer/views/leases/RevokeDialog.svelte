@@ -1,17 +1,17 @@
 <script lang="ts">
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CancelButton from '../../components/CancelButton.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Notice from '../../components/Notice.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { linesOf } from '../../lib/code/command.ts';
-import { etcdctl } from '../../lib/code/etcdctl.ts';
-import { useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Notice from '#components/Notice.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { linesOf } from '#lib/code/command.ts';
+import { etcdctl } from '#lib/code/etcdctl.ts';
+import { useMessages } from '#lib/context.ts';
 import { leasesMessages } from './messages.ts';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
 

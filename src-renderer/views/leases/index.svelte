@@ -1,13 +1,13 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import { isLockKey } from '../../../src-main/contract/leases/lock-keys.ts';
-import Button from '../../components/Button.svelte';
-import Segments from '../../components/Segments.svelte';
-import { useAccess } from '../../lib/access.svelte.ts';
-import { registerAll, useApp, useMessages } from '../../lib/context.ts';
-import { formatTtl, joinSentences } from '../../lib/format.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import Button from '#components/Button.svelte';
+import Segments from '#components/Segments.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import { isLockKey } from '#contract/leases/lock-keys.ts';
+import { useAccess } from '#lib/access.svelte.ts';
+import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { formatTtl, joinSentences } from '#lib/format.ts';
+import type { ViewProps } from '#lib/view.ts';
 import GrantDialog from './GrantDialog.svelte';
 import LeasesPane from './LeasesPane.svelte';
 import { LeasesModel } from './leases-model.svelte.ts';

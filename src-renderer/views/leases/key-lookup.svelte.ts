@@ -1,5 +1,5 @@
-import type { ContractClient } from '../../api/client.ts';
-import { typedBytes } from '../../lib/bytes.ts';
+import type { ContractClient } from '#api/client.ts';
+import { typedBytes } from '#lib/bytes.ts';
 
 /** The maximum number of keys read per search. */
 export const MAX_LOOKED_UP = 5_000;

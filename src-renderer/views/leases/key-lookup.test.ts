@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ContractClient } from '../../api/client.ts';
-import { displayBytes, utf8Encode } from '../../lib/bytes.ts';
+import type { ContractClient } from '#api/client.ts';
+import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { KeyLookup } from './key-lookup.svelte.ts';
 
 async function lookUp(call: () => Promise<unknown>): Promise<KeyLookup> {

@@ -1,6 +1,6 @@
-import type { LeaseChange, LeaseRow } from '../../../src-main/contract/leases/leases.ts';
-import { displayBytes } from '../../lib/bytes.ts';
-import { MANY_LEASES } from '../../lib/limits.ts';
+import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { MANY_LEASES } from '#lib/limits.ts';
 import { EXPIRING_MS, estimateEnd, NEAR_END_MS, RECENT_MS, remainingMs } from './countdown.ts';
 
 export type SortColumn = 'ttl' | 'granted' | 'id' | 'keys';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { LeaseChange, LeaseRow } from '../../../src-main/contract/leases/leases.ts';
-import { MANY_LEASES } from '../../lib/limits.ts';
+import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
+import { MANY_LEASES } from '#lib/limits.ts';
 import { GrantForm } from './grant-form.svelte.ts';
 import { FADE_MS, LeaseTable } from './lease-table.svelte.ts';
 

@@ -1,7 +1,7 @@
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
-import { follow } from '../../api/follow.ts';
-import { MAX_LOOKED_AT } from '../../lib/limits.ts';
-import { whenVisible } from '../../lib/visibility.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { follow } from '#api/follow.ts';
+import { MAX_LOOKED_AT } from '#lib/limits.ts';
+import { whenVisible } from '#lib/visibility.ts';
 import { KeyLookup } from './key-lookup.svelte.ts';
 import { LeaseTable } from './lease-table.svelte.ts';
 import { OrphanSearch } from './orphan-search.svelte.ts';

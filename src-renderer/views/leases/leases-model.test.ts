@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { LeaseChange, LeaseRow } from '../../../src-main/contract/leases/leases.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { REOPEN_MS } from '../../api/follow.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { REOPEN_MS } from '#api/follow.ts';
+import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { LeasesModel, POLL_INTERVAL_MS, SETTLE_MS } from './leases-model.svelte.ts';
 
 beforeEach(() => {

@@ -1,5 +1,5 @@
-import type { OrphanCheck } from '../../../src-main/contract/leases/leases.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { OrphanCheck } from '#contract/leases/leases.ts';
 
 /** Checks all leases to find those without keys. */
 export class OrphanSearch {

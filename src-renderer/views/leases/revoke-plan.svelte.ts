@@ -1,5 +1,5 @@
-import { asCallError } from '../../api/client.ts';
-import { displayBytes } from '../../lib/bytes.ts';
+import { asCallError } from '#api/client.ts';
+import { displayBytes } from '#lib/bytes.ts';
 
 /** The number of keys listed in the dialog. The rest are only counted. */
 export const SAMPLE_KEYS = 8;

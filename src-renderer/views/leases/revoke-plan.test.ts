@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ContractCallError } from '../../api/client.ts';
+import { ContractCallError } from '#api/client.ts';
 import { RevokePlan, type RevokePort, SAMPLE_KEYS } from './revoke-plan.svelte.ts';
 
 const notFound = () => new ContractCallError('NotFound', 'lease not found');

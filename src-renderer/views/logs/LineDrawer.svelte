@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
-import CopyButton from '../../components/CopyButton.svelte';
-import Drawer from '../../components/Drawer.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { formatClockMs, formatDateTime } from '../../lib/format.ts';
+import CopyButton from '#components/CopyButton.svelte';
+import Drawer from '#components/Drawer.svelte';
+import ExactText from '#components/ExactText.svelte';
+import type { LogLine } from '#contract/logs/logs.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatClockMs, formatDateTime } from '#lib/format.ts';
 import { lineJson } from './log-buffer.svelte.ts';
 import { logsMessages } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
+import type { LogLine } from '#contract/logs/logs.ts';
 
 /** The buffer size. The oldest lines are dropped beyond it. */
 export const MAX_LINES = 20_000;

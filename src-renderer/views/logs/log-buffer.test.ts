@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { LogLine } from '#contract/logs/logs.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { fieldsText, LogBuffer, lineJson, MAX_HELD, MAX_LINES } from './log-buffer.svelte.ts';
 import { LogStream } from './log-stream.svelte.ts';
 

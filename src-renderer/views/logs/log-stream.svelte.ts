@@ -1,6 +1,6 @@
-import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
-import { type ContractClient, errorText, type StreamHandle } from '../../api/client.ts';
-import { follow } from '../../api/follow.ts';
+import { type ContractClient, errorText, type StreamHandle } from '#api/client.ts';
+import { follow } from '#api/follow.ts';
+import type { LogLine } from '#contract/logs/logs.ts';
 import type { LogBuffer } from './log-buffer.svelte.ts';
 
 /** The number of lines read per node when the view opens. */

@@ -1,4 +1,4 @@
-import type { Messages } from '../../lib/i18n/catalogue.ts';
+import type { Messages } from '#lib/i18n/catalogue.ts';
 
 /** Messages for the Logs view. */
 const en = {

@@ -1,12 +1,12 @@
 <script lang="ts">
-import type { NoteExperiment } from '../../../src-main/contract/notes/notes.ts';
-import { localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Icon from '../../components/Icon.svelte';
-import Select from '../../components/Select.svelte';
-import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { fill } from '../../lib/i18n/catalogue.ts';
+import { localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Icon from '#components/Icon.svelte';
+import Select from '#components/Select.svelte';
+import type { NoteExperiment } from '#contract/notes/notes.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { fill } from '#lib/i18n/catalogue.ts';
 import ExperimentSteps from './ExperimentSteps.svelte';
 import { experimentMessages } from './experiment-messages.ts';
 import type { ExperimentRunner } from './experiment-runner.svelte.ts';

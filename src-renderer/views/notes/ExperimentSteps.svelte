@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { ExperimentActor } from '../../../src-main/contract/notes/experiments.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { fill } from '../../lib/i18n/catalogue.ts';
+import type { ExperimentActor } from '#contract/notes/experiments.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { fill } from '#lib/i18n/catalogue.ts';
 import { experimentMessages } from './experiment-messages.ts';
 import type { Step } from './experiment-run.svelte.ts';
 

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { tick } from 'svelte';
-import Button from '../../components/Button.svelte';
-import CopyButton from '../../components/CopyButton.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import { useMessages } from '#lib/context.ts';
 import {
   type Answers,
   advise,

@@ -1,6 +1,6 @@
 <script lang="ts">
 // The page that the view opens on: one line per store, the questionnaire, and the results of the recorded tests.
-import { useApp, useMessages } from '../../lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import FitHelper from './FitHelper.svelte';
 import type { Answers } from './fit.ts';
 import { fitMarkdown } from './fit-markdown.ts';

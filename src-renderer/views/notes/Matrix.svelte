@@ -1,8 +1,8 @@
 <script lang="ts">
 import { tick } from 'svelte';
-import type { NoteSystem } from '../../../src-main/contract/notes/notes.ts';
-import Icon from '../../components/Icon.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import Icon from '#components/Icon.svelte';
+import type { NoteSystem } from '#contract/notes/notes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { notesMessages } from './messages.ts';
 import { type NotesModel, SYSTEM_NAMES, type TopicRow } from './notes-model.svelte.ts';
 import type { OwnNotesModel } from './own-notes.svelte.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import { useMessages } from '../../lib/context.ts';
-import { MAX_OWN_NOTE_CHARS } from '../../lib/limits.ts';
+import { useMessages } from '#lib/context.ts';
+import { MAX_OWN_NOTE_CHARS } from '#lib/limits.ts';
 import { notesMessages } from './messages.ts';
 import type { OwnNotesModel } from './own-notes.svelte.ts';
 

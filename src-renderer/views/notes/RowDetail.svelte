@@ -1,5 +1,5 @@
 <script lang="ts">
-import { useApp, useMessages } from '../../lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import ExperimentPanel from './ExperimentPanel.svelte';
 import { experimentMessages } from './experiment-messages.ts';
 import type { ExperimentRunner } from './experiment-runner.svelte.ts';

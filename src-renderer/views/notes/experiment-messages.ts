@@ -1,4 +1,4 @@
-import type { Message, Messages } from '../../lib/i18n/catalogue.ts';
+import type { Message, Messages } from '#lib/i18n/catalogue.ts';
 
 type ExperimentMessages = Record<
   `who.${'a' | 'b' | 'writer' | 'stream' | 'late' | 'observer'}` | `ui.${Ui}`,

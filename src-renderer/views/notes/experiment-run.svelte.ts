@@ -1,5 +1,5 @@
-import type { ExperimentItem } from '../../../src-main/contract/notes/experiments.ts';
-import { type ContractClient, errorText, type StreamHandle } from '../../api/client.ts';
+import { type ContractClient, errorText, type StreamHandle } from '#api/client.ts';
+import type { ExperimentItem } from '#contract/notes/experiments.ts';
 
 export type SentItem = Extract<ExperimentItem, { kind: 'sent' }>;
 export type AnswerItem = Extract<ExperimentItem, { kind: 'answer' }>;

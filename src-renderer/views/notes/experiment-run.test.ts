@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient, summary } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { ExperimentRunner } from './experiment-runner.svelte.ts';
 
 const CAS = { id: 'cas-loses', isAlone: false };

@@ -1,8 +1,8 @@
 import { SvelteMap } from 'svelte/reactivity';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { NoteExperiment } from '../../../src-main/contract/notes/notes.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { NoteExperiment } from '#contract/notes/notes.ts';
 import { ExperimentRun } from './experiment-run.svelte.ts';
 
 /** Tracks the latest run of each experiment while the view is open, and the cluster to run on. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { NoteRow, NoteTopic } from '../../../src-main/contract/notes/notes.ts';
-import type { Language } from '../../lib/format.ts';
-import { fill } from '../../lib/i18n/catalogue.ts';
+import type { NoteRow, NoteTopic } from '#contract/notes/notes.ts';
+import type { Language } from '#lib/format.ts';
+import { fill } from '#lib/i18n/catalogue.ts';
 import type { Answers } from './fit.ts';
 import { fitMarkdown } from './fit-markdown.ts';
 import { fitMessages } from './fit-messages.ts';

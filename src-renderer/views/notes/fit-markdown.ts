@@ -1,5 +1,5 @@
 /** Writes the result of “Which one fits me?” as Markdown, for a design document or a ticket. */
-import type { Language } from '../../lib/format.ts';
+import type { Language } from '#lib/format.ts';
 import {
   type Advice,
   type Answers,

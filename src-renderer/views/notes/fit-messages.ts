@@ -1,4 +1,4 @@
-import type { Message, Messages } from '../../lib/i18n/catalogue.ts';
+import type { Message, Messages } from '#lib/i18n/catalogue.ts';
 import type { Option, Pick, Question, Reason } from './fit.ts';
 
 type Ui =

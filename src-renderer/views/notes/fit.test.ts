@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { NoteSystem, NoteTopic } from '../../../src-main/contract/notes/notes.ts';
+import type { NoteSystem, NoteTopic } from '#contract/notes/notes.ts';
 import {
   type Answers,
   advise,

@@ -1,7 +1,7 @@
 /**
  * The questionnaire behind “Which one fits me?”: recommends a store, with reasons and the choice that would change it.
  */
-import type { NoteSystem } from '../../../src-main/contract/notes/notes.ts';
+import type { NoteSystem } from '#contract/notes/notes.ts';
 
 /** A recommendation: one of the stores, a Kubernetes Lease, or a database. */
 export type Pick = NoteSystem | 'lease' | 'database';

@@ -1,14 +1,14 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import Button from '../../components/Button.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import Segments from '../../components/Segments.svelte';
-import Select from '../../components/Select.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import TextField from '../../components/TextField.svelte';
-import { registerAll, useApp, useMessages } from '../../lib/context.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Segments from '#components/Segments.svelte';
+import Select from '#components/Select.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import TextField from '#components/TextField.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import type { ViewProps } from '#lib/view.ts';
 import { ExperimentRunner } from './experiment-runner.svelte.ts';
 import FitPage from './FitPage.svelte';
 import type { Answers } from './fit.ts';

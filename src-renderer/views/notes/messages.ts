@@ -1,4 +1,4 @@
-import type { Messages } from '../../lib/i18n/catalogue.ts';
+import type { Messages } from '#lib/i18n/catalogue.ts';
 
 /** The labels of the comparison view. The comparison itself is data in resources/notes. */
 const en = {

@@ -1,6 +1,6 @@
-import type { NoteRow, NoteSystem, NoteTopic } from '../../../src-main/contract/notes/notes.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import type { Language } from '../../lib/format.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { NoteRow, NoteSystem, NoteTopic } from '#contract/notes/notes.ts';
+import type { Language } from '#lib/format.ts';
 import { noteKey, type OwnNotesModel } from './own-notes.svelte.ts';
 
 export type SystemFilter = 'all' | NoteSystem;

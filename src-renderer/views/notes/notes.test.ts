@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { NoteTopic } from '../../../src-main/contract/notes/notes.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { NoteTopic } from '#contract/notes/notes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { NotesModel } from './notes-model.svelte.ts';
 import { OwnNotesModel } from './own-notes.svelte.ts';
 

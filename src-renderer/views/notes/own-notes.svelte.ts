@@ -1,7 +1,7 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { OwnNote } from '../../../src-main/contract/notes/notes.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import { MAX_OWN_NOTE_CHARS } from '../../lib/limits.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { OwnNote } from '#contract/notes/notes.ts';
+import { MAX_OWN_NOTE_CHARS } from '#lib/limits.ts';
 
 /** The autosave delay after the last keystroke. */
 export const SAVE_AFTER_MS = 700;

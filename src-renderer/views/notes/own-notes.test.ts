@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ContractCallError } from '../../api/client.ts';
-import { MAX_OWN_NOTE_CHARS } from '../../lib/limits.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { MAX_OWN_NOTE_CHARS } from '#lib/limits.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { OwnNotesModel, SAVE_AFTER_MS } from './own-notes.svelte.ts';
 
 const KEY = 'watch/missed';

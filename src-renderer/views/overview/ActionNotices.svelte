@@ -1,12 +1,13 @@
 <script lang="ts">
 // The confirmation that an action on a node or the cluster is waiting for, and the last failure.
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { joinSentences } from '../../lib/format.ts';
-import { holdFocus } from '../../lib/hold-focus.ts';
+
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
+import { holdFocus } from '#lib/hold-focus.ts';
 import { overviewMessages } from './messages.ts';
 import { type NodeActions, startFailureOf } from './node-actions.svelte.ts';
 import { ACTION_LABELS } from './node-menu.ts';

@@ -1,11 +1,11 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import Button from '../../components/Button.svelte';
-import type { RoleStretch } from '../../components/RoleLane.svelte';
-import RoleLanes from '../../components/RoleLanes.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatClock, formatDuration, formatGap } from '../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import type { RoleStretch } from '#components/RoleLane.svelte';
+import RoleLanes from '#components/RoleLanes.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatClock, formatDuration, formatGap } from '#lib/format.ts';
 import { availabilityOf, type Outage, type Stretch } from './availability.ts';
 import { overviewMessages } from './messages.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { ClusterEvent } from '../../../src-main/contract/overview/overview.ts';
-import EventLines, { type EventLine } from '../../components/EventLines.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import EventLines, { type EventLine } from '#components/EventLines.svelte';
+import type { ClusterEvent } from '#contract/overview/overview.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { overviewMessages } from './messages.ts';
 import { eventText } from './overview-model.ts';
 

@@ -1,10 +1,10 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import { type FirstSteps, useApp, useMessages } from '../../lib/context.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { type FirstSteps, useApp, useMessages } from '#lib/context.ts';
 import { overviewMessages } from './messages.ts';
 
 interface Props {

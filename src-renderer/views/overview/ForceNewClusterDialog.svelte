@@ -1,14 +1,14 @@
 <!-- Confirms the last resort for a local cluster without a quorum. -->
 <script lang="ts">
 import { untrack } from 'svelte';
-import { survivors } from '../../../src-main/contract/members/survivors.ts';
-import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import { type ContractClient, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CancelButton from '../../components/CancelButton.svelte';
-import Select from '../../components/Select.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import Select from '#components/Select.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import { survivors } from '#contract/members/survivors.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { forceMessages } from './force-messages.ts';
 
 interface Props {

@@ -1,12 +1,12 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { hasLostQuorum, survivors } from '../../../src-main/contract/members/survivors.ts';
-import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import Button from '../../components/Button.svelte';
-import CodeLine from '../../components/CodeLine.svelte';
-import Icon from '../../components/Icon.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import CodeLine from '#components/CodeLine.svelte';
+import Icon from '#components/Icon.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { hasLostQuorum, survivors } from '#contract/members/survivors.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { forceMessages } from './force-messages.ts';
 import { overviewMessages } from './messages.ts';
 import type { NodeActions } from './node-actions.svelte.ts';

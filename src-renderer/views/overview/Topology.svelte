@@ -1,9 +1,9 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { isServed } from '../../../src-main/contract/overview/served.ts';
-import { ICONS } from '../../components/icons.ts';
-import { useApp, useMessages, useT } from '../../lib/context.ts';
+import { ICONS } from '#components/icons.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { isServed } from '#contract/overview/served.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { linkFaults } from './link-faults.ts';
 import { overviewMessages } from './messages.ts';
 import { isLagging, isStuck, isUp, lagOf } from './overview-model.ts';

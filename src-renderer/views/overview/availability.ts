@@ -1,9 +1,6 @@
 // Derives the availability timeline of a cluster from its events.
-import type {
-  ClusterEvent,
-  ClusterOverview,
-} from '../../../src-main/contract/overview/overview.ts';
-import { isServed } from '../../../src-main/contract/overview/served.ts';
+import type { ClusterEvent, ClusterOverview } from '#contract/overview/overview.ts';
+import { isServed } from '#contract/overview/served.ts';
 
 /** The longest period that the lane shows. */
 export const MAX_SPAN_MS = 3_600_000;

@@ -1,4 +1,4 @@
-import type { Messages } from '../../lib/i18n/catalogue.ts';
+import type { Messages } from '#lib/i18n/catalogue.ts';
 
 const en = {
   offerTitle: 'If the other nodes cannot be started',

@@ -1,15 +1,15 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import { isServed } from '../../../src-main/contract/overview/served.ts';
-import Button from '../../components/Button.svelte';
-import CopyButton from '../../components/CopyButton.svelte';
-import Notice from '../../components/Notice.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import { useAccess } from '../../lib/access.svelte.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatClock, joinSentences } from '../../lib/format.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import Notice from '#components/Notice.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import { isServed } from '#contract/overview/served.ts';
+import { useAccess } from '#lib/access.svelte.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatClock, joinSentences } from '#lib/format.ts';
+import type { ViewProps } from '#lib/view.ts';
 import ActionNotices from './ActionNotices.svelte';
 import AvailabilityLane from './AvailabilityLane.svelte';
 import EventList from './EventList.svelte';

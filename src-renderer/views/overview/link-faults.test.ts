@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FaultsView, NodeFaults } from '../../../src-main/contract/raft/raft.ts';
-import { node } from '../../testing/fake-client.ts';
+import type { FaultsView, NodeFaults } from '#contract/raft/raft.ts';
+import { node } from '#testing/fake-client.ts';
 import { linkFaults } from './link-faults.ts';
 
 const [a, b] = [node('a'), node('b')];

@@ -1,6 +1,6 @@
 /** Finds what is wrong with the link between two members, from the diagnosis and from the injected faults. */
-import type { NodeView } from '../../../src-main/contract/overview/overview.ts';
-import type { FaultsView, NodeFaults } from '../../../src-main/contract/raft/raft.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { FaultsView, NodeFaults } from '#contract/raft/raft.ts';
 
 export interface LinkFaults {
   /** `forward` drops the messages from the first member to the second, and `backward` the others. */

@@ -1,11 +1,6 @@
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import {
-  ContractCallError,
-  type ContractClient,
-  errorText,
-  isPortTaken,
-} from '../../api/client.ts';
+import { ContractCallError, type ContractClient, errorText, isPortTaken } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { type Outage, outageOf } from './outage.ts';
 
 /** Actions that bring a node online. All other actions take it offline. */

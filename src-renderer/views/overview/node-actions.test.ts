@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { I18n } from '../../lib/i18n/i18n.svelte.ts';
-import { downNode, FakeClient, node, overview, summary } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { downNode, FakeClient, node, overview, summary } from '#testing/fake-client.ts';
 import { overviewMessages } from './messages.ts';
 import { NodeActions, startFailureOf } from './node-actions.svelte.ts';
 import { nodeActions } from './node-menu.ts';

@@ -1,8 +1,9 @@
 /** The actions available for a node. */
-import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
-import type { IconName } from '../../components/icons.ts';
-import type { MenuItem } from '../../components/Menu.svelte';
-import type { AppContext } from '../../lib/context.ts';
+
+import type { IconName } from '#components/icons.ts';
+import type { MenuItem } from '#components/Menu.svelte';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import type { AppContext } from '#lib/context.ts';
 import { overviewMessages } from './messages.ts';
 import type { NodeAction, NodeActions } from './node-actions.svelte.ts';
 import { recoveryAction } from './node-state.ts';

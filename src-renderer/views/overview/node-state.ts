@@ -1,8 +1,9 @@
 /** Formats the state of a node for the table of members. */
-import type { NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { localize } from '../../api/client.ts';
-import type { AppContext } from '../../lib/context.ts';
-import { formatDuration } from '../../lib/format.ts';
+
+import { localize } from '#api/client.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import type { AppContext } from '#lib/context.ts';
+import { formatDuration } from '#lib/format.ts';
 import { isAlive, isStuck, type OverviewLookup } from './overview-model.ts';
 
 /** The exit reason after a requested stop, which is not shown. */

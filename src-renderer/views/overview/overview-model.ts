@@ -1,11 +1,7 @@
-import type {
-  ClusterEvent,
-  ClusterOverview,
-  NodeView,
-} from '../../../src-main/contract/overview/overview.ts';
-import { asSentence, localize } from '../../api/errors.ts';
-import { formatBytes, formatGap, type Language } from '../../lib/format.ts';
-import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import { asSentence, localize } from '#api/errors.ts';
+import type { ClusterEvent, ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { formatBytes, formatGap, type Language } from '#lib/format.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { overviewMessages } from './messages.ts';
 
 export type OverviewLookup = MessageLookup<(typeof overviewMessages)['en']>;

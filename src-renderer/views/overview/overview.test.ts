@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvent } from '../../../src-main/contract/overview/overview.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { I18n } from '../../lib/i18n/i18n.svelte.ts';
-import { FakeClient, node, overview } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { ClusterEvent } from '#contract/overview/overview.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { FakeClient, node, overview } from '#testing/fake-client.ts';
 import { availabilityOf, MAX_SPAN_MS, MIN_SPAN_MS } from './availability.ts';
 import { overviewMessages } from './messages.ts';
 import { eventText, isLagging, LAG_ENTRIES, shortAddress } from './overview-model.ts';

@@ -1,4 +1,4 @@
-import { whenVisible } from '../../lib/visibility.ts';
+import { whenVisible } from '#lib/visibility.ts';
 
 /** Calls `read` now, and again after each pause while the window is visible. Returns a function that stops it. */
 export function poll(read: () => Promise<void>, pauseMs: number): () => void {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Finding } from '../../../src-main/contract/diagnosis/findings.ts';
-import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { I18n } from '../../lib/i18n/i18n.svelte.ts';
-import { downNode, node, overview, summary } from '../../testing/fake-client.ts';
-import { diagnosis, finding } from '../../testing/findings.ts';
+import type { Finding } from '#contract/diagnosis/findings.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { downNode, node, overview, summary } from '#testing/fake-client.ts';
+import { diagnosis, finding } from '#testing/findings.ts';
 import { overviewMessages } from './messages.ts';
 import { isOutOfService, operationStatuses, recoverySteps, startOrder } from './quorum-help.ts';
 

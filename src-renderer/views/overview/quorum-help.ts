@@ -1,10 +1,11 @@
 /** What works while a cluster serves no requests, and the steps that restore its service. */
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { withSymptoms } from '../../../src-main/contract/diagnosis/findings.ts';
-import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { asSentence, localize } from '../../api/errors.ts';
-import { joinSentences } from '../../lib/format.ts';
+
+import { asSentence, localize } from '#api/errors.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { withSymptoms } from '#contract/diagnosis/findings.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { joinSentences } from '#lib/format.ts';
 import { recoveryAction } from './node-state.ts';
 import { isAlive, isUp, type OverviewLookup, refusalOf, upNodes } from './overview-model.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterHealth, ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { Check, Finding } from '../../../src-main/contract/diagnosis/findings.ts';
-import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { I18n } from '../../lib/i18n/i18n.svelte.ts';
-import { downNode, node, overview, summary } from '../../testing/fake-client.ts';
-import { diagnosis, finding } from '../../testing/findings.ts';
+import type { ClusterHealth, ClusterSummary } from '#contract/clusters/summary.ts';
+import type { Check, Finding } from '#contract/diagnosis/findings.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { downNode, node, overview, summary } from '#testing/fake-client.ts';
+import { diagnosis, finding } from '#testing/findings.ts';
 import { membersSummary } from './members/summary.ts';
 import { overviewMessages } from './messages.ts';
 import { type Sentence, sentenceOf } from './sentence.ts';

@@ -1,14 +1,10 @@
 /** The sentence in the overview's header. It words the cluster's health and findings, and decides neither. */
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import {
-  countChecksRun,
-  type Diagnosis,
-  isProblem,
-} from '../../../src-main/contract/diagnosis/findings.ts';
-import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
-import { isServed } from '../../../src-main/contract/overview/served.ts';
-import { formatClock, formatDuration, joinSentences, type Language } from '../../lib/format.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { countChecksRun, type Diagnosis, isProblem } from '#contract/diagnosis/findings.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { isServed } from '#contract/overview/served.ts';
+import { formatClock, formatDuration, joinSentences, type Language } from '#lib/format.ts';
 import { groupFindings, phraseText } from './findings/groups.ts';
 import { isUp, type OverviewLookup, refusalOf, upNodes } from './overview-model.ts';
 

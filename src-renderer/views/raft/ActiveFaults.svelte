@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
-import Button from '../../components/Button.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import type { RaftView } from '#contract/raft/raft.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { type ActiveFault, activeFaults } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
 import type { RaftModel } from './raft-model.svelte.ts';

@@ -1,11 +1,11 @@
 <script lang="ts">
-import { FAILURES, type Failure, takesPrefix } from '../../../src-main/contract/raft/failures.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { FAILURES, type Failure, takesPrefix } from '#contract/raft/failures.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { clientMessages } from './client-messages.ts';
 import type { RaftModel } from './raft-model.svelte.ts';
 

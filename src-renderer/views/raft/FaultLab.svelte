@@ -1,14 +1,14 @@
 <script lang="ts">
-import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Drawer from '../../components/Drawer.svelte';
-import Notice from '../../components/Notice.svelte';
-import Segments from '../../components/Segments.svelte';
-import Select from '../../components/Select.svelte';
-import Tabs from '../../components/Tabs.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Drawer from '#components/Drawer.svelte';
+import Notice from '#components/Notice.svelte';
+import Segments from '#components/Segments.svelte';
+import Select from '#components/Select.svelte';
+import Tabs from '#components/Tabs.svelte';
+import TextField from '#components/TextField.svelte';
+import type { RaftView } from '#contract/raft/raft.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import ActiveFaults from './ActiveFaults.svelte';
 import ClientsPane from './ClientsPane.svelte';
 import { clientMessages } from './client-messages.ts';

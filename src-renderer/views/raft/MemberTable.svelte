@@ -1,14 +1,10 @@
 <script lang="ts">
-import type {
-  RaftLogView,
-  RaftMemberView,
-  RaftView,
-} from '../../../src-main/contract/raft/raft.ts';
-import { localize } from '../../api/client.ts';
-import Meter from '../../components/Meter.svelte';
-import RoleMark from '../../components/RoleMark.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
-import { formatBytes, formatInteger } from '../../lib/format.ts';
+import { localize } from '#api/client.ts';
+import Meter from '#components/Meter.svelte';
+import RoleMark from '#components/RoleMark.svelte';
+import type { RaftLogView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { formatBytes, formatInteger } from '#lib/format.ts';
 import { raftMessages } from './messages.ts';
 import { stateOf } from './status-text.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { RaftMetricsView, RaftView } from '../../../src-main/contract/raft/raft.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatInteger, formatLatency } from '../../lib/format.ts';
+import type { RaftMetricsView, RaftView } from '#contract/raft/raft.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger, formatLatency } from '#lib/format.ts';
 import { raftMessages } from './messages.ts';
 
 const { view }: { view: RaftView } = $props();

@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { RaftEventView } from '../../../src-main/contract/raft/raft.ts';
-import EventLines, { type EventLine } from '../../components/EventLines.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import EventLines, { type EventLine } from '#components/EventLines.svelte';
+import type { RaftEventView } from '#contract/raft/raft.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { raftMessages } from './messages.ts';
 import { eventText } from './status-text.ts';
 

@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
-import RoleLanes from '../../components/RoleLanes.svelte';
-import RoleMark from '../../components/RoleMark.svelte';
-import Segments from '../../components/Segments.svelte';
-import { useApp, useMessages, useT } from '../../lib/context.ts';
-import { formatClockMs } from '../../lib/format.ts';
+import RoleLanes from '#components/RoleLanes.svelte';
+import RoleMark from '#components/RoleMark.svelte';
+import Segments from '#components/Segments.svelte';
+import type { RaftView } from '#contract/raft/raft.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
+import { formatClockMs } from '#lib/format.ts';
 import { raftMessages } from './messages.ts';
 import { eventText } from './status-text.ts';
 import { lanesOf, type MarkKind, SPANS, type Span, type Stretch, spanOf } from './timeline.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import { errorText, localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import Notice from '../../components/Notice.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayShort } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
+import { errorText, localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import ExactText from '#components/ExactText.svelte';
+import Notice from '#components/Notice.svelte';
+import TextField from '#components/TextField.svelte';
+import { displayShort } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import {
   findInconsistentNodes,
   isResponse,

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import { errorText, localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import { errorText, localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
 import { scenarioMessages } from './scenario-messages.ts';
 import { type ScenarioModel, textOf } from './scenario-model.svelte.ts';
 

@@ -1,6 +1,6 @@
 // Converts between the fault lab's choices and the per-node fault settings of `faults.set`.
-import type { CallInput } from '../../../src-main/contract/calls.ts';
-import type { FaultsView, RaftMemberView, RaftView } from '../../../src-main/contract/raft/raft.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type { FaultsView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
 
 export const FAULT_KINDS = [
   'isolate',

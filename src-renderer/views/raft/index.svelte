@@ -1,14 +1,14 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import Notice from '../../components/Notice.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { joinSentences } from '../../lib/format.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Notice from '#components/Notice.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
+import type { ViewProps } from '#lib/view.ts';
 import FaultLab from './FaultLab.svelte';
 import FollowerTable from './FollowerTable.svelte';
 import { activeFaults } from './fault-plan.ts';

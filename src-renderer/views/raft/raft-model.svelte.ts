@@ -1,11 +1,7 @@
-import {
-  type Failure,
-  type FailureResult,
-  takesPrefix,
-} from '../../../src-main/contract/raft/failures.ts';
-import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
-import { followNewest } from '../../api/follow.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import { type Failure, type FailureResult, takesPrefix } from '#contract/raft/failures.ts';
+import type { RaftView } from '#contract/raft/raft.ts';
 import {
   type ActiveFault,
   amountOf,

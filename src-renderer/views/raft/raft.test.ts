@@ -1,12 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type {
-  FaultsView,
-  RaftEventView,
-  RaftMemberView,
-  RaftView,
-} from '../../../src-main/contract/raft/raft.ts';
-import { utf8Encode } from '../../lib/bytes.ts';
-import { fill } from '../../lib/i18n/catalogue.ts';
+import type { FaultsView, RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { fill } from '#lib/i18n/catalogue.ts';
 import { activeFaults, type FaultRequest, planOf, planWithout } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
 import { ReadsModel } from './reads-model.svelte.ts';

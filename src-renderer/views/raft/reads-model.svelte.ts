@@ -1,7 +1,7 @@
-import type { ConsistencyView, ReadView } from '../../../src-main/contract/raft/reads.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
-import { followNewest } from '../../api/follow.ts';
-import { utf8Decode, utf8Encode } from '../../lib/bytes.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import type { ConsistencyView, ReadView } from '#contract/raft/reads.ts';
+import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
 
 /** The default key to read and write. */
 export const READS_KEY = 'raftdeck-reads';

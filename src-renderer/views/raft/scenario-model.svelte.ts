@@ -1,9 +1,5 @@
-import type {
-  LocalText,
-  ScenarioInfo,
-  ScenarioProgress,
-} from '../../../src-main/contract/raft/scenarios.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { LocalText, ScenarioInfo, ScenarioProgress } from '#contract/raft/scenarios.ts';
 
 /** Each step is shown at least this long. */
 const PAUSE_MS = 2_000;

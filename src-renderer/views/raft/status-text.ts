@@ -1,11 +1,7 @@
 // Formats the Raft status, member states, events and the expected effects of faults.
-import type {
-  RaftEventView,
-  RaftMemberView,
-  RaftView,
-} from '../../../src-main/contract/raft/raft.ts';
-import { formatGap, type Language } from '../../lib/format.ts';
-import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
+import { formatGap, type Language } from '#lib/format.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import {
   type ActiveFault,
   activeFaults,

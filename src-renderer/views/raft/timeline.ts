@@ -1,5 +1,5 @@
-import type { NodeRole } from '../../../src-main/contract/overview/overview.ts';
-import type { RaftEventView, RaftView } from '../../../src-main/contract/raft/raft.ts';
+import type { NodeRole } from '#contract/overview/overview.ts';
+import type { RaftEventView, RaftView } from '#contract/raft/raft.ts';
 
 export const SPANS = { span1: 60_000, span10: 600_000, span60: 3_600_000 } as const;
 export type Span = keyof typeof SPANS;

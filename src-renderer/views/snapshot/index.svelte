@@ -1,15 +1,15 @@
 <!-- The overview of an opened snapshot. -->
 <script lang="ts">
-import { ContractCallError, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import Notice from '../../components/Notice.svelte';
-import { displayText } from '../../lib/bytes.ts';
-import { inShell } from '../../lib/code/command.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatDateTime, formatInteger } from '../../lib/format.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import { ContractCallError, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import ExactText from '#components/ExactText.svelte';
+import Notice from '#components/Notice.svelte';
+import { displayText } from '#lib/bytes.ts';
+import { inShell } from '#lib/code/command.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatDateTime, formatInteger } from '#lib/format.ts';
+import type { ViewProps } from '#lib/view.ts';
 import { snapshotMessages } from './messages.ts';
 
 const { cluster }: ViewProps = $props();

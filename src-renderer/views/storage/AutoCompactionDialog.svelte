@@ -1,16 +1,16 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { AutoCompactionView } from '../../../src-main/contract/storage/auto-compaction.ts';
-import type { AutoCompaction } from '../../../src-main/contract/storage/storage.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CancelButton from '../../components/CancelButton.svelte';
-import CodeLine from '../../components/CodeLine.svelte';
-import Notice from '../../components/Notice.svelte';
-import Segments from '../../components/Segments.svelte';
-import TextField from '../../components/TextField.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import CodeLine from '#components/CodeLine.svelte';
+import Notice from '#components/Notice.svelte';
+import Segments from '#components/Segments.svelte';
+import TextField from '#components/TextField.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import type { AutoCompactionView } from '#contract/storage/auto-compaction.ts';
+import type { AutoCompaction } from '#contract/storage/storage.ts';
+import { useMessages } from '#lib/context.ts';
 import { AutoCompactionForm, flagsOf } from './auto-compaction.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
 

@@ -1,8 +1,8 @@
 <script lang="ts">
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import type { StorageView } from '#contract/storage/view.ts';
+import { useMessages } from '#lib/context.ts';
 import type { HashCheck } from './hash-check.svelte.ts';
 import { storageMessages } from './messages.ts';
 import { outliers } from './outliers.ts';

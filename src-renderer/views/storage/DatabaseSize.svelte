@@ -1,8 +1,8 @@
 <script lang="ts">
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import Button from '../../components/Button.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import type { StorageView } from '#contract/storage/view.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { storageMessages } from './messages.ts';
 
 const { view }: { view: StorageView } = $props();

@@ -1,13 +1,13 @@
 <script lang="ts">
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Notice from '../../components/Notice.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { linesOf, type ShellText } from '../../lib/code/command.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import { localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Notice from '#components/Notice.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import type { StorageView } from '#contract/storage/view.ts';
+import { linesOf, type ShellText } from '#lib/code/command.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import DefragRiskNotice from './DefragRiskNotice.svelte';
 import type { DefragItem, DefragRun } from './defrag-run.svelte.ts';
 import { storageMessages } from './messages.ts';

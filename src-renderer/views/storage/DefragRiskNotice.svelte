@@ -1,8 +1,8 @@
 <script lang="ts">
-import { errorText } from '../../api/client.ts';
-import Checkbox from '../../components/Checkbox.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import Notice from '#components/Notice.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
 import type { DefragRun } from './defrag-run.svelte.ts';
 import { storageMessages } from './messages.ts';
 

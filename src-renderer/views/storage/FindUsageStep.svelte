@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import { useMessages } from '#lib/context.ts';
 import { storageMessages } from './messages.ts';
 import type { StepState } from './recovery.ts';
 import Culprits from './usage/Culprits.svelte';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import { forecast } from '../../../src-main/contract/storage/forecast.ts';
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatDateTime, formatDuration } from '../../lib/format.ts';
+import { forecast } from '#contract/storage/forecast.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatDateTime, formatDuration } from '#lib/format.ts';
 import { forecastLimitBytes } from './quota.ts';
 import { storageToolMessages } from './tool-messages.ts';
 

@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { ClusterSample, StorageView } from '../../../src-main/contract/storage/view.ts';
-import SamplePlot from '../../components/SamplePlot.svelte';
-import { formatRate, rateNow, revisionsPerSecond } from '../../components/samples.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import SamplePlot from '#components/SamplePlot.svelte';
+import { formatRate, rateNow, revisionsPerSecond } from '#components/samples.ts';
+import type { ClusterSample, StorageView } from '#contract/storage/view.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { isQuotaVisible } from './growth.ts';
 import { storageMessages } from './messages.ts';
 import { hasMixedQuotas } from './quota.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import Button from '../../components/Button.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { formatInteger } from '../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import type { StorageView } from '#contract/storage/view.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import { readableRevisions } from './compact-plan.ts';
 import { storageMessages } from './messages.ts';
 import { storageToolMessages } from './tool-messages.ts';

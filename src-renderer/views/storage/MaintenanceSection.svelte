@@ -1,16 +1,16 @@
 <script lang="ts">
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import type { NodeRole } from '../../../src-main/contract/overview/overview.ts';
-import type { MemberHash } from '../../../src-main/contract/storage/storage.ts';
-import { errorText, localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import Meter from '../../components/Meter.svelte';
-import RoleMark from '../../components/RoleMark.svelte';
-import { etcdctl, operands } from '../../lib/code/etcdctl.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatInteger } from '../../lib/format.ts';
-import { reveal } from '../../lib/reveal.ts';
+import { errorText, localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Meter from '#components/Meter.svelte';
+import RoleMark from '#components/RoleMark.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import type { NodeRole } from '#contract/overview/overview.ts';
+import type { MemberHash } from '#contract/storage/storage.ts';
+import { etcdctl, operands } from '#lib/code/etcdctl.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatInteger } from '#lib/format.ts';
+import { reveal } from '#lib/reveal.ts';
 import type { HashCheck } from './hash-check.svelte.ts';
 import { type SnapshotRun, snapshotName } from './snapshot-run.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';

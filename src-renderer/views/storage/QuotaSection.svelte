@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import RoleMark from '../../components/RoleMark.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes } from '../../lib/format.ts';
+import { localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import RoleMark from '#components/RoleMark.svelte';
+import type { StorageView } from '#contract/storage/view.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { storageMessages } from './messages.ts';
 import { fullest, gauges, hasMixedQuotas } from './quota.ts';
 import { noSpaceAlarms } from './recovery.ts';

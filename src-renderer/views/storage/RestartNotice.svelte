@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { AutoCompactionView } from '../../../src-main/contract/storage/auto-compaction.ts';
-import type { AutoCompaction } from '../../../src-main/contract/storage/storage.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useMessages } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import type { AutoCompactionView } from '#contract/storage/auto-compaction.ts';
+import type { AutoCompaction } from '#contract/storage/storage.ts';
+import { useMessages } from '#lib/context.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
 /** Reports nodes that still run with a previous quota or auto-compaction setting, and offers to restart them. */

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import { useMessages } from '../../lib/context.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import { useMessages } from '#lib/context.ts';
+import type { ViewProps } from '#lib/view.ts';
 import { storageMessages } from './messages.ts';
 import UsageSection from './usage/UsageSection.svelte';
 import { UsageModel } from './usage/usage-model.svelte.ts';

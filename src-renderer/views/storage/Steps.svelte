@@ -1,16 +1,16 @@
 <script lang="ts">
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import CopyButton from '../../components/CopyButton.svelte';
-import Icon from '../../components/Icon.svelte';
-import Notice from '../../components/Notice.svelte';
-import { linesOf, type ShellText } from '../../lib/code/command.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatInteger, formatPercent, joinSentences } from '../../lib/format.ts';
-import { reveal } from '../../lib/reveal.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import Icon from '#components/Icon.svelte';
+import Notice from '#components/Notice.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { linesOf, type ShellText } from '#lib/code/command.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatInteger, formatPercent, joinSentences } from '#lib/format.ts';
+import { reveal } from '#lib/reveal.ts';
 import FindUsageStep from './FindUsageStep.svelte';
 import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';

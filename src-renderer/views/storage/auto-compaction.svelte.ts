@@ -1,4 +1,4 @@
-import type { AutoCompaction } from '../../../src-main/contract/storage/storage.ts';
+import type { AutoCompaction } from '#contract/storage/storage.ts';
 
 export type AutoMode = 'off' | AutoCompaction['mode'];
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { AutoCompaction } from '../../../src-main/contract/storage/storage.ts';
+import type { AutoCompaction } from '#contract/storage/storage.ts';
 import { AutoCompactionForm, flagsOf } from './auto-compaction.svelte.ts';
 
 it('the form starts with the current setting, and validates the retention', () => {

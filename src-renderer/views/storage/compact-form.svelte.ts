@@ -1,5 +1,5 @@
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
-import { parseInteger } from '../../lib/whole-number.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
+import { parseInteger } from '#lib/whole-number.ts';
 import { type CompactChoice, type CompactPlan, planCompaction } from './compact-plan.ts';
 import { parseTime } from './compact-time.ts';
 

@@ -1,5 +1,5 @@
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
 import { revisionAt } from './compact-time.ts';
 
 /** How the target of a compaction is chosen. */

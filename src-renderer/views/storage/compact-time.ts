@@ -1,4 +1,4 @@
-import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   s: 1_000,

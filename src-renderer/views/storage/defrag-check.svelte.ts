@@ -1,4 +1,4 @@
-import { outageEffect, type Voter } from '../../../src-main/contract/members/quorum.ts';
+import { outageEffect, type Voter } from '#contract/members/quorum.ts';
 
 /** How the outages of the members to defragment would affect the quorum. */
 export interface DefragRisk {

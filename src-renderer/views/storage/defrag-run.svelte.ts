@@ -1,7 +1,7 @@
-import type { CallOutput } from '../../../src-main/contract/calls.ts';
-import type { Voter } from '../../../src-main/contract/members/quorum.ts';
-import { defragOrder } from '../../../src-main/contract/storage/defrag-order.ts';
-import type { StorageMember } from '../../../src-main/contract/storage/view.ts';
+import type { CallOutput } from '#contract/calls.ts';
+import type { Voter } from '#contract/members/quorum.ts';
+import { defragOrder } from '#contract/storage/defrag-order.ts';
+import type { StorageMember } from '#contract/storage/view.ts';
 import { DefragCheck } from './defrag-check.svelte.ts';
 
 export type DefragState = 'waiting' | 'running' | 'done' | 'failed' | 'skipped';

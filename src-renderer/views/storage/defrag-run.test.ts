@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Voter } from '../../../src-main/contract/members/quorum.ts';
-import type { NodeRole } from '../../../src-main/contract/overview/overview.ts';
-import type { StorageMember } from '../../../src-main/contract/storage/view.ts';
+import type { Voter } from '#contract/members/quorum.ts';
+import type { NodeRole } from '#contract/overview/overview.ts';
+import type { StorageMember } from '#contract/storage/view.ts';
 import { defragRisk } from './defrag-check.svelte.ts';
 import { DefragRun } from './defrag-run.svelte.ts';
 

@@ -1,4 +1,4 @@
-import type { ClusterSample } from '../../../src-main/contract/storage/view.ts';
+import type { ClusterSample } from '#contract/storage/view.ts';
 
 /**
  * The quota line is drawn once the size reaches this fraction of it. A line far above the data would flatten the plot.

@@ -1,5 +1,5 @@
-import type { HashComparison } from '../../../src-main/contract/storage/storage.ts';
-import type { ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { HashComparison } from '#contract/storage/storage.ts';
 
 /** Runs one HashKV comparison of the members at a time and keeps the last result. */
 export class HashCheck {

@@ -1,6 +1,6 @@
 <script lang="ts">
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ViewProps } from '#lib/view.ts';
 import ClusterStorage from './ClusterStorage.svelte';
 import SnapshotStorage from './SnapshotStorage.svelte';
 

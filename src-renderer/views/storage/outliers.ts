@@ -1,4 +1,4 @@
-import type { HashComparison, MemberHash } from '../../../src-main/contract/storage/storage.ts';
+import type { HashComparison, MemberHash } from '#contract/storage/storage.ts';
 
 /**
  * Returns the members whose hash differs from that of a majority of voters, or null if no majority agrees. The alarm

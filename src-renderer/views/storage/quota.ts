@@ -1,5 +1,5 @@
-import { DANGER_SHARE, WARN_SHARE } from '../../../src-main/contract/storage/quota-warning.ts';
-import type { StorageMember, StorageView } from '../../../src-main/contract/storage/view.ts';
+import { DANGER_SHARE, WARN_SHARE } from '#contract/storage/quota-warning.ts';
+import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 
 export type Level = 'normal' | 'warn' | 'danger';
 

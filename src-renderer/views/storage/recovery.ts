@@ -1,9 +1,9 @@
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import { defragOrder } from '../../../src-main/contract/storage/defrag-order.ts';
-import { WARN_SHARE } from '../../../src-main/contract/storage/quota-warning.ts';
-import type { StorageMember, StorageView } from '../../../src-main/contract/storage/view.ts';
-import { linesOf, type ShellText } from '../../lib/code/command.ts';
-import { compactCommand, etcdctl } from '../../lib/code/etcdctl.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { defragOrder } from '#contract/storage/defrag-order.ts';
+import { WARN_SHARE } from '#contract/storage/quota-warning.ts';
+import type { StorageMember, StorageView } from '#contract/storage/view.ts';
+import { linesOf, type ShellText } from '#lib/code/command.ts';
+import { compactCommand, etcdctl } from '#lib/code/etcdctl.ts';
 import { fullnessOf } from './quota.ts';
 
 /** The steps to recover from a NOSPACE alarm, in order. */

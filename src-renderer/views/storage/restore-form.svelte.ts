@@ -1,6 +1,6 @@
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { ContractCallError, type ContractClient } from '../../api/client.ts';
-import { MAX_CLUSTER_NAME_CHARS } from '../../lib/limits.ts';
+import { ContractCallError, type ContractClient } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 
 export type RestoreProblem =
   | 'restoreNoName'

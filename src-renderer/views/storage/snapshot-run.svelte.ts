@@ -1,6 +1,6 @@
-import type { SnapshotItem } from '../../../src-main/contract/storage/storage.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
-import { fileName, saveBlob } from '../../lib/save-file.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { SnapshotItem } from '#contract/storage/storage.ts';
+import { fileName, saveBlob } from '#lib/save-file.ts';
 
 export type SnapshotState = 'idle' | 'running' | 'done' | 'damaged' | 'failed';
 

@@ -1,11 +1,7 @@
-import type {
-  AutoCompaction,
-  CompactionEffect,
-  RevisionAt,
-} from '../../../src-main/contract/storage/storage.ts';
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import type { ContractClient, StreamHandle } from '../../api/client.ts';
-import { followNewest } from '../../api/follow.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import type { AutoCompaction, CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
 import { DefragRun } from './defrag-run.svelte.ts';
 import { noSpaceAlarms, type RecoveryFacts, recoverySteps } from './recovery.ts';
 import { outlookOf } from './usage/outlook.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { REOPEN_MS } from '../../api/follow.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { REOPEN_MS } from '#api/follow.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { StorageModel } from './storage-model.svelte.ts';
 
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { forecast } from '../../../src-main/contract/storage/forecast.ts';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { forecast } from '#contract/storage/forecast.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { CompactForm } from './compact-form.svelte.ts';
 import { parseTime, revisionAt } from './compact-time.ts';
 import { RestoreForm } from './restore-form.svelte.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { MemberHash } from '../../../src-main/contract/storage/storage.ts';
-import type { StorageMember, StorageView } from '../../../src-main/contract/storage/view.ts';
-import { points, revisionsPerSecond } from '../../components/samples.ts';
+import { points, revisionsPerSecond } from '#components/samples.ts';
+import type { MemberHash } from '#contract/storage/storage.ts';
+import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import { CompactForm, type StoreRange } from './compact-form.svelte.ts';
 import { planCompaction, readableRevisions } from './compact-plan.ts';
 import { isQuotaVisible } from './growth.ts';

@@ -1,4 +1,4 @@
-import type { Catalogue, Messages, Translation } from '../../lib/i18n/catalogue.ts';
+import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages of the storage tools: auto-compaction, forecast, snapshots and consistency check. */
 const en = {

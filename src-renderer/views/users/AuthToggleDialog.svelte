@@ -1,8 +1,8 @@
 <script lang="ts">
-import { ROOT } from '../../../src-main/contract/users/rights.ts';
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+import TextField from '#components/TextField.svelte';
+import { ROOT } from '#contract/users/rights.ts';
+import type { UserTable } from '#contract/users/users.ts';
+import { useMessages } from '#lib/context.ts';
 import ChangeForm from './ChangeForm.svelte';
 import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';

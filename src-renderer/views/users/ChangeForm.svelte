@@ -1,10 +1,10 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import { asCallError, errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import CancelButton from '../../components/CancelButton.svelte';
-import WriteDialog from '../../components/WriteDialog.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
+import { asCallError, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import { useMessages, useT } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';
 
 interface Props {

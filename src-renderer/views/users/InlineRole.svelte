@@ -1,9 +1,10 @@
 <script lang="ts">
 // The fields of a role that is created together with a user: one prefix, named after the user.
-import type { Right } from '../../../src-main/contract/users/rights.ts';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import type { Right } from '#contract/users/rights.ts';
+import { useMessages } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';
 
 interface Props {

@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import ExactText from '../../components/ExactText.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayBytes, typedBytes } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { rangeKindOf, usersWithAccess } from '../../lib/permissions.ts';
+import ExactText from '#components/ExactText.svelte';
+import TextField from '#components/TextField.svelte';
+import type { UserTable } from '#contract/users/users.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { rangeKindOf, usersWithAccess } from '#lib/permissions.ts';
 import { usersMessages } from './messages.ts';
 
 const { table }: { table: UserTable } = $props();

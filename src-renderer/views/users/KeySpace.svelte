@@ -1,7 +1,7 @@
 <script lang="ts">
-import { displayShort } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { type Cover, coverOf, type Granted } from '../../lib/permissions.ts';
+import { displayShort } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { type Cover, coverOf, type Granted } from '#lib/permissions.ts';
 import type { KeyMap } from './key-map.svelte.ts';
 import { usersMessages } from './messages.ts';
 

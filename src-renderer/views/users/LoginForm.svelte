@@ -1,9 +1,9 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages, useT } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';
 import type { UsersModel } from './users-model.svelte.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import ExactText from '../../components/ExactText.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { type Granted, rangeKindOf } from '../../lib/permissions.ts';
+import ExactText from '#components/ExactText.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { type Granted, rangeKindOf } from '#lib/permissions.ts';
 import { usersMessages } from './messages.ts';
 
 interface Props {

@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Menu, { type MenuItem } from '../../components/Menu.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { grantedTo, isRoot, ROOT } from '../../lib/permissions.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/Menu.svelte';
+import type { UserTable } from '#contract/users/users.ts';
+import { useMessages } from '#lib/context.ts';
+import { grantedTo, isRoot, ROOT } from '#lib/permissions.ts';
 import KeySpace from './KeySpace.svelte';
 import type { KeyMap } from './key-map.svelte.ts';
 import { usersMessages } from './messages.ts';

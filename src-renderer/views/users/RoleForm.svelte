@@ -1,20 +1,20 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { RIGHTS, type Right } from '../../../src-main/contract/users/rights.ts';
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { compareBytes, displayBytes, typedBytes } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { RIGHTS, type Right } from '#contract/users/rights.ts';
+import type { UserTable } from '#contract/users/users.ts';
+import { compareBytes, displayBytes, typedBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import {
   allow,
   permissionFor,
   RANGE_KINDS,
   type RangeKind,
   rangeKindOf,
-} from '../../lib/permissions.ts';
+} from '#lib/permissions.ts';
 import ChangeForm from './ChangeForm.svelte';
 import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { Right } from '../../../src-main/contract/users/rights.ts';
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import Checkbox from '../../components/Checkbox.svelte';
-import TextField from '../../components/TextField.svelte';
-import { typedBytes } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { allow, grantedTo, permissionFor, ROOT } from '../../lib/permissions.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import TextField from '#components/TextField.svelte';
+import type { Right } from '#contract/users/rights.ts';
+import type { UserTable } from '#contract/users/users.ts';
+import { typedBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { allow, grantedTo, permissionFor, ROOT } from '#lib/permissions.ts';
 import ChangeForm from './ChangeForm.svelte';
 import InlineRole from './InlineRole.svelte';
 import { usersMessages } from './messages.ts';

@@ -1,16 +1,16 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
-import { can } from '../../../src-main/contract/clusters/capabilities.ts';
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import { errorText } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import Notice from '../../components/Notice.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useApp, useMessages, useT } from '../../lib/context.ts';
-import type { ViewProps } from '../../lib/view.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Dialog from '#components/Dialog.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Notice from '#components/Notice.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import TextField from '#components/TextField.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { UserTable } from '#contract/users/users.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
+import type { ViewProps } from '#lib/view.ts';
 import AuthToggleDialog from './AuthToggleDialog.svelte';
 import ChangeForm from './ChangeForm.svelte';
 import KeyAccess from './KeyAccess.svelte';

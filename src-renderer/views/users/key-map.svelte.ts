@@ -1,6 +1,6 @@
-import type { KeyLevel } from '../../../src-main/contract/keys/level.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { compareBytes } from '../../lib/bytes.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { KeyLevel } from '#contract/keys/level.ts';
+import { compareBytes } from '#lib/bytes.ts';
 
 /** More folders would be too narrow to distinguish. */
 const MAX_FOLDERS = 12;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { utf8Decode, utf8Encode } from '../../lib/bytes.ts';
-import { FakeClient } from '../../testing/fake-client.ts';
+import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { KeyMap, READ_MS } from './key-map.svelte.ts';
 
 beforeEach(() => void vi.useFakeTimers());

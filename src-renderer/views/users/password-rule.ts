@@ -1,4 +1,4 @@
-import { utf8Encode } from '../../lib/bytes.ts';
+import { utf8Encode } from '#lib/bytes.ts';
 
 /** bcrypt uses only the first 72 bytes, and etcd rejects longer passwords. */
 const MAX_BYTES = 72;

@@ -1,8 +1,8 @@
-import type { CallInput } from '../../../src-main/contract/calls.ts';
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import { asCallError, type ContractClient } from '../../api/client.ts';
-import { whenVisible } from '../../lib/visibility.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { UserTable } from '#contract/users/users.ts';
+import { whenVisible } from '#lib/visibility.ts';
 
 /** etcd has no watch for users and roles, so the table is polled. */
 export const POLL_MS = 5_000;

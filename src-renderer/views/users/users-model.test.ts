@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ContractCallError } from '../../api/client.ts';
-import { FakeClient, summary } from '../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { canSwitchToRoot, POLL_MS, UsersModel } from './users-model.svelte.ts';
 
 test.each([

@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { ContractClient } from '../../api/client.ts';
-import TruncatedKey from '../../components/TruncatedKey.svelte';
-import ValuePreview from '../../components/values/ValuePreview.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatBytes, formatClockMs, formatInteger } from '../../lib/format.ts';
+import type { ContractClient } from '#api/client.ts';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import ValuePreview from '#components/values/ValuePreview.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatClockMs, formatInteger } from '#lib/format.ts';
 import type { LogEvent } from './event-log.ts';
 import { watchMessages } from './messages.ts';
 

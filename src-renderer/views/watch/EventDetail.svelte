@@ -1,19 +1,19 @@
 <script lang="ts">
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
-import type { ContractClient } from '../../api/client.ts';
-import ActionCode from '../../components/ActionCode.svelte';
-import Button from '../../components/Button.svelte';
-import CopyButton from '../../components/CopyButton.svelte';
-import Drawer from '../../components/Drawer.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import FactStrip from '../../components/FactStrip.svelte';
-import ValueDiff from '../../components/values/ValueDiff.svelte';
-import ValueText from '../../components/values/ValueText.svelte';
-import { displayBytes, equalBytes, plainText } from '../../lib/bytes.ts';
-import { toEtcdctl } from '../../lib/code/etcdctl.ts';
-import { toTypeScript } from '../../lib/code/typescript.ts';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatClockMs, formatInteger, formatVersion } from '../../lib/format.ts';
+import type { ContractClient } from '#api/client.ts';
+import ActionCode from '#components/ActionCode.svelte';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import Drawer from '#components/Drawer.svelte';
+import ExactText from '#components/ExactText.svelte';
+import FactStrip from '#components/FactStrip.svelte';
+import ValueDiff from '#components/values/ValueDiff.svelte';
+import ValueText from '#components/values/ValueText.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { displayBytes, equalBytes, plainText } from '#lib/bytes.ts';
+import { toEtcdctl } from '#lib/code/etcdctl.ts';
+import { toTypeScript } from '#lib/code/typescript.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatClockMs, formatInteger, formatVersion } from '#lib/format.ts';
 import type { LogEvent } from './event-log.ts';
 import { watchMessages } from './messages.ts';
 

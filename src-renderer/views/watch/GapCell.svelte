@@ -1,5 +1,5 @@
 <script lang="ts">
-import { useMessages } from '../../lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import type { Gap } from './gap.ts';
 import { watchMessages } from './messages.ts';
 

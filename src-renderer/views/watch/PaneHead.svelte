@@ -1,11 +1,11 @@
 <script lang="ts">
-import Badge from '../../components/Badge.svelte';
-import ExactText from '../../components/ExactText.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Menu, { type MenuItem } from '../../components/Menu.svelte';
-import Segments from '../../components/Segments.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages } from '../../lib/context.ts';
+import Badge from '#components/Badge.svelte';
+import ExactText from '#components/ExactText.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/Menu.svelte';
+import Segments from '#components/Segments.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import type { ShownType } from './event-filter.ts';
 import { watchMessages } from './messages.ts';
 import { describe, statusOf } from './status.ts';

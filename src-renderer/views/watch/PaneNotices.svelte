@@ -1,9 +1,9 @@
 <script lang="ts">
-import { localize } from '../../api/client.ts';
-import Button from '../../components/Button.svelte';
-import Notice from '../../components/Notice.svelte';
-import { useMessages } from '../../lib/context.ts';
-import { formatClock } from '../../lib/format.ts';
+import { localize } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import { useMessages } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
 import { watchMessages } from './messages.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
-import { ticks } from '../../components/plot.ts';
-import { useMessages } from '../../lib/context.ts';
-import { formatInteger } from '../../lib/format.ts';
+import { ticks } from '#components/plot.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import { watchMessages } from './messages.ts';
 import { barPath, gapPath } from './rate-history.svelte.ts';
 

@@ -1,14 +1,14 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import Checkbox from '../../components/Checkbox.svelte';
-import Dialog from '../../components/Dialog.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Notice from '../../components/Notice.svelte';
-import Segments from '../../components/Segments.svelte';
-import TextField from '../../components/TextField.svelte';
-import { displayBytes } from '../../lib/bytes.ts';
-import { useApp, useMessages, useT } from '../../lib/context.ts';
-import { formatWhen } from '../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import Dialog from '#components/Dialog.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Notice from '#components/Notice.svelte';
+import Segments from '#components/Segments.svelte';
+import TextField from '#components/TextField.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
+import { formatWhen } from '#lib/format.ts';
 import { watchMessages } from './messages.ts';
 import {
   MAX_RULES,

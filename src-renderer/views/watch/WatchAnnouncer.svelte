@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { Announcer } from './announcer.svelte.ts';
 import { watchMessages } from './messages.ts';
 import { statusOf } from './status.ts';

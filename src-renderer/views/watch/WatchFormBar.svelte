@@ -1,10 +1,10 @@
 <script lang="ts">
-import Button from '../../components/Button.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import Segments from '../../components/Segments.svelte';
-import Select from '../../components/Select.svelte';
-import TextField from '../../components/TextField.svelte';
-import { useMessages, useT } from '../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Segments from '#components/Segments.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages, useT } from '#lib/context.ts';
 import { watchMessages } from './messages.ts';
 import type { From, Kinds, WatchForm } from './watch-form.svelte.ts';
 import type { Scope } from './watch-target.ts';

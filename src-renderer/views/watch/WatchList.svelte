@@ -1,8 +1,8 @@
 <script lang="ts">
-import ExactText from '../../components/ExactText.svelte';
-import IconButton from '../../components/IconButton.svelte';
-import { useApp, useMessages } from '../../lib/context.ts';
-import { formatDuration, formatInteger } from '../../lib/format.ts';
+import ExactText from '#components/ExactText.svelte';
+import IconButton from '#components/IconButton.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatDuration, formatInteger } from '#lib/format.ts';
 import { watchMessages } from './messages.ts';
 import { barPath } from './rate-history.svelte.ts';
 import { describe, statusOf } from './status.ts';

@@ -1,4 +1,4 @@
-import { utf8Encode } from '../../lib/bytes.ts';
+import { utf8Encode } from '#lib/bytes.ts';
 
 /**
  * Searches bytes for a text without decoding them, to keep up with thousands of events per second. Only ASCII letters

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { until } from '../../../src-main/base/testing/wait.ts';
-import { valueHandlers } from '../../../src-main/services/values/handlers.ts';
-import { secret } from '../../../src-main/services/values/testing/secrets.ts';
-import { ValueDecoder } from '../../../src-main/services/values/value-decoder.ts';
-import type { ContractClient } from '../../api/client.ts';
-import { DecoderClient } from '../../components/values/decoder-client.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
+import { until } from '#base/testing/wait.ts';
+import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import { valueHandlers } from '#services/values/handlers.ts';
+import { secret } from '#services/values/testing/secrets.ts';
+import { ValueDecoder } from '#services/values/value-decoder.ts';
 import { exportJsonLines } from './event-export.ts';
 import { EventList } from './event-list.svelte.ts';
 import { batchOf, event, utf8 } from './testing/bench.ts';

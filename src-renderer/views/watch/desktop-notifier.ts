@@ -1,4 +1,4 @@
-import { notificationPermission, notify, requestNotifications } from '../../lib/notifications.ts';
+import { notificationPermission, notify, requestNotifications } from '#lib/notifications.ts';
 import type { Notice, Notifier, Permission } from './notice-rules.svelte.ts';
 
 export interface NoticeMessages {

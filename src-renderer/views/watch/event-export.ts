@@ -1,8 +1,8 @@
-import type { DecodedValue } from '../../../src-main/contract/values/decoded.ts';
-import { exposesSecrets } from '../../../src-main/contract/values/sensitive.ts';
-import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
-import type { DecoderClient } from '../../components/values/decoder-client.svelte.ts';
-import { toBase64, utf8Decode } from '../../lib/bytes.ts';
+import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import type { DecodedValue } from '#contract/values/decoded.ts';
+import { exposesSecrets } from '#contract/values/sensitive.ts';
+import type { WatchEventView } from '#contract/watch/watch.ts';
+import { toBase64, utf8Decode } from '#lib/bytes.ts';
 import { gapOf } from './gap.ts';
 
 /** The number of events to serialize before yielding to the event loop. */

@@ -1,7 +1,7 @@
-import type { StoredValue } from '../../../src-main/contract/values/decoded.ts';
-import { isSensitive } from '../../../src-main/contract/values/sensitive.ts';
-import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
-import type { DecoderClient } from '../../components/values/decoder-client.svelte.ts';
+import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import type { StoredValue } from '#contract/values/decoded.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+import type { EventBatch } from '#contract/watch/batch.ts';
 import { ByteSearch } from './byte-search.ts';
 import type { EventLog } from './event-log.ts';
 import { isGapAt } from './gap.ts';

@@ -1,5 +1,5 @@
-import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
-import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
+import type { EventBatch } from '#contract/watch/batch.ts';
+import type { WatchEventView } from '#contract/watch/watch.ts';
 
 /** The maximum number of events that one watch retains. */
 export const MAX_LOG_EVENTS = 50_000;

@@ -1,5 +1,5 @@
-import { EventBatch, packEvents } from '../../../src-main/contract/watch/batch.ts';
-import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
+import { EventBatch, packEvents } from '#contract/watch/batch.ts';
+import type { WatchEventView } from '#contract/watch/watch.ts';
 
 /**
  * A range of revisions that a watch missed. A gap is stored among the events to keep its position, encoded as an event

@@ -1,4 +1,4 @@
-import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
+import type { EventBatch } from '#contract/watch/batch.ts';
 import { isGapAt } from './gap.ts';
 
 /** The buffer is full when it reaches either limit. */

@@ -1,4 +1,4 @@
-import type { Catalogue, Messages, Translation } from '../../lib/i18n/catalogue.ts';
+import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 const en = {
   summaryNone: 'No open watches',

@@ -1,4 +1,4 @@
-import { displayBytes } from '../../lib/bytes.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import { startsWith } from './watch-target.ts';
 
 export const MAX_RULES = 20;

@@ -1,4 +1,4 @@
-import { typedBytes } from '../../lib/bytes.ts';
+import { typedBytes } from '#lib/bytes.ts';
 import { MAX_THRESHOLD, MAX_WINDOW_SECONDS, type NoticeRule } from './notice-rules.svelte.ts';
 
 export type RuleProblem = 'threshold' | 'seconds';

@@ -1,5 +1,5 @@
-import { fromHex, toHex } from '../../lib/bytes.ts';
-import type { TextStorage } from '../../lib/text-storage.ts';
+import { fromHex, toHex } from '#lib/bytes.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
 import {
   MAX_RULES,
   MAX_THRESHOLD,

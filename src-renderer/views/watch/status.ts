@@ -1,4 +1,4 @@
-import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { watchMessages } from './messages.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 

@@ -1,4 +1,4 @@
-import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
+import type { EventBatch } from '#contract/watch/batch.ts';
 
 /**
  * Tracks the position of a watch so that it can resume. The last revision may have arrived only in part, so a resumed

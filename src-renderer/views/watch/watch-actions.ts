@@ -1,5 +1,5 @@
-import type { PaletteAction } from '../../lib/context.ts';
-import type { Shortcut } from '../../lib/keyboard.ts';
+import type { PaletteAction } from '#lib/context.ts';
+import type { Shortcut } from '#lib/keyboard.ts';
 import type { WatchMessages } from './status.ts';
 import type { WatchBoard } from './watch-board.svelte.ts';
 

@@ -1,4 +1,4 @@
-import type { ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { Schedule } from './frame-schedule.ts';
 import type { Arrival } from './hold.svelte.ts';
 import { ObservedRevisions } from './lag.svelte.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { TextStorage } from '../../lib/text-storage.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
 import { RuleForm } from './rule-form.svelte.ts';
 import {
   loadRules,

@@ -1,7 +1,7 @@
-import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import type { ContractClient } from '../../api/client.ts';
-import type { AppContext, RetainedState } from '../../lib/context.ts';
-import { formatInteger } from '../../lib/format.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { AppContext, RetainedState } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import { DesktopNotifier } from './desktop-notifier.ts';
 import { frameSchedule } from './frame-schedule.ts';
 import { watchMessages } from './messages.ts';

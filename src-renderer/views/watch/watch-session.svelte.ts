@@ -1,7 +1,7 @@
-import { EventBatch } from '../../../src-main/contract/watch/batch.ts';
-import type { WatchItem } from '../../../src-main/contract/watch/watch.ts';
-import { asCallError, type ContractClient } from '../../api/client.ts';
-import { decoderOf } from '../../components/values/decoder-client.svelte.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import { decoderOf } from '#components/values/decoder-client.svelte.ts';
+import { EventBatch } from '#contract/watch/batch.ts';
+import type { WatchItem } from '#contract/watch/watch.ts';
 import { EventList } from './event-list.svelte.ts';
 import type { EventLog, LogEvent } from './event-log.ts';
 import type { Schedule } from './frame-schedule.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { StreamInput } from '../../../src-main/contract/streams.ts';
-import { ContractCallError } from '../../api/client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { StreamInput } from '#contract/streams.ts';
 import { jsonLine } from './event-export.ts';
 import type { EventList } from './event-list.svelte.ts';
 import { EventLog, type LogEvent } from './event-log.ts';

@@ -1,4 +1,4 @@
-import { displayBytes, displayShort, equalBytes, prefixRangeEnd } from '../../lib/bytes.ts';
+import { displayBytes, displayShort, equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
 
 export type Scope = 'prefix' | 'range' | 'key';
 

@@ -1,17 +1,7 @@
-import {
-  CLIENT_PREFACE,
-  ErrorCode,
-  Flag,
-  FrameType,
-  Setting,
-} from '../../../src-main/node/rpc/h2/frames.ts';
-import { HpackEncoder } from '../../../src-main/node/rpc/h2/hpack/encoder.ts';
-import {
-  frameBytes,
-  settingsPayload,
-  uint32,
-} from '../../../src-main/node/rpc/h2/testing/raw-client.ts';
-import { RangeRequest } from '../../../src-main/proto/etcd/rpc.ts';
+import { CLIENT_PREFACE, ErrorCode, Flag, FrameType, Setting } from '#node/rpc/h2/frames.ts';
+import { HpackEncoder } from '#node/rpc/h2/hpack/encoder.ts';
+import { frameBytes, settingsPayload, uint32 } from '#node/rpc/h2/testing/raw-client.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
 import { requestHeaders } from '../client/connection.ts';
 import { framed, Path } from '../client/messages.ts';
 

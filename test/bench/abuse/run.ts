@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../../src-main/base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import type { Address } from '../client/call.ts';
 import { Cluster, type Engine } from '../cluster.ts';
 import type { LoadGenerator } from '../load-generator.ts';

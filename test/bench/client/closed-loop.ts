@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ConstantHeaders } from '../../../src-main/node/rpc/h2/hpack/encoder.ts';
+import type { ConstantHeaders } from '#node/rpc/h2/hpack/encoder.ts';
 import type { ClosedLoop, LoadResult } from '../loads.ts';
 import { Histogram } from '../measure/histogram.ts';
 import { FastRandom } from '../measure/random.ts';

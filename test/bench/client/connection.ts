@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
-import { DEFAULT_WINDOW_BYTES, MAX_WINDOW_BYTES } from '../../../src-main/node/rpc/h2/flow.ts';
+import { DEFAULT_WINDOW_BYTES, MAX_WINDOW_BYTES } from '#node/rpc/h2/flow.ts';
 import {
   CLIENT_PREFACE,
   ErrorCode,
@@ -10,11 +10,11 @@ import {
   FrameType,
   Setting,
   unpadded,
-} from '../../../src-main/node/rpc/h2/frames.ts';
-import { HpackDecoder } from '../../../src-main/node/rpc/h2/hpack/decoder.ts';
-import { type ConstantHeaders, HpackEncoder } from '../../../src-main/node/rpc/h2/hpack/encoder.ts';
-import { MessageReader } from '../../../src-main/node/rpc/h2/message-reader.ts';
-import { FrameOutput } from '../../../src-main/node/rpc/h2/output.ts';
+} from '#node/rpc/h2/frames.ts';
+import { HpackDecoder } from '#node/rpc/h2/hpack/decoder.ts';
+import { type ConstantHeaders, HpackEncoder } from '#node/rpc/h2/hpack/encoder.ts';
+import { MessageReader } from '#node/rpc/h2/message-reader.ts';
+import { FrameOutput } from '#node/rpc/h2/output.ts';
 import type { Address } from './call.ts';
 
 /** The frame size that every HTTP/2 peer must accept. */

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { ConstantHeaders } from '../../../src-main/node/rpc/h2/hpack/encoder.ts';
+import type { ConstantHeaders } from '#node/rpc/h2/hpack/encoder.ts';
 import type { Address } from './call.ts';
 import { type CallListener, openSocket } from './connection.ts';
 

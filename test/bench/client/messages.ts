@@ -11,7 +11,7 @@ import {
   TxnRequest,
   TxnResponse,
   WatchRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 
 export const KEY_BYTES = 16;
 export const VALUE_BYTES = 256;

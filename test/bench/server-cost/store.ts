@@ -1,9 +1,9 @@
 /** An etcd with many small keys, on which the cost of a reader is measured. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PutRequest } from '../../../src-main/proto/etcd/rpc.ts';
-import { EtcdConnection } from '../../../src-main/remote/connection.ts';
-import { inParallel } from '../../../src-main/services/shared/parallel.ts';
+import { PutRequest } from '#proto/etcd/rpc.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { inParallel } from '#services/shared/parallel.ts';
 import { Cluster, type Engine } from '../cluster.ts';
 
 export const PREFIX = '/registry/';

@@ -1,7 +1,7 @@
 /** Measures what a view costs the server when it opens, and then while it stays open. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectToApp } from '../../../src-main/hosts/control/client.ts';
-import { EtcdConnection } from '../../../src-main/remote/connection.ts';
+import { connectToApp } from '#hosts/control/client.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import { openInBrowser, serve } from '../../e2e/hosts.ts';
 import { removeDir, tempDir } from '../../support/tools.ts';
 import type { Baseline } from './scans.ts';

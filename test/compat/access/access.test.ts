@@ -2,14 +2,14 @@
  * Compares permissions: every principal calls every method, on a Raftdeck node and on a recent etcd if it is available.
  */
 import { describe, expect, it } from 'vitest';
-import { silentLogger } from '../../../src-main/base/logger.ts';
-import { FakeClock } from '../../../src-main/base/testing/fake-clock.ts';
-import { createOwnServices } from '../../../src-main/node/api/inspect.ts';
-import { createServices } from '../../../src-main/node/api/services.ts';
-import { TestBackend } from '../../../src-main/node/api/testing/backend.ts';
-import { TEST_SECRETS } from '../../../src-main/node/api/testing/secrets.ts';
-import { KVService, LeaseService, PutRequest } from '../../../src-main/proto/etcd/rpc.ts';
-import { ElectionService } from '../../../src-main/proto/etcd/v3election.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { createOwnServices } from '#node/api/inspect.ts';
+import { createServices } from '#node/api/services.ts';
+import { TestBackend } from '#node/api/testing/backend.ts';
+import { TEST_SECRETS } from '#node/api/testing/secrets.ts';
+import { KVService, LeaseService, PutRequest } from '#proto/etcd/rpc.ts';
+import { ElectionService } from '#proto/etcd/v3election.ts';
 import { startMember, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';

@@ -7,7 +7,7 @@ import {
   Metadata,
   type ServiceError,
 } from '@grpc/grpc-js';
-import type { WatchResponse } from '../../../src-main/proto/etcd/rpc.ts';
+import type { WatchResponse } from '#proto/etcd/rpc.ts';
 
 /** A method as the generated code defines it. */
 export interface Method<Request, Response> {

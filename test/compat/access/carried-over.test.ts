@@ -3,14 +3,9 @@ import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { until } from '../../../src-main/base/testing/wait.ts';
-import { AuthService } from '../../../src-main/proto/etcd/auth.ts';
-import {
-  KVService,
-  LeaseService,
-  PutRequest,
-  RangeRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
+import { KVService, LeaseService, PutRequest, RangeRequest } from '#proto/etcd/rpc.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';

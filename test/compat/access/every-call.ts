@@ -1,14 +1,9 @@
 /** One request for every gRPC method, JSON route and area of the v2 API, classified by the state that it needs. */
-import { protoToJson } from '../../../src-main/node/gateway/json/from-proto.ts';
-import { messageOf } from '../../../src-main/node/gateway/json/schema.ts';
-import { HTTP_ROUTES } from '../../../src-main/proto/etcd/http.ts';
-import {
-  ClusterService,
-  KVService,
-  RangeRequest,
-  TxnRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
-import { FaultLabService, FaultSet } from '../../../src-main/proto/raftdeck/inspect.ts';
+import { protoToJson } from '#node/gateway/json/from-proto.ts';
+import { messageOf } from '#node/gateway/json/schema.ts';
+import { HTTP_ROUTES } from '#proto/etcd/http.ts';
+import { ClusterService, KVService, RangeRequest, TxnRequest } from '#proto/etcd/rpc.ts';
+import { FaultLabService, FaultSet } from '#proto/raftdeck/inspect.ts';
 import type { TestMember } from '../../support/cluster.ts';
 import { AnyCaller } from './caller.ts';
 import { bytes } from './people.ts';

@@ -1,5 +1,5 @@
-import { AuthService } from '../../../src-main/proto/etcd/auth.ts';
-import { Permission_Type } from '../../../src-main/proto/etcd/authpb.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
+import { Permission_Type } from '#proto/etcd/authpb.ts';
 import type { AnyCaller } from './caller.ts';
 
 const { READ, WRITE, READWRITE } = Permission_Type;

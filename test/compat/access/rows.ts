@@ -1,4 +1,4 @@
-import { AuthService } from '../../../src-main/proto/etcd/auth.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
 import {
   AlarmRequest,
   ClusterService,
@@ -13,17 +13,12 @@ import {
   TxnRequest,
   WatchRequest,
   WatchService,
-} from '../../../src-main/proto/etcd/rpc.ts';
-import { ElectionService } from '../../../src-main/proto/etcd/v3election.ts';
-import { LockService } from '../../../src-main/proto/etcd/v3lock.ts';
-import { HealthService } from '../../../src-main/proto/grpc/health.ts';
-import {
-  FaultLabService,
-  FaultSet,
-  InspectService,
-  StepRequest,
-} from '../../../src-main/proto/raftdeck/inspect.ts';
-import { RecorderService } from '../../../src-main/proto/raftdeck/recorder.ts';
+} from '#proto/etcd/rpc.ts';
+import { ElectionService } from '#proto/etcd/v3election.ts';
+import { LockService } from '#proto/etcd/v3lock.ts';
+import { HealthService } from '#proto/grpc/health.ts';
+import { FaultLabService, FaultSet, InspectService, StepRequest } from '#proto/raftdeck/inspect.ts';
+import { RecorderService } from '#proto/raftdeck/recorder.ts';
 import type { Method } from './caller.ts';
 import { bytes, KEYLESS, PASSWORD } from './people.ts';
 

@@ -2,12 +2,12 @@
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../../src-main/base/testing/free-ports.ts';
-import { until } from '../../../src-main/base/testing/wait.ts';
-import { AuthService } from '../../../src-main/proto/etcd/auth.ts';
-import { HTTP_ROUTES } from '../../../src-main/proto/etcd/http.ts';
-import { ClusterService, KVService, PutRequest } from '../../../src-main/proto/etcd/rpc.ts';
-import { FaultLabService, FaultSet } from '../../../src-main/proto/raftdeck/inspect.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { until } from '#base/testing/wait.ts';
+import { AuthService } from '#proto/etcd/auth.ts';
+import { HTTP_ROUTES } from '#proto/etcd/http.ts';
+import { ClusterService, KVService, PutRequest } from '#proto/etcd/rpc.ts';
+import { FaultLabService, FaultSet } from '#proto/raftdeck/inspect.ts';
 import { type ClusterOptions, TestCluster, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, type TestOptions } from 'vitest';
-import { ETCD_RELEASE } from '../../../src-main/base/etcd-release.ts';
-import { hasEtcd } from '../../../src-main/remote/testing/etcd.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
 import {
   type ClusterOptions,
   type Engine,

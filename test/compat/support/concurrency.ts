@@ -1,14 +1,14 @@
 import { type ClientReadableStream, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
-import { until } from '../../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import type {
   CampaignResponse,
   LeaderKey,
   LeaderResponse,
   ProclaimResponse,
   ResignResponse,
-} from '../../../src-main/proto/etcd/v3election.ts';
-import type { LockResponse, UnlockResponse } from '../../../src-main/proto/etcd/v3lock.ts';
-import { ElectionClient, LockClient } from '../../../src-main/remote/clients.ts';
+} from '#proto/etcd/v3election.ts';
+import type { LockResponse, UnlockResponse } from '#proto/etcd/v3lock.ts';
+import { ElectionClient, LockClient } from '#remote/clients.ts';
 import type { TestMember } from '../../support/cluster.ts';
 import { call, GrpcClients } from './grpc.ts';
 

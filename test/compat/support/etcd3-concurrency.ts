@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { type Etcd3, EtcdLockFailedError, STMConflictError } from 'etcd3';
 import { expect, it } from 'vitest';
-import { until } from '../../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import { ROOT, type TestCluster } from '../../support/cluster.ts';
 
 /** Returns a client for all nodes, or for one. The client is closed after the case. */

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { until } from '../../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import type { TestMember } from '../../support/cluster.ts';
 
 export interface CtlResult {

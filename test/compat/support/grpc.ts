@@ -7,7 +7,7 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
-import { until } from '../../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   type CompactionResponse,
   DeleteRangeRequest,
@@ -24,14 +24,14 @@ import {
   WatchCreateRequest,
   WatchRequest,
   type WatchResponse,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import {
   ClusterClient,
   KVClient,
   LeaseClient,
   MaintenanceClient,
   WatchClient,
-} from '../../../src-main/remote/clients.ts';
+} from '#remote/clients.ts';
 import type { TestMember } from '../../support/cluster.ts';
 
 const CALL_TIMEOUT_MS = 30_000;

@@ -5,7 +5,7 @@ import {
   type RangeRequest,
   Compare_CompareResult as Result,
   type TxnRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { CaseOptions, Compat } from './compat.ts';
 import { type GrpcClients, withClients } from './grpc.ts';
 import { mask } from './mask.ts';

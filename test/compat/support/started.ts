@@ -5,9 +5,9 @@ import { request as httpsRequest } from 'node:https';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
-import { makeSocketFolder } from '../../../src-main/base/fs/socket-folder.ts';
-import { parseUrl } from '../../../src-main/node/config/values.ts';
-import { type Command, TestServer } from '../../../src-main/remote/testing/server.ts';
+import { makeSocketFolder } from '#base/fs/socket-folder.ts';
+import { parseUrl } from '#node/config/values.ts';
+import { type Command, TestServer } from '#remote/testing/server.ts';
 import { RAFTDECK } from '../../support/tools.ts';
 
 export const READY = 'ready to serve client requests';

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Random } from '../../../src-main/base/prng.ts';
-import { TxnRequest, WatchResponse } from '../../../src-main/proto/etcd/rpc.ts';
+import type { Random } from '#base/prng.ts';
+import { TxnRequest, WatchResponse } from '#proto/etcd/rpc.ts';
 import {
   InternalRequest,
   LeaseRecord,
   MembershipChange,
   PeerMembers,
-} from '../../../src-main/proto/raftdeck/internal.ts';
+} from '#proto/raftdeck/internal.ts';
 import {
   ConfChange,
   ConfState,
@@ -15,7 +15,7 @@ import {
   SnapshotChunk,
   SnapshotHeader,
   SnapshotReceipt,
-} from '../../../src-main/proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/raft.ts';
 import { oneOf, varint } from '../mutate.ts';
 import { mutatedMessage } from '../protobuf.ts';
 import { Finding, type Target } from '../target.ts';

@@ -1,10 +1,10 @@
-import { isLoopbackHost, isSameOrigin } from '../../../src-main/hosts/browser/access.ts';
-import { toRelativePath } from '../../../src-main/hosts/security/static-files.ts';
-import { FLAGS } from '../../../src-main/node/config/flags.ts';
-import { type NodeConfig, parseNodeFlags, parseUrl } from '../../../src-main/node/config.ts';
-import { checkPeerUrls } from '../../../src-main/node/membership/urls.ts';
-import { isLoopback, parseEndpoint } from '../../../src-main/remote/endpoint.ts';
-import { Metrics } from '../../../src-main/services/shared/prometheus-text.ts';
+import { isLoopbackHost, isSameOrigin } from '#hosts/browser/access.ts';
+import { toRelativePath } from '#hosts/security/static-files.ts';
+import { FLAGS } from '#node/config/flags.ts';
+import { type NodeConfig, parseNodeFlags, parseUrl } from '#node/config.ts';
+import { checkPeerUrls } from '#node/membership/urls.ts';
+import { isLoopback, parseEndpoint } from '#remote/endpoint.ts';
+import { Metrics } from '#services/shared/prometheus-text.ts';
 import { oneOf } from '../mutate.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';
 import { mutatedText } from '../text.ts';

@@ -1,13 +1,13 @@
-import type { Random } from '../../../src-main/base/prng.ts';
-import { CLIENT_PREFACE, Flag, FrameType } from '../../../src-main/node/rpc/h2/frames.ts';
-import { HpackEncoder } from '../../../src-main/node/rpc/h2/hpack/encoder.ts';
+import type { Random } from '#base/prng.ts';
+import { CLIENT_PREFACE, Flag, FrameType } from '#node/rpc/h2/frames.ts';
+import { HpackEncoder } from '#node/rpc/h2/hpack/encoder.ts';
 import {
   frameBytes,
   GRPC_REQUEST,
   grpcMessage,
   settingsPayload,
   uint32,
-} from '../../../src-main/node/rpc/h2/testing/raw-client.ts';
+} from '#node/rpc/h2/testing/raw-client.ts';
 import { mutated, oneOf, randomBytes } from '../mutate.ts';
 
 const ODD_UINT32 = [0, 1, 0x7fff, 0xffff, 0x10000, 0x7fff_ffff, 0x8000_0000, 0xffff_ffff];

@@ -1,12 +1,8 @@
-import type { Random } from '../../../src-main/base/prng.ts';
-import { ConnectionError, ErrorCode } from '../../../src-main/node/rpc/h2/frames.ts';
-import { HpackDecoder } from '../../../src-main/node/rpc/h2/hpack/decoder.ts';
-import { HpackEncoder } from '../../../src-main/node/rpc/h2/hpack/encoder.ts';
-import {
-  fieldBytes,
-  type HeaderField,
-  STATIC_TABLE,
-} from '../../../src-main/node/rpc/h2/hpack/static-table.ts';
+import type { Random } from '#base/prng.ts';
+import { ConnectionError, ErrorCode } from '#node/rpc/h2/frames.ts';
+import { HpackDecoder } from '#node/rpc/h2/hpack/decoder.ts';
+import { HpackEncoder } from '#node/rpc/h2/hpack/encoder.ts';
+import { fieldBytes, type HeaderField, STATIC_TABLE } from '#node/rpc/h2/hpack/static-table.ts';
 import { mutated, oneOf, randomBytes } from '../mutate.ts';
 import { Finding, type Target } from '../target.ts';
 

@@ -1,28 +1,19 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import type { Logger } from '../../../src-main/base/logger.ts';
-import { TestBackend } from '../../../src-main/node/api/testing/backend.ts';
-import { LiveBackend } from '../../../src-main/node/api/testing/live-backend.ts';
-import { JsonCalls } from '../../../src-main/node/gateway/calls.ts';
-import { createGateway } from '../../../src-main/node/gateway/gateway.ts';
-import { testApi } from '../../../src-main/node/gateway/v2/testing/api.ts';
-import { CallCounts } from '../../../src-main/node/rpc/call-counts.ts';
-import {
-  CLIENT_PREFACE,
-  FRAME_HEADER_BYTES,
-  FrameType,
-} from '../../../src-main/node/rpc/h2/frames.ts';
-import { HpackDecoder } from '../../../src-main/node/rpc/h2/hpack/decoder.ts';
-import { createH2Server } from '../../../src-main/node/rpc/h2/server.ts';
-import { frameBytes, RawClient } from '../../../src-main/node/rpc/h2/testing/raw-client.ts';
-import type { RpcServer } from '../../../src-main/node/rpc/server.ts';
-import {
-  bidi,
-  type MethodImplementation,
-  serverStream,
-  unary,
-} from '../../../src-main/node/rpc/service.ts';
-import { Chat, Count, Say } from '../../../src-main/node/rpc/testing/harness.ts';
+import type { Logger } from '#base/logger.ts';
+import { TestBackend } from '#node/api/testing/backend.ts';
+import { LiveBackend } from '#node/api/testing/live-backend.ts';
+import { JsonCalls } from '#node/gateway/calls.ts';
+import { createGateway } from '#node/gateway/gateway.ts';
+import { testApi } from '#node/gateway/v2/testing/api.ts';
+import { CallCounts } from '#node/rpc/call-counts.ts';
+import { CLIENT_PREFACE, FRAME_HEADER_BYTES, FrameType } from '#node/rpc/h2/frames.ts';
+import { HpackDecoder } from '#node/rpc/h2/hpack/decoder.ts';
+import { createH2Server } from '#node/rpc/h2/server.ts';
+import { frameBytes, RawClient } from '#node/rpc/h2/testing/raw-client.ts';
+import type { RpcServer } from '#node/rpc/server.ts';
+import { bidi, type MethodImplementation, serverStream, unary } from '#node/rpc/service.ts';
+import { Chat, Count, Say } from '#node/rpc/testing/harness.ts';
 import { oneOf } from '../mutate.ts';
 import { Finding, type Target } from '../target.ts';
 import { mutatedText } from '../text.ts';

@@ -1,13 +1,13 @@
 import { encode } from '@msgpack/msgpack';
-import type { Logger } from '../../../src-main/base/logger.ts';
-import type { Random } from '../../../src-main/base/prng.ts';
-import { CALLS } from '../../../src-main/contract/calls.ts';
-import { CONTRACT_ERROR_CODES } from '../../../src-main/contract/errors.ts';
-import { STREAMS } from '../../../src-main/contract/streams.ts';
-import type { ServerFrame } from '../../../src-main/contract/wire.ts';
-import { decodeFrame } from '../../../src-main/hosts/browser/frame-codec.ts';
-import { type Handlers, Session } from '../../../src-main/services/session/dispatcher.ts';
-import type { StreamSink } from '../../../src-main/services/session/stream.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Random } from '#base/prng.ts';
+import { CALLS } from '#contract/calls.ts';
+import { CONTRACT_ERROR_CODES } from '#contract/errors.ts';
+import { STREAMS } from '#contract/streams.ts';
+import type { ServerFrame } from '#contract/wire.ts';
+import { decodeFrame } from '#hosts/browser/frame-codec.ts';
+import { type Handlers, Session } from '#services/session/dispatcher.ts';
+import type { StreamSink } from '#services/session/stream.ts';
 import { oneOf, randomBytes } from '../mutate.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';
 

@@ -1,22 +1,22 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { Logger } from '../../../src-main/base/logger.ts';
-import type { Random } from '../../../src-main/base/prng.ts';
-import { freeBasePort } from '../../../src-main/base/testing/free-ports.ts';
-import { askMembers } from '../../../src-main/node/peer/ask-members.ts';
-import { PeerDialer } from '../../../src-main/node/peer/dialer.ts';
-import { FrameReader, frame } from '../../../src-main/node/peer/frames.ts';
-import { hello } from '../../../src-main/node/peer/handshake.ts';
-import { sendSnapshot } from '../../../src-main/node/peer/snapshot-stream.ts';
-import { PeerTransport } from '../../../src-main/node/peer/transport.ts';
-import type { PeerHandler, PeerIdentity } from '../../../src-main/node/peer/types.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Random } from '#base/prng.ts';
+import { freeBasePort } from '#base/testing/free-ports.ts';
+import { askMembers } from '#node/peer/ask-members.ts';
+import { PeerDialer } from '#node/peer/dialer.ts';
+import { FrameReader, frame } from '#node/peer/frames.ts';
+import { hello } from '#node/peer/handshake.ts';
+import { sendSnapshot } from '#node/peer/snapshot-stream.ts';
+import { PeerTransport } from '#node/peer/transport.ts';
+import type { PeerHandler, PeerIdentity } from '#node/peer/types.ts';
 import {
   PeerFrame,
   PeerHello,
   SnapshotChunk,
   SnapshotHeader,
   SnapshotReceipt,
-} from '../../../src-main/proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/raft.ts';
 import { oneOf, randomBytes } from '../mutate.ts';
 import { mutatedMessage } from '../protobuf.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';

@@ -1,23 +1,18 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Random } from '../../../src-main/base/prng.ts';
-import { Machine } from '../../../src-main/node/apply/testing/machine.ts';
-import { MemoryStore } from '../../../src-main/node/apply/testing/memory-store.ts';
-import { readMarker, writeMarker } from '../../../src-main/node/server/start/data-dir.ts';
-import * as meta from '../../../src-main/node/storage/schema/meta.ts';
-import { idKey } from '../../../src-main/node/storage/schema/numbers.ts';
-import {
-  alarmKey,
-  encodeLease,
-  encodeMember,
-  PRESENT,
-} from '../../../src-main/node/storage/schema/small-tables.ts';
-import { checkStateFile } from '../../../src-main/node/storage/state-file.ts';
-import type { TableName } from '../../../src-main/node/storage/types.ts';
-import { MemoryFiles } from '../../../src-main/node/wal/testing/memory-files.ts';
-import { Member } from '../../../src-main/proto/etcd/rpc.ts';
-import { ConfState } from '../../../src-main/proto/raftdeck/raft.ts';
+import type { Random } from '#base/prng.ts';
+import { Machine } from '#node/apply/testing/machine.ts';
+import { MemoryStore } from '#node/apply/testing/memory-store.ts';
+import { readMarker, writeMarker } from '#node/server/start/data-dir.ts';
+import * as meta from '#node/storage/schema/meta.ts';
+import { idKey } from '#node/storage/schema/numbers.ts';
+import { alarmKey, encodeLease, encodeMember, PRESENT } from '#node/storage/schema/small-tables.ts';
+import { checkStateFile } from '#node/storage/state-file.ts';
+import type { TableName } from '#node/storage/types.ts';
+import { MemoryFiles } from '#node/wal/testing/memory-files.ts';
+import { Member } from '#proto/etcd/rpc.ts';
+import { ConfState } from '#proto/raftdeck/raft.ts';
 import { mutated, oneOf } from '../mutate.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';
 

@@ -13,14 +13,14 @@ import {
   RangeRequest,
   TxnRequest,
   WatchRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import {
   CampaignRequest,
   LeaderRequest,
   ProclaimRequest,
   ResignRequest,
-} from '../../../src-main/proto/etcd/v3election.ts';
-import { LockRequest, UnlockRequest } from '../../../src-main/proto/etcd/v3lock.ts';
+} from '#proto/etcd/v3election.ts';
+import { LockRequest, UnlockRequest } from '#proto/etcd/v3lock.ts';
 
 type Sample = [path: string, messages: Uint8Array[]];
 

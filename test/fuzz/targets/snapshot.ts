@@ -2,11 +2,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { Random } from '../../../src-main/base/prng.ts';
-import { BoltFile } from '../../../src-main/node/bolt/reader.ts';
-import { writeFileOf } from '../../../src-main/node/bolt/testing/files.ts';
-import { SnapshotReader, SnapshotWriter } from '../../../src-main/node/storage/snapshot-format.ts';
-import { TABLES } from '../../../src-main/node/storage/types.ts';
+import type { Random } from '#base/prng.ts';
+import { BoltFile } from '#node/bolt/reader.ts';
+import { writeFileOf } from '#node/bolt/testing/files.ts';
+import { SnapshotReader, SnapshotWriter } from '#node/storage/snapshot-format.ts';
+import { TABLES } from '#node/storage/types.ts';
 import { mutated, oneOf, randomBytes } from '../mutate.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';
 

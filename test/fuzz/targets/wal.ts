@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { Random } from '../../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import {
   ALIGNMENT_BYTES,
   headerCrc,
@@ -8,12 +8,12 @@ import {
   SEGMENT_HEADER_BYTES,
   SEGMENT_MAGIC,
   segmentName,
-} from '../../../src-main/node/wal/format.ts';
-import { MemoryFiles } from '../../../src-main/node/wal/testing/memory-files.ts';
-import { entry, mark, metadata, run } from '../../../src-main/node/wal/testing/support.ts';
-import type { WalRecovery } from '../../../src-main/node/wal/types.ts';
-import { createWal, openWal } from '../../../src-main/node/wal/wal.ts';
-import type { Entry } from '../../../src-main/proto/raftdeck/raft.ts';
+} from '#node/wal/format.ts';
+import { MemoryFiles } from '#node/wal/testing/memory-files.ts';
+import { entry, mark, metadata, run } from '#node/wal/testing/support.ts';
+import type { WalRecovery } from '#node/wal/types.ts';
+import { createWal, openWal } from '#node/wal/wal.ts';
+import type { Entry } from '#proto/raftdeck/raft.ts';
 import { mutated, oneOf } from '../mutate.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';
 

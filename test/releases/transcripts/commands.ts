@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type { run } from '../../../src-main/hosts/cli/main.ts';
+import type { run } from '#hosts/cli/main.ts';
 
 export interface Shell {
   cwd: string;

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { HTTP_ROUTES } from '../../../src-main/proto/etcd/http.ts';
+import { HTTP_ROUTES } from '#proto/etcd/http.ts';
 import type { Promises } from '../promises.ts';
 import { breaks, type Outcome } from './outcome.ts';
 import { RELEASES, RELEASES_FOLDER, readRecording, releasesOf } from './recordings.ts';

@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeCertificate } from '../../../src-main/certificates/certificate.ts';
-import { revocationList } from '../../../src-main/certificates/testing/revocation-list.ts';
+import { makeCertificate } from '#certificates/certificate.ts';
+import { revocationList } from '#certificates/testing/revocation-list.ts';
 import type { Script } from './script.ts';
 
 /** Returns a new folder with the script's files, certificates, and the checkout installed as a package. */

@@ -8,7 +8,7 @@ import {
   type RequestOp,
   type ResponseOp,
   TxnRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { KeyValue, TxnCompare, TxnStep, TxnStepOutput } from '../../sim/history.ts';
 import type { TestClient } from '../../support/client.ts';
 import { bytes, type Recorder, toKeyValue } from './recorder.ts';

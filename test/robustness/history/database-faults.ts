@@ -1,7 +1,7 @@
 import { exec } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { Random } from '../../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import type { TestDatabase } from '../../support/database-engines.ts';
 import type { TestPostgres } from '../../support/postgres.ts';
 import type { Recorder } from './recorder.ts';

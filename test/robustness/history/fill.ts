@@ -1,11 +1,11 @@
-import { until } from '../../../src-main/base/testing/wait.ts';
+import { until } from '#base/testing/wait.ts';
 import {
   AlarmRequest,
   AlarmRequest_AlarmAction,
   AlarmType,
   CompactionRequest,
   DefragmentRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { Calls, revisionOf, type Target, unary } from './calls.ts';
 import type { Scene } from './faults.ts';
 import { alarmsIn } from './observer.ts';

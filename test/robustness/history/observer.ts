@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HashKVRequest, type StatusResponse } from '../../../src-main/proto/etcd/rpc.ts';
+import { HashKVRequest, type StatusResponse } from '#proto/etcd/rpc.ts';
 import type { KvHash } from '../../sim/history.ts';
 import type { Engine, TestCluster } from '../../support/cluster.ts';
 import { type Target, unary } from './calls.ts';

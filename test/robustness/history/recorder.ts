@@ -1,5 +1,5 @@
 import { status as GrpcStatus, type ServiceError } from '@grpc/grpc-js';
-import type { KeyValue as ProtoKeyValue } from '../../../src-main/proto/etcd/kv.ts';
+import type { KeyValue as ProtoKeyValue } from '#proto/etcd/kv.ts';
 import type { Failure, FaultEvent, History, KeyValue, Operation } from '../../sim/history.ts';
 import type { Engine } from '../../support/cluster.ts';
 

@@ -1,9 +1,5 @@
-import { until } from '../../../src-main/base/testing/wait.ts';
-import {
-  MemberAddRequest,
-  MemberListRequest,
-  MemberRemoveRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+import { until } from '#base/testing/wait.ts';
+import { MemberAddRequest, MemberListRequest, MemberRemoveRequest } from '#proto/etcd/rpc.ts';
 import type { TestClient } from '../../support/client.ts';
 import { removeDir } from '../../support/cluster.ts';
 import { unary } from './calls.ts';

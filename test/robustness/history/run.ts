@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../../src-main/base/errors.ts';
-import { seededRandom } from '../../../src-main/base/prng.ts';
-import { until } from '../../../src-main/base/testing/wait.ts';
-import { LeaseLeasesRequest } from '../../../src-main/proto/etcd/rpc.ts';
+import { errorMessage } from '#base/errors.ts';
+import { seededRandom } from '#base/prng.ts';
+import { until } from '#base/testing/wait.ts';
+import { LeaseLeasesRequest } from '#proto/etcd/rpc.ts';
 import type { History, KvHash, LeaseEvent } from '../../sim/history.ts';
 import { type Engine, TestCluster } from '../../support/cluster.ts';
 import { ENGINE_URL } from '../../support/database-engines.ts';

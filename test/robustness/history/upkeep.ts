@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Metadata } from '@grpc/grpc-js';
-import type { Random } from '../../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import {
   CompactionRequest,
   DefragmentRequest,
   MoveLeaderRequest,
   SnapshotRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { revisionOf, type Target, unary } from './calls.ts';
 import type { Recorder } from './recorder.ts';
 

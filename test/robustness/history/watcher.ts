@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientDuplexStream, Metadata } from '@grpc/grpc-js';
-import { seededRandom } from '../../../src-main/base/prng.ts';
-import { Event_EventType } from '../../../src-main/proto/etcd/kv.ts';
+import { seededRandom } from '#base/prng.ts';
+import { Event_EventType } from '#proto/etcd/kv.ts';
 import {
   WatchCreateRequest_FilterType,
   WatchRequest,
   type WatchResponse,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { WatchStream } from '../../sim/history.ts';
 import type { Engine } from '../../support/cluster.ts';
 import type { Target } from './calls.ts';

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Metadata } from '@grpc/grpc-js';
-import type { Random } from '../../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import {
   LeaseGrantRequest,
   type LeaseKeepAliveResponse,
   LeaseRevokeRequest,
   LeaseTimeToLiveRequest,
-} from '../../../src-main/proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { KeyValue, TxnStep } from '../../sim/history.ts';
 import { Calls, revisionOf, type Target, unary } from './calls.ts';
 import { type Recorder, text } from './recorder.ts';

@@ -3,14 +3,14 @@
  * moment, then checks that each key is in an allowed state.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Random, seededRandom } from '../../../src-main/base/prng.ts';
-import type { BulkAction, BulkProgress } from '../../../src-main/contract/keys/bulk.ts';
-import type { RangeResponse } from '../../../src-main/proto/etcd/rpc.ts';
-import { EtcdConnection } from '../../../src-main/remote/connection.ts';
-import { BulkOperations } from '../../../src-main/services/keys/bulk/bulk-operations.ts';
-import { runBulk } from '../../../src-main/services/keys/bulk/bulk-runner.ts';
-import type { StreamSink, StreamSource } from '../../../src-main/services/session/stream.ts';
-import { creations, newFolder } from '../../../src-main/services/testing/bulk.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
+import type { BulkAction, BulkProgress } from '#contract/keys/bulk.ts';
+import type { RangeResponse } from '#proto/etcd/rpc.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { BulkOperations } from '#services/keys/bulk/bulk-operations.ts';
+import { runBulk } from '#services/keys/bulk/bulk-runner.ts';
+import type { StreamSink, StreamSource } from '#services/session/stream.ts';
+import { creations, newFolder } from '#services/testing/bulk.ts';
 
 export type Trouble = 'none' | 'app' | 'connection' | 'compaction' | 'leader';
 const TROUBLES: readonly Trouble[] = [

@@ -1,4 +1,4 @@
-import { ETCD_RELEASE } from '../../../src-main/base/etcd-release.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import type { ClusterOptions } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { seededRandom } from '../../../src-main/base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { inFull } from '../../support/full.ts';
 import type { History, KvOperation } from '../history.ts';
 import { isKv, isSerializable } from './effects.ts';

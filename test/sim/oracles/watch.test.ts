@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { seededRandom } from '../../../src-main/base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import type { History, KeyValue, WatchedEvent, WatchItem, WatchStream } from '../history.ts';
 import { legalHistory, watchOf } from './testing/histories.ts';
 import type { Store } from './testing/store.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { seededRandom } from '../../../src-main/base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { type Call, linearize, type Model } from './wing-gong.ts';
 
 type Op = { kind: 'write'; value: number } | { kind: 'read'; value: number };

@@ -124,7 +124,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     violates: ['refused', 'state hash', 'state machine safety', 'fatal', 'revision goes back'],
     edits: [
       {
-        file: 'test/sim/sim-store.ts',
+        file: 'test/sim/io/sim-store.ts',
         find: `    await this.flush();
     await this.#exclusive(async () => {
       await this.#write(5, () => {});

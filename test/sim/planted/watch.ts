@@ -1,7 +1,7 @@
 import type { PlantedBug } from './types.ts';
 
 const HUB = 'src-main/node/mvcc/watch-hub.ts';
-const STREAM = 'src-main/node/api/watch-stream.ts';
+const STREAM = 'src-main/node/api/watch/watch-stream.ts';
 const EVENTS = 'src-main/node/mvcc/events.ts';
 
 const LOSES = [

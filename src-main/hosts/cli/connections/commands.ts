@@ -1,12 +1,12 @@
 /** Implements the `raftdeck connections` commands that change no settings. */
 import { resolve } from 'node:path';
-import { CodedError } from '../../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { jsonLine } from '../keys/read.ts';
 import { withNewFile } from '../new-file.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
-import { table } from '../table.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { table } from '../output/table.ts';
 import { accessOf, describe, findSaved, testAccess, withProfile } from './saved.ts';
 import { readTextFile } from './text-file.ts';
 

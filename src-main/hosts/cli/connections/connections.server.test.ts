@@ -10,18 +10,13 @@ import {
   it,
   onTestFinished,
 } from 'vitest';
-import {
-  removeDir,
-  startMember,
-  type TestMember,
-  tempDir,
-} from '../../../../test/support/cluster.ts';
-import { inFull } from '../../../../test/support/full.ts';
-import { closedEndpoint } from '../../../base/testing/free-ports.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
-import { enableAuth, etcdctl } from '../../../remote/testing/etcdctl.ts';
-import { hasKubernetes, TestKubernetes } from '../../../remote/testing/kubernetes.ts';
-import { chartEtcd } from '../../../remote/testing/kubernetes-pods.ts';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
+import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
+import { chartEtcd } from '#remote/testing/kubernetes-pods.ts';
+import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { runningApp } from '../testing/running-app.ts';
 import { raftdeck, type Variables } from '../testing/shell.ts';
 

@@ -1,11 +1,11 @@
 /** Completes a connection to an etcd in Kubernetes, as the form does: it finds the pods and their credentials. */
-import { CodedError } from '../../../base/errors.ts';
-import type { KubeEtcd, ViaKubernetes } from '../../../contract/clusters/kubernetes.ts';
-import type { AccessInput, PemInput } from '../../../contract/clusters/profiles.ts';
-import { type SecretFile, writeSecretFile } from '../../../contract/clusters/secret-file.ts';
+import { CodedError } from '#base/errors.ts';
+import type { KubeEtcd, ViaKubernetes } from '#contract/clusters/kubernetes.ts';
+import type { AccessInput, PemInput } from '#contract/clusters/profiles.ts';
+import { type SecretFile, writeSecretFile } from '#contract/clusters/secret-file.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { shellQuote } from '../environment.ts';
-import { type Output, UsageError } from '../output.ts';
+import { type Output, UsageError } from '../output/output.ts';
 
 export interface KubernetesFlags {
   kubeContext?: string;

@@ -9,7 +9,7 @@ import {
   integer,
   nonEmpty,
 } from '../options.ts';
-import type { Output } from '../output.ts';
+import type { Output } from '../output/output.ts';
 import type { CommonFlags, ExportFlags, RemoveFlags } from './commands.ts';
 import type { SaveFlags } from './save.ts';
 

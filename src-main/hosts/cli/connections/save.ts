@@ -1,18 +1,18 @@
 /** Implements `raftdeck connections add` and `edit`. */
 import { isDeepStrictEqual } from 'node:util';
-import { CodedError } from '../../../base/errors.ts';
-import type { AccessInput, ProfileView } from '../../../contract/clusters/profiles.ts';
-import { readSecretFile } from '../../../contract/clusters/secret-file.ts';
-import type { SecretsState } from '../../../contract/clusters/secrets.ts';
-import { productOf } from '../../../contract/clusters/store-address.ts';
-import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
-import type { ContractErrorCode } from '../../../contract/errors.ts';
-import { withoutPassword } from '../../../services/clusters/profile-access.ts';
-import { passphraseFromFile } from '../../../services/clusters/secrets/passphrase-file.ts';
+import { CodedError } from '#base/errors.ts';
+import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
+import { readSecretFile } from '#contract/clusters/secret-file.ts';
+import type { SecretsState } from '#contract/clusters/secrets.ts';
+import { productOf } from '#contract/clusters/store-address.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { withoutPassword } from '#services/clusters/connections/profile-access.ts';
+import { passphraseFromFile } from '#services/clusters/secrets/passphrase-file.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
-import { EXIT_OK, type Output, UsageError } from '../output.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { CommonFlags } from './commands.ts';
 import { findPods, withPodCredentials } from './kubernetes.ts';
 import { accessOf, describe, findSaved, testAccess } from './saved.ts';

@@ -1,20 +1,15 @@
 /** Finds, describes and tests saved connections. */
-import { CodedError } from '../../../base/errors.ts';
-import type {
-  AccessInput,
-  EndpointTest,
-  ProfileView,
-  Via,
-} from '../../../contract/clusters/profiles.ts';
-import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
-import type { ContractErrorCode } from '../../../contract/errors.ts';
+import { CodedError } from '#base/errors.ts';
+import type { AccessInput, EndpointTest, ProfileView, Via } from '#contract/clusters/profiles.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ContractClient } from '../../control/client.ts';
-import { findCluster } from '../cluster-state.ts';
+import { findCluster } from '../clusters/cluster-state.ts';
+import { flagHint } from '../keys/bulk/reasons.ts';
 import { jsonLine } from '../keys/read.ts';
-import { flagHint } from '../keys/reasons.ts';
-import type { Output } from '../output.ts';
+import type { Output } from '../output/output.ts';
+import { table } from '../output/table.ts';
 import { canPrompt, prompt } from '../prompt.ts';
-import { table } from '../table.ts';
 
 export interface Saved {
   cluster: ClusterSummary;

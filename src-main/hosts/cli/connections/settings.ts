@@ -1,17 +1,17 @@
 /** Converts the flags of `raftdeck connections add` and `edit` to the settings of a connection. */
-import type { AccessInput, PemInput } from '../../../contract/clusters/profiles.ts';
-import { readSecretFile } from '../../../contract/clusters/secret-file.ts';
-import { productOf, withStoreTls } from '../../../contract/clusters/store-address.ts';
-import { type AddressFlags, addressOf } from '../keys/address.ts';
+import type { AccessInput, PemInput } from '#contract/clusters/profiles.ts';
+import { readSecretFile } from '#contract/clusters/secret-file.ts';
+import { productOf, withStoreTls } from '#contract/clusters/store-address.ts';
+import { type AddressFlags, addressOf } from '../keys/target/address.ts';
 import {
   type CredentialFlags,
   type Credentials,
   credentialsOf,
   requireTls,
-} from '../keys/credentials.ts';
-import { applicableEnv } from '../keys/inherited.ts';
-import { storeAccess, storeCredentials } from '../keys/store.ts';
-import { type Output, UsageError } from '../output.ts';
+} from '../keys/target/credentials.ts';
+import { applicableEnv } from '../keys/target/inherited.ts';
+import { storeAccess, storeCredentials } from '../keys/target/store.ts';
+import { type Output, UsageError } from '../output/output.ts';
 import { canPrompt, prompt } from '../prompt.ts';
 import type { KubernetesFlags } from './kubernetes.ts';
 import { readTextFile } from './text-file.ts';

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { CodedError, errorMessage } from '../../../base/errors.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 
 /** More than any valid input, so that a wrong file fails quickly. */
 const MAX_BYTES = 4 * 1024 * 1024;

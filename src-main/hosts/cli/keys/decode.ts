@@ -1,18 +1,14 @@
 /** Implements `--decode`. Values are decoded in this process, so that decryption keys never reach a running app. */
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { CodedError, errorMessage } from '../../../base/errors.ts';
-import type { BulkScope } from '../../../contract/keys/bulk.ts';
-import type { KeyRow } from '../../../contract/keys/rows.ts';
-import {
-  type DecodedValue,
-  MAX_SCHEMA_BYTES,
-  type StoredValue,
-} from '../../../contract/values/decoded.ts';
-import { messageTypesOf, ValueDecoder } from '../../../services/values/value-decoder.ts';
-import { UsageError } from '../output.ts';
-import type { Target } from './cluster.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { type DecodedValue, MAX_SCHEMA_BYTES, type StoredValue } from '#contract/values/decoded.ts';
+import { messageTypesOf, ValueDecoder } from '#services/values/value-decoder.ts';
+import { UsageError } from '../output/output.ts';
 import type { DecodeFlags } from './decode-options.ts';
+import type { Target } from './target/cluster.ts';
 
 const MAX_LISTED_TYPES = 10;
 

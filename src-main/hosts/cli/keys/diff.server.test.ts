@@ -1,16 +1,11 @@
 /** Tests `raftdeck keys diff` and `keys copy` from a plain etcd to one that requires TLS and a login. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import {
-  removeDir,
-  startMember,
-  type TestMember,
-  tempDir,
-} from '../../../../test/support/cluster.ts';
-import { inFull } from '../../../../test/support/full.ts';
-import { has } from '../../../../test/support/programs/find.mjs';
-import { etcdctl } from '../../../remote/testing/etcdctl.ts';
-import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
+import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
+import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { has } from '#test/support/programs/find.mjs';
 import { withDataFolder } from '../data-folder.ts';
 import { said } from '../testing/in-process.ts';
 

@@ -1,23 +1,23 @@
 /** Implements `raftdeck keys diff`. */
 
-import { equalBytes } from '../../../base/bytes.ts';
-import { CodedError } from '../../../base/errors.ts';
-import type { DiffRows, SideName } from '../../../contract/diff/diff.ts';
-import type { DiffKind } from '../../../contract/diff/kinds.ts';
-import { type Difference, kindOf, locateSides, mergeScans } from '../../../services/diff/merge.ts';
-import { asText } from '../../../services/keys/files/as-text.ts';
-import { EXIT_OK, type Output, printError, UsageError } from '../output.ts';
-import type { Target } from './cluster.ts';
-import { countKeys, StatusLine } from './operation.ts';
+import { equalBytes } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import type { DiffRows, SideName } from '#contract/diff/diff.ts';
+import type { DiffKind } from '#contract/diff/kinds.ts';
+import { type Difference, kindOf, locateSides, mergeScans } from '#services/diff/merge.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
+import { countKeys, StatusLine } from './bulk/operation.ts';
 import { jsonLine } from './read.ts';
 import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
-import { noOldValues } from './store.ts';
+import type { Target } from './target/cluster.ts';
+import { noOldValues } from './target/store.ts';
 import {
   hasSecondCluster,
   readRows,
   type SecondClusterFlags,
   withBothClusters,
-} from './two-clusters.ts';
+} from './target/two-clusters.ts';
 
 /** The exit codes of diff(1). */
 const EXIT_DIFFERENT = 1;

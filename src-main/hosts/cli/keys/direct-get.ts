@@ -1,19 +1,19 @@
 /** Reads one key of an unsaved cluster without a private app, which takes longer to start than the rest of the command. */
-import { productOf } from '../../../contract/clusters/store-address.ts';
-import type { KeyDetail } from '../../../contract/keys/rows.ts';
-import { Access } from '../../../remote/access.ts';
-import { EtcdConnection } from '../../../remote/connection.ts';
-import { ELECTION_WAIT_MS } from '../../../remote/election-wait.ts';
-import type { TlsSettings } from '../../../remote/tls-material.ts';
-import { getKey } from '../../../services/keys/keys.ts';
-import { defaultDataDir } from '../../../supervisor/data-dir.ts';
-import { EXIT_FAILURE } from '../output.ts';
+import { productOf } from '#contract/clusters/store-address.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ELECTION_WAIT_MS } from '#remote/election-wait.ts';
+import type { TlsSettings } from '#remote/tls/tls-material.ts';
+import { getKey } from '#services/keys/keys.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { EXIT_FAILURE } from '../output/output.ts';
 import { Shutdown } from '../shutdown.ts';
-import { addressOf } from './address.ts';
-import type { ClusterFlags } from './cluster.ts';
-import { tlsOf } from './credentials.ts';
-import { etcdCredentials } from './inherited.ts';
-import { isAnySaved } from './saved-addresses.ts';
+import { addressOf } from './target/address.ts';
+import type { ClusterFlags } from './target/cluster.ts';
+import { tlsOf } from './target/credentials.ts';
+import { etcdCredentials } from './target/inherited.ts';
+import { isAnySaved } from './target/saved-addresses.ts';
 
 type Outcome = { detail: KeyDetail | null } | { error: unknown };
 

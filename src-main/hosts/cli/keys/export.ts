@@ -3,21 +3,17 @@ import type { FileHandle } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import type { BulkScope } from '../../../contract/keys/bulk.ts';
-import {
-  EXPORT_FORMATS,
-  type ExportFormat,
-  exportFormatOf,
-} from '../../../contract/keys/file-formats.ts';
-import { namedKeys } from '../../../services/keys/bulk/bulk-plan.ts';
-import { nameOf } from '../../../services/keys/key-lookup.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { EXPORT_FORMATS, type ExportFormat, exportFormatOf } from '#contract/keys/file-formats.ts';
+import { namedKeys } from '#services/keys/bulk/bulk-plan.ts';
+import { nameOf } from '#services/keys/key-lookup.ts';
 import { withNewFile } from '../new-file.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
-import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { countKeys, StatusLine } from './bulk/operation.ts';
 import type { DecodeFlags } from './decode-options.ts';
-import { countKeys, StatusLine } from './operation.ts';
 import { jsonLine } from './read.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 export interface ExportFlags extends ClusterFlags, ScopeFlags, DecodeFlags {
   json?: true;
@@ -123,9 +119,7 @@ async function readDecoded(
   take: Take,
 ): Promise<{ isPartial: boolean; missing: number }> {
   const { decoderFor, readPages } = await import('./decode.ts');
-  const { DECODED_HEAD, decodedEntry } = await import(
-    '../../../services/keys/files/write-decoded.ts'
-  );
+  const { DECODED_HEAD, decodedEntry } = await import('#services/keys/files/write-decoded.ts');
   const decode = await decoderFor(target, { ...flags, decode: language });
   if (language === 'yaml') await take(DECODED_HEAD, 0, 0);
   let keys = 0;

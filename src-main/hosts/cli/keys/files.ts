@@ -1,24 +1,24 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { CodedError, errorMessage } from '../../../base/errors.ts';
-import { temporaryFile } from '../../../base/fs/temporary-file.ts';
-import { shownName } from '../../../contract/escapes.ts';
-import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { temporaryFile } from '#base/fs/temporary-file.ts';
+import { shownName } from '#contract/escapes.ts';
+import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import {
   type ImportCheck,
   type ImportedFile,
   type ImportQuestion,
   MAX_IMPORT_CHUNK_BYTES,
-} from '../../../contract/keys/transfer.ts';
-import { importsMessage } from '../../../messages/imports.ts';
-import { FORMAT_NAMES, questionText } from '../../../services/keys/files/question-text.ts';
-import { explainFullDisk, writeAt } from '../../../services/snapshots/files.ts';
-import { EXIT_OK, type Output, UsageError } from '../output.ts';
-import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
-import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
+} from '#contract/keys/transfer.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { FORMAT_NAMES, questionText } from '#services/keys/files/detect/question-text.ts';
+import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { countKeys, type OperationPlan, runOperation, StatusLine } from './bulk/operation.ts';
 import { jsonLine } from './read.ts';
 import type { ScopeFlags } from './scope.ts';
 import { formatBytes, parseArgument } from './spelling.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 export interface ImportFlags extends ClusterFlags, ScopeFlags {
   json?: true;

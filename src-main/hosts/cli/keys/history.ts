@@ -1,20 +1,20 @@
 /** Implements `raftdeck keys history` and `restore`. */
-import { equalBytes } from '../../../base/bytes.ts';
-import { CodedError } from '../../../base/errors.ts';
-import type { ContractErrorCode } from '../../../contract/errors.ts';
-import { MAX_HISTORY_PAGE } from '../../../contract/keys/keys.ts';
-import type { KeyDetail } from '../../../contract/keys/rows.ts';
-import { wholeCharacters } from '../../../contract/values/preview.ts';
-import { asText } from '../../../services/keys/files/as-text.ts';
-import { decodedEntry } from '../../../services/keys/files/write-decoded.ts';
-import { showValue } from '../escaped-output.ts';
-import { EXIT_OK, type Output } from '../output.ts';
-import { table } from '../table.ts';
-import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { equalBytes } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { MAX_HISTORY_PAGE } from '#contract/keys/keys.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { wholeCharacters } from '#contract/values/preview.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { decodedEntry } from '#services/keys/files/write-decoded.ts';
+import { showValue } from '../output/escaped-output.ts';
+import { EXIT_OK, type Output } from '../output/output.ts';
+import { table } from '../output/table.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { OLDER_MISSING } from './list.ts';
 import { jsonLine, noSuchKey } from './read.ts';
 import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 const DEFAULT_VERSIONS = 20;
 const SHOWN_BYTES = 60;

@@ -1,11 +1,11 @@
 /** Warns on standard error before a command writes below the prefix of a Kubernetes store. */
-import { settlesWithin } from '../../../base/clock.ts';
-import type { CallName, CallParsed } from '../../../contract/calls.ts';
-import { displayText } from '../../../contract/escapes.ts';
-import { type AffectedKeys, touchedPrefix } from '../../../contract/kubernetes/store.ts';
-import type { StreamName, StreamParsed } from '../../../contract/streams.ts';
+import { settlesWithin } from '#base/clock.ts';
+import type { CallName, CallParsed } from '#contract/calls.ts';
+import { displayText } from '#contract/escapes.ts';
+import { type AffectedKeys, touchedPrefix } from '#contract/kubernetes/store.ts';
+import type { StreamName, StreamParsed } from '#contract/streams.ts';
 import type { ContractClient } from '../../control/client.ts';
-import type { Output } from '../output.ts';
+import type { Output } from '../output/output.ts';
 
 /** A cluster that does not respond must not make the command wait for two timeouts. */
 const SEARCH_TIMEOUT_MS = 2_000;

@@ -1,13 +1,13 @@
 /** Implements `raftdeck keys list`. */
-import { MAX_PAGE_ROWS } from '../../../contract/keys/keys.ts';
-import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '../../../contract/keys/level.ts';
-import type { KeyRow } from '../../../contract/keys/rows.ts';
-import { asText } from '../../../services/keys/files/as-text.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../output.ts';
-import { type Target, withCluster } from './cluster.ts';
+import { MAX_PAGE_ROWS } from '#contract/keys/keys.ts';
+import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '#contract/keys/level.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { jsonLine, type ReadFlags, rowJson } from './read.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
 import { formatBytes, parseArgument } from './spelling.ts';
+import { type Target, withCluster } from './target/cluster.ts';
 
 export interface ListFlags extends ReadFlags, RangeFlags {
   limit?: number;

@@ -1,21 +1,21 @@
 /** Implements `raftdeck keys manifests`. */
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { CodedError, errorMessage } from '../../../base/errors.ts';
-import type { ManifestScope } from '../../../contract/kubernetes/kubernetes-store.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import {
   applyCommand,
   describeNote,
   LOSSES,
   type ManifestNote,
   type ManifestReport,
-} from '../../../contract/kubernetes/manifests.ts';
+} from '#contract/kubernetes/manifests.ts';
 import { shellQuote } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
-import { type ClusterFlags, withCluster } from './cluster.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { jsonLine } from './read.ts';
 import { parseArgument, type Spelling } from './spelling.ts';
+import { type ClusterFlags, withCluster } from './target/cluster.ts';
 
 export interface ManifestFlags extends ClusterFlags, Spelling {
   json?: true;

@@ -1,7 +1,7 @@
 /** Defines `raftdeck keys diff`, and the flags that name a second cluster. */
 import { type Command, Option } from 'commander';
 import { integer, nonEmpty } from '../options.ts';
-import type { Output } from '../output.ts';
+import type { Output } from '../output/output.ts';
 import type { DiffFlags } from './diff.ts';
 
 const DIFF_HELP = `

@@ -1,7 +1,7 @@
 /** Defines the flags of `raftdeck keys manifests`. */
 import type { Command } from 'commander';
 import { integer, nonEmpty } from '../options.ts';
-import type { Output } from '../output.ts';
+import type { Output } from '../output/output.ts';
 import type { ManifestFlags } from './manifests.ts';
 
 const HELP = `

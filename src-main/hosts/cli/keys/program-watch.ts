@@ -1,7 +1,7 @@
 /** Defines the flags of `raftdeck keys watch`. */
 import { type Command, Option } from 'commander';
 import { integer, nonEmpty } from '../options.ts';
-import type { Output } from '../output.ts';
+import type { Output } from '../output/output.ts';
 import { decoding } from './decode-options.ts';
 import type { WatchFlags } from './watch.ts';
 

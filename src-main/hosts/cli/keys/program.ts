@@ -1,21 +1,17 @@
 /** Defines the subcommands and flags of `raftdeck keys`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import {
-  EXPORT_FORMATS,
-  IMPORT_ENCODINGS,
-  IMPORT_FORMATS,
-} from '../../../contract/keys/file-formats.ts';
-import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '../../../contract/storage/usage.ts';
+import { EXPORT_FORMATS, IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '#contract/storage/usage.ts';
 import { addConnection, ESCAPES_HELP, integer, nonEmpty, severalNonEmpty } from '../options.ts';
-import { type Output, UsageError } from '../output.ts';
+import { type Output, UsageError } from '../output/output.ts';
 import { addSnapshotFlag } from '../program-open.ts';
+import type { ManyFlags, RenameFlags } from './bulk/many.ts';
+import type { OperationFlags } from './bulk/operations.ts';
 import { decoding } from './decode-options.ts';
 import type { ExportFlags } from './export.ts';
 import type { ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
 import type { ListFlags } from './list.ts';
-import type { ManyFlags, RenameFlags } from './many.ts';
-import type { OperationFlags } from './operations.ts';
 import { defineDiff, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
 import { addWatch } from './program-watch.ts';
@@ -188,7 +184,7 @@ function addWriters(keys: Command, output: Output, report: Report): void {
 }
 
 function addMany(keys: Command, output: Output, report: Report): void {
-  const load = () => import('./many.ts');
+  const load = () => import('./bulk/many.ts');
   for (const kind of ['copy', 'move'] as const) {
     const command = many(keys.command(kind));
     const isCopy = kind === 'copy';
@@ -275,7 +271,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
 }
 
 function addOperations(keys: Command, output: Output, report: Report): void {
-  const load = () => import('./operations.ts');
+  const load = () => import('./bulk/operations.ts');
   common(keys.command('operations'))
     .description('list bulk operations')
     .option('--edits', 'also list the changes to single keys that were made in the app')

@@ -1,10 +1,10 @@
 /** Implements `raftdeck keys put`. */
 import { buffer } from 'node:stream/consumers';
-import { CodedError } from '../../../base/errors.ts';
-import { EXIT_OK, type Output, UsageError } from '../output.ts';
-import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { CodedError } from '#base/errors.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { jsonLine } from './read.ts';
 import { parseArgument, type Spelling } from './spelling.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 export interface PutFlags extends ClusterFlags, Spelling {
   json?: true;

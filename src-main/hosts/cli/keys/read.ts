@@ -1,12 +1,12 @@
 /** Implements `raftdeck keys get`, and the output that the other reading commands share. */
-import { CodedError } from '../../../base/errors.ts';
-import type { ContractErrorCode } from '../../../contract/errors.ts';
-import type { KeyDetail, KeyRow } from '../../../contract/keys/rows.ts';
-import { asText } from '../../../services/keys/files/as-text.ts';
-import { EXIT_OK, type Output } from '../output.ts';
-import type { ClusterFlags, Target } from './cluster.ts';
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { EXIT_OK, type Output } from '../output/output.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { formatBytes, parseArgument, type Spelling, valueLine } from './spelling.ts';
+import type { ClusterFlags, Target } from './target/cluster.ts';
 
 export interface ReadFlags extends ClusterFlags, Spelling {
   json?: true;
@@ -51,7 +51,7 @@ export async function getKey(word: string, flags: GetFlags, output: Output): Pro
     if (direct.detail === null) throw noSuchKey([key], flags);
     return print(direct.detail);
   }
-  const { withCluster } = await import('./cluster.ts');
+  const { withCluster } = await import('./target/cluster.ts');
   return withCluster(flags, output, async (target) => {
     // The read is not repeated. `withCluster` finds the cause of the error, as it does for any other command.
     if (direct !== null) throw direct.error;

@@ -1,12 +1,12 @@
 /** Converts the arguments of a command to the set of keys that it applies to. */
-import { equalBytes } from '../../../base/bytes.ts';
+import { equalBytes } from '#base/bytes.ts';
 import {
   type BulkRange,
   type BulkScope,
   MAX_BULK_KEYS,
   MAX_BULK_RANGES,
-} from '../../../contract/keys/bulk.ts';
-import { UsageError } from '../output.ts';
+} from '#contract/keys/bulk.ts';
+import { UsageError } from '../output/output.ts';
 import { parseArgument, type Spelling } from './spelling.ts';
 
 /** The range end that means "to the end of the key space". */

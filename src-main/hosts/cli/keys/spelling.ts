@@ -1,6 +1,6 @@
 /** Converts keys and values from command-line arguments to bytes, and from bytes to printable text. */
-import { displayBytes, parseEscapes } from '../../../contract/escapes.ts';
-import { UsageError } from '../output.ts';
+import { displayBytes, parseEscapes } from '#contract/escapes.ts';
+import { UsageError } from '../output/output.ts';
 
 export interface Spelling {
   /** Arguments and output use the escapes \\ and \xNN, and those for newline and tab. */

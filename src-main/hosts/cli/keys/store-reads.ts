@@ -1,13 +1,13 @@
 /** Makes a command's reads of ZooKeeper and Consul agree with those of their own clients. */
-import { prefixEnd } from '../../../base/bytes.ts';
-import { CodedError } from '../../../base/errors.ts';
-import type { CallName } from '../../../contract/calls.ts';
-import type { StoreProduct } from '../../../contract/clusters/store-address.ts';
-import type { ContractErrorCode } from '../../../contract/errors.ts';
-import type { BulkScope } from '../../../contract/keys/bulk.ts';
-import type { StreamName } from '../../../contract/streams.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import type { CallName } from '#contract/calls.ts';
+import type { StoreProduct } from '#contract/clusters/store-address.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { StreamName } from '#contract/streams.ts';
 import type { ContractClient } from '../../control/client.ts';
-import type { Output } from '../output.ts';
+import type { Output } from '../output/output.ts';
 import { formatBytes } from './spelling.ts';
 
 const SLASH = 0x2f;

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { removeDir, startMember, tempDir } from '../../../../test/support/cluster.ts';
-import { inFull } from '../../../../test/support/full.ts';
+import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { said } from '../testing/in-process.ts';
 
 it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', inFull, async () => {

@@ -1,6 +1,6 @@
 /** Implements `raftdeck keys usage`. */
-import { can } from '../../../contract/clusters/capabilities.ts';
-import { formatSize } from '../../../contract/sizes.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { formatSize } from '#contract/sizes.ts';
 import {
   type FileSplit,
   MIN_OBSERVED_MS,
@@ -12,14 +12,14 @@ import {
   type UsageScan,
   type UsageTotals,
   writesPerMinute,
-} from '../../../contract/storage/usage.ts';
-import { asText } from '../../../services/keys/files/as-text.ts';
-import { currentOverview } from '../cluster-state.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
-import { table } from '../table.ts';
-import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+} from '#contract/storage/usage.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { currentOverview } from '../clusters/cluster-state.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { table } from '../output/table.ts';
 import { jsonLine } from './read.ts';
 import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 const DEFAULT_ENTRIES = 20;
 const OBSERVE_MS = 2 * MIN_OBSERVED_MS;

@@ -1,15 +1,15 @@
 /** Formats the events of `raftdeck keys watch`. */
 import { structuredPatch } from 'diff';
-import { utf8Decode } from '../../../contract/escapes.ts';
-import type { DecodedValue } from '../../../contract/values/decoded.ts';
-import type { WatchEventView } from '../../../contract/watch/watch.ts';
-import { asText } from '../../../services/keys/files/as-text.ts';
-import type { Output } from '../output.ts';
-import type { Target } from './cluster.ts';
+import { utf8Decode } from '#contract/escapes.ts';
+import type { DecodedValue } from '#contract/values/decoded.ts';
+import type { WatchEventView } from '#contract/watch/watch.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import type { Output } from '../output/output.ts';
 import { decodedJson, decoderFor, notesOf } from './decode.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { jsonLine, rowJson } from './read.ts';
 import { formatBytes, type Spelling, valueLine } from './spelling.ts';
+import type { Target } from './target/cluster.ts';
 
 /** The cost of a diff grows quadratically, so texts that differ more are shown as one replacement. */
 const MAX_EDITS = 1_500;

@@ -1,14 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  removeDir,
-  startMember,
-  type TestMember,
-  tempDir,
-} from '../../../../test/support/cluster.ts';
-import { hasEtcd } from '../../../remote/testing/etcd.ts';
-import { etcdctl } from '../../../remote/testing/etcdctl.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
+import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { run } from '../main.ts';
 
 describe.skipIf(!hasEtcd)('raftdeck keys watch', () => {

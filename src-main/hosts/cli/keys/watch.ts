@@ -1,14 +1,14 @@
 /** Implements `raftdeck keys watch`. */
 import { readFile } from 'node:fs/promises';
-import { prefixEnd } from '../../../base/bytes.ts';
-import { CodedError, errorMessage, systemErrorCode } from '../../../base/errors.ts';
-import type { ContractErrorCode } from '../../../contract/errors.ts';
-import type { WatchItem } from '../../../contract/watch/watch.ts';
-import { writeFileAtomic } from '../../../supervisor/atomic-file.ts';
-import { EXIT_OK, type Output, UsageError } from '../output.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { WatchItem } from '#contract/watch/watch.ts';
+import { writeFileAtomic } from '#supervisor/atomic-file.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { Shutdown } from '../shutdown.ts';
-import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
+import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 import { type EventFlags, eventPrinter } from './watch-events.ts';
 
 const OTHER_CLUSTER_HINT =

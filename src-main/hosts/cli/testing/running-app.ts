@@ -1,6 +1,6 @@
 /** An open app that commands find through its data folder. Its local clusters run the real etcd. */
-import { silentLogger } from '../../../base/logger.ts';
-import { openApp } from '../../../services/testing/client.ts';
+import { silentLogger } from '#base/logger.ts';
+import { openApp } from '#services/testing/client.ts';
 import { type ContractClient, clientOf } from '../../control/client.ts';
 import { ControlServer } from '../../control/server.ts';
 

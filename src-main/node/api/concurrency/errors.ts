@@ -1,4 +1,4 @@
-import { CodedError } from '../../../base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import { RpcError, RpcStatus } from '../../rpc/status.ts';
 import { toRpcError } from '../errors.ts';
 

@@ -1,6 +1,6 @@
-import { prefixEnd } from '../../../base/bytes.ts';
-import { Event_EventType as EventType, type KeyValue } from '../../../proto/etcd/kv.ts';
-import type { LeaderResponse } from '../../../proto/etcd/v3election.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { Event_EventType as EventType, type KeyValue } from '#proto/etcd/kv.ts';
+import type { LeaderResponse } from '#proto/etcd/v3election.ts';
 import type { WatchBatch } from '../../mvcc/types.ts';
 import type { ResponseSink } from '../../rpc/service.ts';
 import type { Backend } from '../backend.ts';

@@ -3,8 +3,8 @@
  * in hex>`, and the oldest key is the owner. Every other candidate waits only for the deletion of its predecessor, so a
  * release wakes a single candidate.
  */
-import { prefixEnd } from '../../../base/bytes.ts';
-import { Event_EventType as EventType, type KeyValue } from '../../../proto/etcd/kv.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { Event_EventType as EventType, type KeyValue } from '#proto/etcd/kv.ts';
 import {
   type Compare,
   Compare_CompareResult as CompareResult,
@@ -17,7 +17,7 @@ import {
   RangeRequest_SortTarget as SortTarget,
   type TxnRequest,
   type TxnResponse,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { MEMBER } from '../../auth/types.ts';
 import type { Backend, CurrentPrincipal } from '../backend.ts';
 import { checkTxn, checkTxnSize } from '../checks.ts';

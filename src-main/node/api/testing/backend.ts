@@ -1,4 +1,4 @@
-import { systemClock } from '../../../base/clock.ts';
+import { systemClock } from '#base/clock.ts';
 import {
   AlarmResponse,
   CompactionResponse,
@@ -11,7 +11,7 @@ import {
   RangeResponse,
   type ResponseHeader,
   TxnResponse,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { MemoryStore } from '../../apply/testing/memory-store.ts';
 import type {
   ApplyResponses,

@@ -1,5 +1,5 @@
-import { silentLogger } from '../../../base/logger.ts';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { iterate } from '../../rpc/iterate.ts';
 import { joined } from '../../rpc/response-bytes.ts';
 import type {

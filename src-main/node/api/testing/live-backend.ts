@@ -1,6 +1,6 @@
-import { systemClock } from '../../../base/clock.ts';
-import type { Member, ResponseHeader } from '../../../proto/etcd/rpc.ts';
-import type { Principal } from '../../../proto/raftdeck/internal.ts';
+import { systemClock } from '#base/clock.ts';
+import type { Member, ResponseHeader } from '#proto/etcd/rpc.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import { Machine } from '../../apply/testing/machine.ts';
 import { MemoryStore } from '../../apply/testing/memory-store.ts';
 import type {

@@ -7,8 +7,8 @@ import {
   type RangeResponse,
   type RequestOp,
   TxnRequest,
-} from '../../../proto/etcd/rpc.ts';
-import type { Principal } from '../../../proto/raftdeck/internal.ts';
+} from '#proto/etcd/rpc.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import { MEMBER } from '../../auth/types.ts';
 import type { StateStore } from '../../storage/types.ts';
 import { type BatchingStateMachine, createStateMachine } from '../state-machine.ts';

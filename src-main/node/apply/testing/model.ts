@@ -1,4 +1,4 @@
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type Compare,
   RangeRequest_SortOrder as Order,
@@ -8,7 +8,7 @@ import {
   RangeRequest_SortTarget as SortTarget,
   Compare_CompareTarget as Target,
   type TxnRequest,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { text } from './machine.ts';
 
 export interface ModelKv {

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { Random } from '../../../base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import {
   Compare,
   type Compare_CompareResult,
@@ -7,7 +7,7 @@ import {
   type ResponseOp,
   Compare_CompareTarget as Target,
   type TxnRequest,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { bytes, deleteOp, putOp, rangeOp, text, txnOp, txnRequest } from './machine.ts';
 import { type Model, plain } from './model.ts';
 

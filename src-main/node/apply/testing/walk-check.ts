@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { type RangeRequest, RangeResponse } from '../../../proto/etcd/rpc.ts';
+import { type RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 import { HeaderWriter } from '../../api/header-writer.ts';
-import { RangeWriter } from '../../api/range-writer.ts';
+import { RangeWriter } from '../../api/kv/range-writer.ts';
 import type { StateMachine } from '../types.ts';
 
 const HEADER = { clusterId: 7n, memberId: 2n ** 63n, revision: 300, raftTerm: 2 };

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { Event_EventType } from '../../../proto/etcd/kv.ts';
+import { Event_EventType } from '#proto/etcd/kv.ts';
 import type { WatchBatch, Watcher, WatchSink, WatchSpec } from '../../mvcc/types.ts';
 import type { StateMachine } from '../types.ts';
 import { bytes, text } from './machine.ts';

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import pg from 'pg';
-import { errorMessage } from '../../../base/errors.ts';
-import { databaseMessage } from '../../../messages/database.ts';
+import { errorMessage } from '#base/errors.ts';
+import { databaseMessage } from '#messages/database.ts';
 import { readMessages } from '../binary.ts';
 import { isFollowUp, Misconfigured } from '../errors.ts';
 import type { ConnectionSettings } from './settings.ts';

@@ -6,8 +6,8 @@ import {
   type ConnectionParameters,
   ConnectionStringError,
   checkParameters,
-} from '../../../base/postgres/parameters.ts';
-import { connectionStringMessage as message } from '../../../messages/connection-string.ts';
+} from '#base/postgres/parameters.ts';
+import { connectionStringMessage as message } from '#messages/connection-string.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 const GROUP_AND_OTHERS = 0o077;

@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { errorMessage } from '../../../base/errors.ts';
-import { databaseMessage } from '../../../messages/database.ts';
+import { errorMessage } from '#base/errors.ts';
+import { databaseMessage } from '#messages/database.ts';
 import { isUnreachable, RefusedConnection } from '../errors.ts';
 import type { Client } from './client.ts';
 import { type Endpoint, logIn } from './login.ts';

@@ -1,4 +1,9 @@
 /* Writes a batch to sharded tables. A coordinator can route only simple statements, so each table gets its own. */
+
+import { nameOf } from '../load/missing-rows.ts';
+import { encodeEvents, withoutInnerVersions } from '../log/log-events.ts';
+import type { Statement } from '../session.ts';
+import { VERSION_COLUMNS } from '../version-rows.ts';
 import {
   addCounts,
   type Batch,
@@ -6,11 +11,7 @@ import {
   changesOf,
   movesOf,
   updateHead,
-} from '../batch-statement.ts';
-import { encodeEvents, withoutInnerVersions } from '../log-events.ts';
-import { nameOf } from '../missing-rows.ts';
-import type { Statement } from '../session.ts';
-import { VERSION_COLUMNS } from '../version-rows.ts';
+} from '../write/batch-statement.ts';
 import { keyGroups } from './key-groups.ts';
 
 const COLUMNS = VERSION_COLUMNS.join(', ');

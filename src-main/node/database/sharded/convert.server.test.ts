@@ -1,11 +1,11 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import {
   createTables,
   DEFAULT_ENGINE,
   spreadOverForeignTables,
-} from '../../../../test/support/database-engines.ts';
-import { hasPostgres, sharedPostgres } from '../../../../test/support/postgres.ts';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
+} from '#test/support/database-engines.ts';
+import { hasPostgres, sharedPostgres } from '#test/support/postgres.ts';
 import { RecordingSink, watchSpec } from '../../apply/testing/watchers.ts';
 import { parseNodeFlags } from '../../config.ts';
 import { SHARDED_FORMAT } from '../schema.ts';

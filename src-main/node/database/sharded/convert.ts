@@ -6,9 +6,9 @@
  *   that expects unsharded tables fail.
  * - `head.written_keys` and `head.written_rows` describe the newest commit; see shards.ts.
  */
-import { CodedError } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { shardingMessage } from '../../../messages/sharding.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { shardingMessage } from '#messages/sharding.ts';
 import { RETAINED_COMMITS } from '../history-cleaner.ts';
 import { SHARDED_FORMAT } from '../schema.ts';
 import type { Session, Statement } from '../session.ts';

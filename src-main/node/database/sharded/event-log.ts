@@ -1,7 +1,7 @@
 /* Reads `event_log`, whose rows are spread over the shards by their last revision. */
 import { numberOf } from '../columns.ts';
 import { BATCH_NAME, type Head, readHead } from '../head.ts';
-import { joinRows, type LogPage, PAGE_ROWS, readLogRows } from '../log-pages.ts';
+import { joinRows, type LogPage, PAGE_ROWS, readLogRows } from '../log/log-pages.ts';
 import type { Session } from '../session.ts';
 import type { Shards } from './shards.ts';
 

@@ -1,15 +1,15 @@
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { DATABASE_ENGINES, type TestDatabase } from '../../../../test/support/database-engines.ts';
-import { hasPostgres } from '../../../../test/support/postgres.ts';
-import { removeDir, tempDir } from '../../../../test/support/tools.ts';
+import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';
+import { hasPostgres } from '#test/support/postgres.ts';
+import { removeDir, tempDir } from '#test/support/tools.ts';
 import { RecordingSink, watchSpec } from '../../apply/testing/watchers.ts';
 import { parseNodeFlags } from '../../config.ts';
 import { Connections } from '../connections.ts';
 import { HeadTracker, REVISION_BUMP } from '../head-tracker.ts';
 import { Settings } from '../settings.ts';
-import { writeSnapshot } from '../snapshot.ts';
+import { writeSnapshot } from '../snapshot/snapshot.ts';
 import { getValue, nodeForTest, openNode, putKey } from '../testing/nodes.ts';
 import { Shards } from './shards.ts';
 

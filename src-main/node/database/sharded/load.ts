@@ -1,9 +1,9 @@
-import { assert } from '../../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import { END, edgesOf, KEYS_BETWEEN_EDGES } from '../blocks.ts';
 import { bytesOf, numberOf } from '../columns.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from '../head.ts';
-import { LoadStatement, type Part } from '../load-statement.ts';
-import type { WantedSpan } from '../missing-rows.ts';
+import { LoadStatement, type Part } from '../load/load-statement.ts';
+import type { WantedSpan } from '../load/missing-rows.ts';
 import type { Session } from '../session.ts';
 import { ALL_VERSIONS } from '../version-rows.ts';
 import { endsBetween } from './event-log.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { DATABASE_ENGINES, type TestDatabase } from '../../../../test/support/database-engines.ts';
-import { hasPostgres } from '../../../../test/support/postgres.ts';
+import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';
+import { hasPostgres } from '#test/support/postgres.ts';
 import { Connections } from '../connections.ts';
 import { readHead } from '../head.ts';
-import { PAGE_ROWS } from '../log-pages.ts';
+import { PAGE_ROWS } from '../log/log-pages.ts';
 import type { Session } from '../session.ts';
 import { nodeForTest, putKey } from '../testing/nodes.ts';
 import { readEvents } from './event-log.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { DATABASE_ENGINES, type TestDatabase } from '../../../../test/support/database-engines.ts';
-import { hasPostgres } from '../../../../test/support/postgres.ts';
+import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';
+import { hasPostgres } from '#test/support/postgres.ts';
 import { deleteOp, putOp, rangeRequest, txnRequest } from '../../apply/testing/machine.ts';
 import type { DatabaseNode } from '../node.ts';
 import { nodeForTest, openNode, putKey, readRange } from '../testing/nodes.ts';

@@ -2,7 +2,7 @@
  * Decides when the shards can be read at a commit. A coordinator commits its own tables first and the workers afterwards, so
  * `head` can name a commit that some workers do not show yet: for a millisecond, or much longer if one missed the second phase.
  */
-import { assert } from '../../../base/assert.ts';
+import { assert } from '#base/assert.ts';
 import { arrayOf, elementsOf } from '../binary.ts';
 import { numberOf } from '../columns.ts';
 import { RefusedConnection } from '../errors.ts';

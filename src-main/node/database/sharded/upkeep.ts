@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { BLOCK_KEYS, DELETE_EMPTY, END, evenBlocks } from '../blocks.ts';
 import { bytesOf, numberOf } from '../columns.ts';
 import type { Connections } from '../connections.ts';

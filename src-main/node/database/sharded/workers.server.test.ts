@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { DATABASE_ENGINES, type TestDatabase } from '../../../../test/support/database-engines.ts';
-import { inFull } from '../../../../test/support/full.ts';
-import { hasPostgres, psql } from '../../../../test/support/postgres.ts';
-import { silentLogger } from '../../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
+import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';
+import { inFull } from '#test/support/full.ts';
+import { hasPostgres, psql } from '#test/support/postgres.ts';
 import { putOp, rangeRequest, txnRequest } from '../../apply/testing/machine.ts';
 import { unhealthyReason } from '../../gateway/health.ts';
 import { REVISION_BUMP } from '../head-tracker.ts';

@@ -1,6 +1,6 @@
 /* Inspects the workers of Citus. The settings of a node's session do not reach them, so a node can only warn. */
-import { CodedError } from '../../../base/errors.ts';
-import { shardingMessage } from '../../../messages/sharding.ts';
+import { CodedError } from '#base/errors.ts';
+import { shardingMessage } from '#messages/sharding.ts';
 import type { Session } from '../session.ts';
 import { FROZEN_MS, RISKS, type Risk } from '../session-settings.ts';
 

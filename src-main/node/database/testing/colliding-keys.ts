@@ -1,4 +1,4 @@
-import { hashOf } from '../version-ring.ts';
+import { hashOf } from '../read/version-ring.ts';
 
 /** Returns two keys with the same length and hash. */
 export function collidingKeys(): [Buffer, Buffer] {

@@ -1,9 +1,9 @@
 import { onTestFinished } from 'vitest';
-import { systemClock } from '../../../base/clock.ts';
-import { silentLogger } from '../../../base/logger.ts';
-import { AuthUserAddRequest } from '../../../proto/etcd/auth.ts';
-import { type RangeRequest, RangeResponse } from '../../../proto/etcd/rpc.ts';
-import { EncodedRange } from '../../api/range-writer.ts';
+import { systemClock } from '#base/clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { AuthUserAddRequest } from '#proto/etcd/auth.ts';
+import { type RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
+import { EncodedRange } from '../../api/kv/range-writer.ts';
 import { putRequest, rangeRequest } from '../../apply/testing/machine.ts';
 import { MEMBER } from '../../auth/types.ts';
 import { parseNodeFlags } from '../../config.ts';

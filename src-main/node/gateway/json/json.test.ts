@@ -1,10 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import {
-  LeaseGrantRequest,
-  PutRequest,
-  RangeResponse,
-  TxnRequest,
-} from '../../../proto/etcd/rpc.ts';
+import { LeaseGrantRequest, PutRequest, RangeResponse, TxnRequest } from '#proto/etcd/rpc.ts';
 import { protoToJson } from './from-proto.ts';
 import { parseObjects } from './parse.ts';
 import { messageOf } from './schema.ts';

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { RpcError, RpcStatus } from '../../rpc/status.ts';
 
 /** Matches integers that may lose precision as a JavaScript number. */

@@ -1,4 +1,4 @@
-import { HTTP_ENUMS, HTTP_MESSAGES, type HttpField } from '../../../proto/etcd/http.ts';
+import { HTTP_ENUMS, HTTP_MESSAGES, type HttpField } from '#proto/etcd/http.ts';
 
 const SCALARS = ['bytes', 'string', 'bool', 'int64', 'uint64', 'uint32'] as const;
 type Scalar = (typeof SCALARS)[number];

@@ -1,4 +1,4 @@
-import { writeVarint, writeVarint64 } from '../../../base/varint.ts';
+import { writeVarint, writeVarint64 } from '#base/varint.ts';
 import { RpcError, RpcStatus } from '../../rpc/status.ts';
 import type { Field, Message } from './schema.ts';
 

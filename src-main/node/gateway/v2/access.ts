@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { Principal } from '../../../proto/raftdeck/internal.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { Passwords } from '../../auth/types.ts';
 import { isNodeError } from '../../errors.ts';

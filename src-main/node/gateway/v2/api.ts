@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { idToHex } from '../../../base/bytes.ts';
-import type { Logger } from '../../../base/logger.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Logger } from '#base/logger.ts';
 import { grpcError } from '../../api/errors.ts';
 import type { Passwords } from '../../auth/types.ts';
 import { isNodeError } from '../../errors.ts';

@@ -1,5 +1,5 @@
-import { successor } from '../../../base/bytes.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import { successor } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   type Compare,
   DeleteRangeRequest,
@@ -9,7 +9,7 @@ import {
   Compare_CompareResult as Result,
   Compare_CompareTarget as Target,
   TxnRequest,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import { V2Error } from './errors.ts';
 import {
   type About,

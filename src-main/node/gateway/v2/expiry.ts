@@ -1,7 +1,7 @@
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
-import { RangeRequest } from '../../../proto/etcd/rpc.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
 import { MEMBER } from '../../auth/types.ts';
 import { V2Error } from './errors.ts';
 import { ALL_ABOUT, aboutOf, keyOfAbout, pathOf } from './layout.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { LiveBackend } from '../../api/testing/live-backend.ts';
 import { V2History, type Waiter } from './history.ts';
 import { LAST_CHANGE } from './layout.ts';

@@ -1,7 +1,7 @@
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { Event_EventType as EventType, type KeyValue } from '../../../proto/etcd/kv.ts';
-import { RangeRequest } from '../../../proto/etcd/rpc.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { Event_EventType as EventType, type KeyValue } from '#proto/etcd/kv.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { WatchEvent } from '../../mvcc/types.ts';
 import { V2Error } from './errors.ts';

@@ -7,8 +7,8 @@
  *     /v2/about/a//     the last in-order name created in the directory /a
  *     /v2/last          the last change; its past versions are the history for waiters
  */
-import { prefixEnd } from '../../../base/bytes.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 
 const KEYS = '/v2/keys';
 const ABOUT = '/v2/about';

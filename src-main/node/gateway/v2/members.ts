@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { idToHex } from '../../../base/bytes.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import type { Member } from '../../../proto/etcd/rpc.ts';
+import { idToHex } from '#base/bytes.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
 import { grpcError } from '../../api/errors.ts';
 import { isNodeError } from '../../errors.ts';
 import { HalfRequests } from '../../rpc/h2/half-requests.ts';

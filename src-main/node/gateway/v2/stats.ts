@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { idToHex } from '../../../base/bytes.ts';
-import { EventKind, type RaftResponse, Role } from '../../../proto/raftdeck/inspect.ts';
+import { idToHex } from '#base/bytes.ts';
+import { EventKind, type RaftResponse, Role } from '#proto/raftdeck/inspect.ts';
 import type { LatencyHistogram } from '../../metrics/latency-histogram.ts';
 import type { PeerTraffic } from '../../peer/traffic.ts';
 import { respond } from '../respond.ts';

@@ -1,5 +1,5 @@
-import type { TxnResponse } from '../../../proto/etcd/rpc.ts';
-import type { Principal } from '../../../proto/raftdeck/internal.ts';
+import type { TxnResponse } from '#proto/etcd/rpc.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { Backend } from '../../api/backend.ts';
 import { checkTxnSize } from '../../api/checks.ts';
 import type { StateMachine } from '../../apply/types.ts';

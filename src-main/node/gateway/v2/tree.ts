@@ -1,6 +1,6 @@
-import { prefixEnd, successor } from '../../../base/bytes.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
-import { RangeRequest } from '../../../proto/etcd/rpc.ts';
+import { prefixEnd, successor } from '#base/bytes.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { RangeRequest } from '#proto/etcd/rpc.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { V2Error } from './errors.ts';
 import {

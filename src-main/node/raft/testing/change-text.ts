@@ -1,4 +1,4 @@
-import { type ConfChange, ConfChangeSingle_Type as Type } from '../../../proto/raftdeck/raft.ts';
+import { type ConfChange, ConfChangeSingle_Type as Type } from '#proto/raftdeck/raft.ts';
 
 const WORDS = [
   ['add', Type.ADD_VOTER],

@@ -1,4 +1,4 @@
-import { ConfChangeSingle_Type } from '../../../proto/raftdeck/raft.ts';
+import { ConfChangeSingle_Type } from '#proto/raftdeck/raft.ts';
 import type { RaftNode } from '../node.ts';
 import { Cluster } from './cluster.ts';
 import type { SimConfig, SimNode } from './sim-node.ts';

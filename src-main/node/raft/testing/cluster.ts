@@ -1,5 +1,5 @@
-import { type Random, seededRandom } from '../../../base/prng.ts';
-import { type ConfChange, type Message, MessageType } from '../../../proto/raftdeck/raft.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
+import { type ConfChange, type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import type { RaftNode } from '../node.ts';
 import type { ConfState, ProposeResult, RaftId } from '../types.ts';
 import { Oracle } from './oracle.ts';

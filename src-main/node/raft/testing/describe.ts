@@ -1,4 +1,4 @@
-import { ConfChange, EntryType, type Message, MessageType } from '../../../proto/raftdeck/raft.ts';
+import { ConfChange, EntryType, type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import type { RaftNode } from '../node.ts';
 import type { ConfState, Entry } from '../types.ts';
 import { describeChange } from './change-text.ts';

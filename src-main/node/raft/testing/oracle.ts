@@ -1,4 +1,4 @@
-import { type Message, MessageType } from '../../../proto/raftdeck/raft.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { configurationOf } from '../confchange.ts';
 import { jointVote } from '../quorum.ts';
 import type { ConfState, Entry, RaftId } from '../types.ts';

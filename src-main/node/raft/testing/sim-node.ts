@@ -1,5 +1,5 @@
-import { type Random, seededRandom } from '../../../base/prng.ts';
-import { ConfChange, EntryType, type Message, MessageType } from '../../../proto/raftdeck/raft.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
+import { ConfChange, EntryType, type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { RaftNode } from '../node.ts';
 import type { ConfState, Entry, RaftConfig, RaftId, Ready } from '../types.ts';
 import {

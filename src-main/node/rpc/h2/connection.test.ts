@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { bidi, unary } from '../service.ts';
 import { Chat, Say, serve, signalled, stopAll } from '../testing/harness.ts';
 import { BANDWIDTH_PROBE } from './bandwidth-probe.ts';

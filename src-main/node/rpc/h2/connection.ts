@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import { AbuseGuards } from './abuse.ts';
 import { BANDWIDTH_PROBE, BandwidthProbe } from './bandwidth-probe.ts';
 import { DEFAULT_WINDOW_BYTES, ReceiveWindow } from './flow.ts';

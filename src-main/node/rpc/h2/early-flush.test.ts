@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { signalled } from '../testing/harness.ts';
 import { H2Connection } from './connection.ts';
 import { EARLY_FLUSH_BYTES } from './limits.ts';

@@ -1,5 +1,5 @@
 /** HTTP/2 framing (RFC 9113, sections 4 and 6). */
-import { StacklessError } from '../../../base/errors.ts';
+import { StacklessError } from '#base/errors.ts';
 
 /** The 24 bytes that a client starts with (RFC 9113, 3.4). */
 export const CLIENT_PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');

@@ -1,4 +1,4 @@
-import type { Logger } from '../../../base/logger.ts';
+import type { Logger } from '#base/logger.ts';
 import { type CallEnd, endCall, type MethodCount } from '../call-counts.ts';
 import { handlerError } from '../handler-error.ts';
 import { lengthOf, type ResponseBytes } from '../response-bytes.ts';

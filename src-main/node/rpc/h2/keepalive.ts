@@ -1,4 +1,4 @@
-import { systemClock } from '../../../base/clock.ts';
+import { systemClock } from '#base/clock.ts';
 
 /** Silence is checked this often per interval, so a PING is at most a quarter of the interval late. */
 const CHECKS_PER_INTERVAL = 4;

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { RpcStatus } from '../status.ts';
 import { MessageReader, messagePrefix, type WireMessage } from './message-reader.ts';
 import { BufferedRequests } from './request-stream.ts';

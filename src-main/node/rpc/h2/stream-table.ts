@@ -1,4 +1,4 @@
-import { IdTable } from '../../../base/id-table.ts';
+import { IdTable } from '#base/id-table.ts';
 import { protocolError } from './frame-check.ts';
 import type { H2Stream } from './stream.ts';
 

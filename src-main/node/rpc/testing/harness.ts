@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
-import { silentLogger } from '../../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { createH2Server } from '../h2/server.ts';
 import type { RpcServer, RpcServerOptions } from '../server.ts';
 import type { ServiceImplementation } from '../service.ts';

@@ -1,4 +1,4 @@
-import type { Entry } from '../../../proto/raftdeck/raft.ts';
+import type { Entry } from '#proto/raftdeck/raft.ts';
 
 /**
  * The most entries and bytes applied per event-loop tick, so that heartbeats and reads continue during a long catch-up.

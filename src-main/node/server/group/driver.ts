@@ -1,15 +1,9 @@
-import { assert } from '../../../base/assert.ts';
-import { batches } from '../../../base/batches.ts';
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { MembershipChange } from '../../../proto/raftdeck/internal.ts';
-import {
-  ConfChange,
-  type Entry,
-  EntryType,
-  Message,
-  MessageType,
-} from '../../../proto/raftdeck/raft.ts';
+import { assert } from '#base/assert.ts';
+import { batches } from '#base/batches.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Logger } from '#base/logger.ts';
+import { MembershipChange } from '#proto/raftdeck/internal.ts';
+import { ConfChange, type Entry, EntryType, Message, MessageType } from '#proto/raftdeck/raft.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { Schedule } from '../../mvcc/schedule.ts';
 import type { RaftNode } from '../../raft/index.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../../base/prng.ts';
-import { printed } from '../../../base/testing/printed.ts';
-import { PutRequest } from '../../../proto/etcd/rpc.ts';
-import { InternalRequest } from '../../../proto/raftdeck/internal.ts';
+import { seededRandom } from '#base/prng.ts';
+import { printed } from '#base/testing/printed.ts';
+import { PutRequest } from '#proto/etcd/rpc.ts';
+import { InternalRequest } from '#proto/raftdeck/internal.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 import { decodeEntry, encodeEntry } from './entry-codec.ts';
 

@@ -3,9 +3,9 @@
  * hand-written codec that avoids copying the value. All others use the generated codec. A test checks that both produce
  * the same bytes.
  */
-import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '../../../base/varint.ts';
-import type { PutRequest } from '../../../proto/etcd/rpc.ts';
-import { InternalRequest, type Principal } from '../../../proto/raftdeck/internal.ts';
+import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '#base/varint.ts';
+import type { PutRequest } from '#proto/etcd/rpc.ts';
+import { InternalRequest, type Principal } from '#proto/raftdeck/internal.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 
 const TAG_ID = 0x08;

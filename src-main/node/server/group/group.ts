@@ -1,6 +1,6 @@
-import type { Logger } from '../../../base/logger.ts';
-import type { Principal } from '../../../proto/raftdeck/internal.ts';
-import { type Message, MessageType, type SnapshotHeader } from '../../../proto/raftdeck/raft.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
+import { type Message, MessageType, type SnapshotHeader } from '#proto/raftdeck/raft.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 import type { NodeConfig } from '../../config.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Clock } from '../../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { HistoryCompactor } from './history-compactor.ts';
 

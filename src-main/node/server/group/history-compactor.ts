@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { Schedule } from '../../mvcc/schedule.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { Cluster } from '../../raft/testing/cluster.ts';
 import { LogCompactor } from './log-compactor.ts';
 import type { Persist } from './wal-writer.ts';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Logger } from '#base/logger.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import type { StateStore } from '../../storage/types.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { InternalRequest } from '../../../proto/raftdeck/internal.ts';
+import { InternalRequest } from '#proto/raftdeck/internal.ts';
 import type { ApplyResult, InternalRequestBody } from '../../apply/types.ts';
 import { MAX_PENDING_PROPOSALS, Proposals } from './proposals.ts';
 

@@ -1,6 +1,6 @@
-import type { CodedError } from '../../../base/errors.ts';
-import { IdTable } from '../../../base/id-table.ts';
-import type { Principal } from '../../../proto/raftdeck/internal.ts';
+import type { CodedError } from '#base/errors.ts';
+import { IdTable } from '#base/id-table.ts';
+import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { Caller } from '../../api/backend.ts';
 import type { ApplyResult, InternalRequestBody } from '../../apply/types.ts';
 import type { NodeErrorCode } from '../../errors.ts';

@@ -1,4 +1,4 @@
-import type { CodedError } from '../../../base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
 import type { NodeErrorCode } from '../../errors.ts';
 import { nodeError } from '../../errors.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { READ_ROUND_DELAY_MS, ReleaseTimer } from './release-timer.ts';
 
 function setUp() {

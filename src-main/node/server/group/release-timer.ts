@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 
 /** How long a read round waits for its quorum before the other members get it. A busy follower responds sooner. */
 export const READ_ROUND_DELAY_MS = 10;

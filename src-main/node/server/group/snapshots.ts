@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { Clock } from '../../../base/clock.ts';
-import { CodedError, errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { EventKind } from '../../../proto/raftdeck/inspect.ts';
-import { type Message, MessageType, type SnapshotHeader } from '../../../proto/raftdeck/raft.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { EventKind } from '#proto/raftdeck/inspect.ts';
+import { type Message, MessageType, type SnapshotHeader } from '#proto/raftdeck/raft.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { NodeDisk } from '../../io.ts';
 import { SnapshotTimes } from '../../metrics/snapshot-times.ts';

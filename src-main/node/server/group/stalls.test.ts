@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { seededRandom } from '../../../base/prng.ts';
-import type { Message } from '../../../proto/raftdeck/raft.ts';
+import { seededRandom } from '#base/prng.ts';
+import type { Message } from '#proto/raftdeck/raft.ts';
 import { RaftNode } from '../../raft/index.ts';
 import { raftTiming } from '../../raft/timing.ts';
 import { emptyConfState } from '../start/bootstrap.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type { Schedule } from '../../mvcc/schedule.ts';
 import type { RaftNode } from '../../raft/index.ts';
 

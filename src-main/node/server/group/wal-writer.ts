@@ -1,4 +1,4 @@
-import type { Message } from '../../../proto/raftdeck/raft.ts';
+import type { Message } from '#proto/raftdeck/raft.ts';
 import type { WalBatch, WriteAheadLog } from '../../wal/types.ts';
 
 export interface Persist {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { systemClock } from '../../../base/clock.ts';
-import { EventKind } from '../../../proto/raftdeck/inspect.ts';
+import { systemClock } from '#base/clock.ts';
+import { EventKind } from '#proto/raftdeck/inspect.ts';
 import { Inspector } from './inspector.ts';
 
 test('events carry the wall-clock time, even after the machine was suspended', () => {

@@ -4,8 +4,8 @@ import {
   ProgressState,
   type RaftResponse,
   type Role as RoleName,
-} from '../../../proto/raftdeck/inspect.ts';
-import { type Message, MessageType } from '../../../proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/inspect.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import type { Faults } from '../../faults/faults.ts';
 import type { NodeIo } from '../../io.ts';
 import type { PeerNetwork } from '../../peer/types.ts';

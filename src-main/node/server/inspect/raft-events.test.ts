@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EventKind, Role } from '../../../proto/raftdeck/inspect.ts';
+import { EventKind, Role } from '#proto/raftdeck/inspect.ts';
 import { MAX_EVENTS, RaftEvents } from './raft-events.ts';
 
 const kinds = (events: RaftEvents, after = 0) => events.after(after).events.map(({ kind }) => kind);

@@ -1,4 +1,4 @@
-import { type Event, EventKind, Role as RoleName } from '../../../proto/raftdeck/inspect.ts';
+import { type Event, EventKind, Role as RoleName } from '#proto/raftdeck/inspect.ts';
 import type { Role } from '../../raft/types.ts';
 
 /** Older events are dropped. The app polls often enough to see all of them. */

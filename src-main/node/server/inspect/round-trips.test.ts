@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Message, MessageType } from '../../../proto/raftdeck/raft.ts';
+import { Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { RoundTrips } from './round-trips.ts';
 
 const heartbeat = Message.fromPartial({ type: MessageType.HEARTBEAT, to: 2n });

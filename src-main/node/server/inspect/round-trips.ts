@@ -1,4 +1,4 @@
-import { type Message, MessageType } from '../../../proto/raftdeck/raft.ts';
+import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { type LatencyHistogram, networkHistogram } from '../../metrics/latency-histogram.ts';
 
 const MICROSECONDS = 1_000;

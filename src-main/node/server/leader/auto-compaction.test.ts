@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { AutoCompaction } from '../../config.ts';
 import { AutoCompactor } from './auto-compaction.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type { AutoCompaction } from '../../config.ts';
 
 /** The interval in revision mode (as in etcd), and the bounds of the sampling interval in periodic mode. */

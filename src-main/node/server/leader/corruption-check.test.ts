@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { systemClock } from '../../../base/clock.ts';
-import { silentLogger } from '../../../base/logger.ts';
+import { systemClock } from '#base/clock.ts';
+import { silentLogger } from '#base/logger.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { PeerCalls, replyTo } from '../peers/peer-calls.ts';
 import { CorruptionChecker } from './corruption-check.ts';

@@ -1,9 +1,9 @@
-import { idToHex } from '../../../base/bytes.ts';
-import type { Clock } from '../../../base/clock.ts';
-import { CodedError, errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '../../../proto/etcd/rpc.ts';
-import { type PeerCall, PeerCall_Kind, type PeerReply } from '../../../proto/raftdeck/raft.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
+import { type PeerCall, PeerCall_Kind, type PeerReply } from '#proto/raftdeck/raft.ts';
 import type { InternalRequestBody, StateMachine } from '../../apply/types.ts';
 import type { KvHash } from '../../bolt/hash.ts';
 import { isNodeError } from '../../errors.ts';

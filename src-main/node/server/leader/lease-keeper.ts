@@ -1,6 +1,6 @@
-import type { Clock } from '../../../base/clock.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
 import type { InternalRequestBody, StateMachine } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
 import type { LeaseClock } from '../../lease/expiry.ts';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { LiveBackend } from '../../api/testing/live-backend.ts';
 import { PeerCalls } from '../peers/peer-calls.ts';
 import { LeaseTimes } from './lease-times.ts';

@@ -1,8 +1,8 @@
-import type { Clock } from '../../../base/clock.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import type { LastPausedMs } from '../../../base/lease-pause.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { PeerCall, PeerCall_Kind, type PeerReply } from '../../../proto/raftdeck/raft.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { LastPausedMs } from '#base/lease-pause.ts';
+import type { Logger } from '#base/logger.ts';
+import { PeerCall, PeerCall_Kind, type PeerReply } from '#proto/raftdeck/raft.ts';
 import type { PassedBarrier } from '../../api/backend.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';

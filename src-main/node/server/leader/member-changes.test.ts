@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
-import { Member } from '../../../proto/etcd/rpc.ts';
-import { MembershipChange } from '../../../proto/raftdeck/internal.ts';
-import { ConfChangeSingle_Type as Change, type ConfChange } from '../../../proto/raftdeck/raft.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { Member } from '#proto/etcd/rpc.ts';
+import { MembershipChange } from '#proto/raftdeck/internal.ts';
+import { ConfChangeSingle_Type as Change, type ConfChange } from '#proto/raftdeck/raft.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { NodeErrorCode } from '../../errors.ts';
 import { Proposals } from '../group/proposals.ts';

@@ -1,14 +1,14 @@
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { Member } from '../../../proto/etcd/rpc.ts';
-import { MembershipChange } from '../../../proto/raftdeck/internal.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Logger } from '#base/logger.ts';
+import { Member } from '#proto/etcd/rpc.ts';
+import { MembershipChange } from '#proto/raftdeck/internal.ts';
 import {
   ConfChangeSingle_Type as Change,
   type ConfChange,
   type PeerCall,
   PeerCall_Kind,
   type PeerReply,
-} from '../../../proto/raftdeck/raft.ts';
+} from '#proto/raftdeck/raft.ts';
 import type { InternalRequestBody, StateMachine } from '../../apply/types.ts';
 import { isNodeError, NODE_ERROR_CODES, type NodeErrorCode, nodeError } from '../../errors.ts';
 import { memberId as idOf } from '../../membership/identity.ts';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/clock.ts';
-import { CodedError } from '../../../base/errors.ts';
+import type { Clock } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
 import { nodeError } from '../../errors.ts';
 import type { RaftNode } from '../../raft/index.ts';
 

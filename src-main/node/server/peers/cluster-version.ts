@@ -1,4 +1,4 @@
-import type { Member } from '../../../proto/etcd/rpc.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
 import { compareVersions } from '../../version.ts';
 
 export interface ClusterVersionView {

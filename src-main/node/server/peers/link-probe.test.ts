@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
-import type { PeerCall } from '../../../proto/raftdeck/raft.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import type { PeerCall } from '#proto/raftdeck/raft.ts';
 import { LinkProbe } from './link-probe.ts';
 import { PeerCalls, replyTo } from './peer-calls.ts';
 

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/clock.ts';
-import { PeerCall_Kind } from '../../../proto/raftdeck/raft.ts';
+import type { Clock } from '#base/clock.ts';
+import { PeerCall_Kind } from '#proto/raftdeck/raft.ts';
 import type { PeerCalls } from './peer-calls.ts';
 
 /** Several requests also show a link that loses only some of them. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { systemClock } from '../../../base/clock.ts';
-import { PeerCall_Kind } from '../../../proto/raftdeck/raft.ts';
+import { systemClock } from '#base/clock.ts';
+import { PeerCall_Kind } from '#proto/raftdeck/raft.ts';
 import { PeerCalls } from './peer-calls.ts';
 
 test("a peer's exit cancels pending hash requests to it, but no other calls", async () => {

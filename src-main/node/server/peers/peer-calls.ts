@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/clock.ts';
-import { PeerCall, PeerCall_Kind, PeerReply } from '../../../proto/raftdeck/raft.ts';
+import type { Clock } from '#base/clock.ts';
+import { PeerCall, PeerCall_Kind, PeerReply } from '#proto/raftdeck/raft.ts';
 import { nodeError } from '../../errors.ts';
 
 /** The maximum number of pending requests to other members. */

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { systemClock } from '../../../base/clock.ts';
-import { silentLogger } from '../../../base/logger.ts';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
-import { freePorts } from '../../../base/testing/free-ports.ts';
-import { Member } from '../../../proto/etcd/rpc.ts';
+import { systemClock } from '#base/clock.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { Member } from '#proto/etcd/rpc.ts';
 import { createStateMachine } from '../../apply/state-machine.ts';
 import { MemoryStore } from '../../apply/testing/memory-store.ts';
 import { parseNodeFlags } from '../../config.ts';

@@ -1,7 +1,7 @@
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import type { Member } from '../../../proto/etcd/rpc.ts';
-import type { Message, PeerCall, PeerReply } from '../../../proto/raftdeck/raft.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { Message, PeerCall, PeerReply } from '#proto/raftdeck/raft.ts';
 import type { InternalRequestBody, StateMachine } from '../../apply/types.ts';
 import { isSecure } from '../../config/values.ts';
 import { type NodeConfig, parseUrl } from '../../config.ts';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { idToHex } from '../../../base/bytes.ts';
-import { CodedError } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import type { Member } from '../../../proto/etcd/rpc.ts';
-import type { ConfState, HardState } from '../../../proto/raftdeck/raft.ts';
+import { idToHex } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { ConfState, HardState } from '#proto/raftdeck/raft.ts';
 import { type BatchingStateMachine, createStateMachine } from '../../apply/state-machine.ts';
 import { restoreState } from '../../bolt/from-etcd.ts';
 import { RESTORED_MEMBER, restoredCluster } from '../../config/etcd-folder.ts';

@@ -9,9 +9,9 @@ import {
 } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError } from '../../../base/errors.ts';
-import { cleanUp } from '../../../base/fs/clean-up.ts';
-import { SYSTEM_FILES } from '../../../base/fs/system-files.ts';
+import { CodedError } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { SYSTEM_FILES } from '#base/fs/system-files.ts';
 import { RESTORED_MEMBER, restoredCluster } from '../../config/etcd-folder.ts';
 import { type WalFiles, writeAll } from '../../wal/files.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 import type { RaftId, RaftStatus } from '../../raft/types.ts';
 
 /** The interval for polling the connections. */

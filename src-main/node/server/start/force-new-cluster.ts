@@ -1,8 +1,8 @@
 /** Implements --force-new-cluster, which recovers a cluster that has permanently lost its quorum. */
-import { CodedError } from '../../../base/errors.ts';
-import type { Member } from '../../../proto/etcd/rpc.ts';
-import { InternalRequest, MembershipChange } from '../../../proto/raftdeck/internal.ts';
-import { ConfChange, type ConfState, EntryType } from '../../../proto/raftdeck/raft.ts';
+import { CodedError } from '#base/errors.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import { InternalRequest, MembershipChange } from '#proto/raftdeck/internal.ts';
+import { ConfChange, type ConfState, EntryType } from '#proto/raftdeck/raft.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { RaftRestore } from '../../raft/types.ts';
 import type { StateStore } from '../../storage/types.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
-import { Member } from '../../../proto/etcd/rpc.ts';
+import { silentLogger } from '#base/logger.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
+import { Member } from '#proto/etcd/rpc.ts';
 import { parseNodeFlags } from '../../config.ts';
 import type { NodeNetwork } from '../../io.ts';
 import { joinCluster } from './join.ts';

@@ -1,7 +1,7 @@
-import { CodedError, errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import type { Member } from '../../../proto/etcd/rpc.ts';
-import type { PeerMembers } from '../../../proto/raftdeck/internal.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
+import type { PeerMembers } from '#proto/raftdeck/internal.ts';
 import { type NodeConfig, parseUrl } from '../../config.ts';
 import type { NodeIo, NodeNetwork } from '../../io.ts';
 import { ETCD_API_VERSION, NODE_VERSION } from '../../version.ts';

@@ -1,5 +1,5 @@
-import { InternalRequest } from '../../../proto/raftdeck/internal.ts';
-import { EntryType } from '../../../proto/raftdeck/raft.ts';
+import { InternalRequest } from '#proto/raftdeck/internal.ts';
+import { EntryType } from '#proto/raftdeck/raft.ts';
 import type { RaftRestore } from '../../raft/types.ts';
 
 /** A change of a member's peer URLs that is in the log at `index`. */

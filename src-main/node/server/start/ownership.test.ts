@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Member } from '../../../proto/etcd/rpc.ts';
+import { Member } from '#proto/etcd/rpc.ts';
 import { type NodeConfig, parseNodeFlags } from '../../config.ts';
 import { whyForeign } from './ownership.ts';
 

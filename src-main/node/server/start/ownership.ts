@@ -1,5 +1,5 @@
-import { idToHex } from '../../../base/bytes.ts';
-import type { Member } from '../../../proto/etcd/rpc.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Member } from '#proto/etcd/rpc.ts';
 import { FLAGS } from '../../config/flags.ts';
 import type { NodeConfig } from '../../config.ts';
 import { memberId } from '../../membership/identity.ts';

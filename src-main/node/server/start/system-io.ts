@@ -1,7 +1,7 @@
 import { createReadStream, statfsSync } from 'node:fs';
-import type { Clock } from '../../../base/clock.ts';
-import { followLeasePause, type LastPausedMs, NEVER_PAUSED } from '../../../base/lease-pause.ts';
-import { seededRandom } from '../../../base/prng.ts';
+import type { Clock } from '#base/clock.ts';
+import { followLeasePause, type LastPausedMs, NEVER_PAUSED } from '#base/lease-pause.ts';
+import { seededRandom } from '#base/prng.ts';
 import type { NodeConfig } from '../../config.ts';
 import type { NodeDisk, NodeIo, NodeNetwork } from '../../io.ts';
 import { NodeCounters } from '../../metrics/node-counters.ts';

@@ -1,5 +1,5 @@
 /* The rows of `meta` for authentication: whether it is enabled, users and roles. See README.md for the layouts. */
-import { Role, User } from '../../../proto/etcd/authpb.ts';
+import { Role, User } from '#proto/etcd/authpb.ts';
 import type { RangeBounds } from '../types.ts';
 import { decodeRow } from './corrupt-row.ts';
 import { readCount, U64_BYTES, writeU64 } from './numbers.ts';

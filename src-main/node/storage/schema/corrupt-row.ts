@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { storageError } from '../errors.ts';
 
 /** Decodes a row, checking its size if `bytes` is given. Throws StateCorrupt for an invalid row. */

@@ -3,7 +3,7 @@
  * The value is stored only in `revisions`, where a put's row ends with a "version": the same metadata followed by the
  * value. The metadata readers accept either.
  */
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import { readU64, writeU64 } from './numbers.ts';
 
 const CREATE = 0;

@@ -1,5 +1,5 @@
 /* Table `meta`: one row per subject. See README.md for the layouts and worked examples. */
-import { ConfState } from '../../../proto/raftdeck/raft.ts';
+import { ConfState } from '#proto/raftdeck/raft.ts';
 import { decodeRow } from './corrupt-row.ts';
 import { readCount, U32_BYTES, U64_BYTES, writeU64 } from './numbers.ts';
 import { REVISION_KEY_BYTES } from './revisions.ts';

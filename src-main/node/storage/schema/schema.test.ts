@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { compareBytes } from '../../../base/bytes.ts';
-import { seededRandom } from '../../../base/prng.ts';
+import { compareBytes } from '#base/bytes.ts';
+import { seededRandom } from '#base/prng.ts';
 import {
   currentCreate,
   currentLease,

@@ -2,8 +2,8 @@
  * Tables `leases`, `leaseKeys`, `alarms` and `members`. See README.md for the layouts and worked
  * examples.
  */
-import { type AlarmMember, type AlarmType, Member } from '../../../proto/etcd/rpc.ts';
-import { LeaseRecord } from '../../../proto/raftdeck/internal.ts';
+import { type AlarmMember, type AlarmType, Member } from '#proto/etcd/rpc.ts';
+import { LeaseRecord } from '#proto/raftdeck/internal.ts';
 import { decodeRow } from './corrupt-row.ts';
 import { idKey, U32_BYTES, U64_BYTES } from './numbers.ts';
 

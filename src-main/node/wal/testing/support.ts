@@ -1,8 +1,8 @@
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CodedError } from '../../../base/errors.ts';
-import { type Entry, EntryType } from '../../../proto/raftdeck/raft.ts';
+import type { CodedError } from '#base/errors.ts';
+import { type Entry, EntryType } from '#proto/raftdeck/raft.ts';
 import type { WalGroupState, WalMetadata, WalRecovery, WalSnapshotMark } from '../types.ts';
 import { openWal, type WalOptions } from '../wal.ts';
 

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../../base/logger.ts';
+import { silentLogger } from '#base/logger.ts';
 import { ProfileSecrets, type SecretsOptions } from './profile-secrets.ts';
 import { newLock, type Vault } from './vault.ts';
 

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Disposable } from '../../../base/disposable.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { Sequencer } from '../../../base/sequencer.ts';
-import type { CallParsed } from '../../../contract/calls.ts';
-import type { Keeping, SecretsState } from '../../../contract/clusters/secrets.ts';
-import { clustersMessage } from '../../../messages/clusters.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import type { Keeping, SecretsState } from '#contract/clusters/secrets.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 import { failure } from '../../shared/errors.ts';
 import { Signal } from '../../shared/signal.ts';
 import { publicPart, type Secrets, SecretsFiles, type StoredSecrets } from './secrets-files.ts';

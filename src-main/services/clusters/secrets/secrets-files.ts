@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Logger } from '../../../base/logger.ts';
-import { KEEPINGS } from '../../../contract/clusters/secrets.ts';
+import type { Logger } from '#base/logger.ts';
+import { KEEPINGS } from '#contract/clusters/secrets.ts';
 import { JsonFile } from '../../shared/json-file.ts';
 import { passphraseLock } from './vault.ts';
 

@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
-import { shownName } from '../../../contract/escapes.ts';
-import type { Access } from '../../../remote/access.ts';
-import { certificateName, hostAndPort, parseEndpoint } from '../../../remote/endpoint.ts';
-import { probeTls } from '../../../remote/tls-probe.ts';
+import { shownName } from '#contract/escapes.ts';
+import type { Access } from '#remote/access.ts';
+import { certificateName, hostAndPort, parseEndpoint } from '#remote/endpoint.ts';
+import { probeTls } from '#remote/tls/tls-probe.ts';
 import type { Certificate } from '../rules/observations.ts';
 
 const TIMEOUT_MS = 3_000;

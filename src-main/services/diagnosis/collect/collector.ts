@@ -1,5 +1,5 @@
-import type { Disposable } from '../../../base/disposable.ts';
-import { parseEndpoint } from '../../../remote/endpoint.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { parseEndpoint } from '#remote/endpoint.ts';
 import { type Assessment, diagnose } from '../rules/diagnose.ts';
 import { compareRevisions } from '../rules/diverged.ts';
 import { FLAPPING_PERIOD_MS } from '../rules/leader-flapping.ts';

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { removeDir, tempDir } from '../../../../test/support/tools.ts';
+import { removeDir, tempDir } from '#test/support/tools.ts';
 import type { Comparison, MemberSnapshot } from '../rules/observations.ts';
 import { ComparisonRecord } from './comparison-record.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/clock.ts';
+import type { Clock } from '#base/clock.ts';
 
 const TICK_MS = 20;
 /** A timer on an idle machine fires within this time. */

@@ -1,4 +1,4 @@
-import type { EtcdConnection } from '../../../remote/connection.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { MAX_LEASES } from '../rules/clients.ts';
 import type { LeaseCount } from '../rules/observations.ts';
 

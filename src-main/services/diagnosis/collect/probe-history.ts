@@ -1,8 +1,8 @@
-import { idToHex } from '../../../base/bytes.ts';
-import type { Clock } from '../../../base/clock.ts';
-import type { StatusResponse } from '../../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
-import { RemoteError } from '../../../remote/errors.ts';
+import { idToHex } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import type { StatusResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { MemberSnapshot, Position, Probe } from '../rules/observations.ts';
 import { LagMeter } from './lag-meter.ts';
 

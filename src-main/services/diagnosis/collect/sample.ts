@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events';
-import type { Clock } from '../../../base/clock.ts';
-import type { Disposable } from '../../../base/disposable.ts';
-import { systemErrorCode } from '../../../base/errors.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
-import { remoteMessage } from '../../../messages/remote.ts';
-import type { Access } from '../../../remote/access.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
-import { parseEndpoint } from '../../../remote/endpoint.ts';
+import type { Clock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { systemErrorCode } from '#base/errors.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { remoteMessage } from '#messages/remote.ts';
+import type { Access } from '#remote/access.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { parseEndpoint } from '#remote/endpoint.ts';
 import { readText } from '../../shared/prometheus-text.ts';
 import { CERTIFICATE_DAYS, DAY_MS } from '../rules/configuration.ts';
 import type {

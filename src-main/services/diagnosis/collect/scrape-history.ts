@@ -1,6 +1,6 @@
-import type { Clock } from '../../../base/clock.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { Metrics } from '../../shared/prometheus-text.ts';
 import { FLAPPING_PERIOD_MS } from '../rules/leader-flapping.ts';
 import type { MemberObservations, MemberSnapshot, Scrape } from '../rules/observations.ts';

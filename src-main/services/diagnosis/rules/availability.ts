@@ -1,7 +1,7 @@
 /** Rules about the cluster as a whole serving requests, and about members that are missing. */
-import type { Message } from '../../../base/message.ts';
-import type { FindingAction } from '../../../contract/diagnosis/findings.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import type { Message } from '#base/message.ts';
+import type { FindingAction } from '#contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { hasLeader, isRunning, leaderOf, notExamined, quorumSize, votersOf } from './members.ts';
 import type { MemberObservations, Observations } from './observations.ts';
 import { backlogOf, hasQuorum, isWorking, linksTo, MAX_SILENCE_MS, silenceOf } from './progress.ts';

@@ -1,5 +1,5 @@
 /** Moves each symptom below the finding that explains it, so that a cause is reported once. */
-import type { CheckId, Finding } from '../../../contract/diagnosis/findings.ts';
+import type { CheckId, Finding } from '#contract/diagnosis/findings.ts';
 import type { Observations } from './observations.ts';
 
 /**

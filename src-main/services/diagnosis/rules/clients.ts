@@ -1,6 +1,6 @@
 /** Rules about clients that harm the cluster. */
-import { formatSize } from '../../../contract/sizes.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { formatSize } from '#contract/sizes.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { covering, missingMetric, scrapesOf, spanMs, trailing, withMetrics } from './members.ts';
 import type { Scrape } from './observations.ts';
 import { failed, formatCount, PASSED, type Rule, sampling, skipped, suspect } from './verdict.ts';

@@ -1,7 +1,7 @@
 /** Rules about how the cluster is set up: certificates, versions and the number of voters. */
-import { hasTlsScheme } from '../../../contract/clusters/address.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
-import { holdsFor } from '../../../remote/etcd-facts.ts';
+import { hasTlsScheme } from '#contract/clusters/address.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { holdsFor } from '#remote/etcd-facts.ts';
 import { notExamined, stateOf, votersOf } from './members.ts';
 import type { Certificate, MemberObservations, Observations } from './observations.ts';
 import { failed, PASSED, type Rule, skipped, type Verdict } from './verdict.ts';

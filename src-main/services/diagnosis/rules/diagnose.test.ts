@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckId } from '../../../contract/diagnosis/findings.ts';
+import type { CheckId } from '#contract/diagnosis/findings.ts';
 import { causesOf, readRecording, recordingNames } from '../testing/recordings.ts';
 import { diagnose } from './diagnose.ts';
 import { compareRevisions } from './diverged.ts';

@@ -1,5 +1,5 @@
 /** Applies all rules to a cluster's observations. This is the only place that decides whether a cluster is healthy. */
-import type { ClusterHealth } from '../../../contract/clusters/summary.ts';
+import type { ClusterHealth } from '#contract/clusters/summary.ts';
 import {
   CHECK_IDS,
   type Check,
@@ -8,7 +8,7 @@ import {
   type Finding,
   isProblem,
   SEVERITIES,
-} from '../../../contract/diagnosis/findings.ts';
+} from '#contract/diagnosis/findings.ts';
 import { memberDown, memberUnstarted, noDatabase, noQuorum } from './availability.ts';
 import { groupByCause } from './causes.ts';
 import { largeReads, leaseLeak, slowWatchers, watchLeak } from './clients.ts';

@@ -1,6 +1,6 @@
 /** Finds members whose data differs. The finding comes from a recorded comparison, so it lasts until another clears it. */
-import type { Message } from '../../../base/message.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import type { Message } from '#base/message.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { namesOf } from './availability.ts';
 import { trailing, votersOf } from './members.ts';
 import type { Comparison, MemberObservations, Observations, Probe } from './observations.ts';

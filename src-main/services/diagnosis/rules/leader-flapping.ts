@@ -1,5 +1,5 @@
-import type { Message } from '../../../base/message.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import type { Message } from '#base/message.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { scrapesOf } from './members.ts';
 import type { Observations, Scrape } from './observations.ts';
 import { failed, PASSED, type Rule, skipped, type Verdict } from './verdict.ts';

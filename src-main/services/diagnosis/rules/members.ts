@@ -1,5 +1,5 @@
 /** Predicates about one member that several rules share. */
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import type { MemberObservations, MemberState, Observations, Scrape } from './observations.ts';
 import { sampling, skipped, type Verdict } from './verdict.ts';
 

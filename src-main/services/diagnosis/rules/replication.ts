@@ -1,6 +1,6 @@
 /** Rules about members that respond, but do not take part in the cluster. */
-import type { Message } from '../../../base/message.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import type { Message } from '#base/message.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { namesOf } from './availability.ts';
 import {
   hasLeader,

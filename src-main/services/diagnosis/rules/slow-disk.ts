@@ -1,4 +1,4 @@
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { covering, missingMetric, spanMs, withMetrics } from './members.ts';
 import type { DiskDurations, Scrape } from './observations.ts';
 import {

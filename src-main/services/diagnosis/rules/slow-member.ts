@@ -1,4 +1,4 @@
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { confirming, reachedBy, statusDelaysMs, unusableTimings } from './timings.ts';
 import { failed, formatCount, PASSED, type Rule, skipped } from './verdict.ts';
 

@@ -2,8 +2,8 @@
  * Finds slow links between members in two ways. The members' own round trips name the link, but etcd samples them only
  * every 30 seconds and they miss lost packets. Linearizable reads show both, but only on links to the leader.
  */
-import type { Message } from '../../../base/message.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import type { Message } from '#base/message.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { namesOf } from './availability.ts';
 import { covering, isRunning, leaderOf, scrapesOf, spanMs } from './members.ts';
 import type { MemberObservations, Observations, Scrape } from './observations.ts';

@@ -1,7 +1,7 @@
 /** Rules about the size of the database. */
-import { formatSize } from '../../../contract/sizes.ts';
-import { DANGER_SHARE, WARN_SHARE } from '../../../contract/storage/quota-warning.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { formatSize } from '#contract/sizes.ts';
+import { DANGER_SHARE, WARN_SHARE } from '#contract/storage/quota-warning.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { notExamined, scrapesOf, stateOf, withoutMetrics } from './members.ts';
 import type { MemberObservations, Observations, Scrape } from './observations.ts';
 import { failed, formatCount, PASSED, type Rule, skipped, type Verdict } from './verdict.ts';

@@ -1,5 +1,5 @@
 /** Derives delays from the durations of a member's probes. Each is relative, so the distance to the app cancels out. */
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { isRunning, notExamined } from './members.ts';
 import type { MemberObservations, Observations } from './observations.ts';
 import { sampling, skipped, type Verdict } from './verdict.ts';

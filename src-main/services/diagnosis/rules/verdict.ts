@@ -1,5 +1,5 @@
 /** What a rule returns, and functions that build it. */
-import type { Message } from '../../../base/message.ts';
+import type { Message } from '#base/message.ts';
 import type {
   CheckId,
   Evidence,
@@ -8,8 +8,8 @@ import type {
   Gap,
   Phrase,
   Severity,
-} from '../../../contract/diagnosis/findings.ts';
-import { diagnosisMessage } from '../../../messages/diagnosis.ts';
+} from '#contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 import type { Observations } from './observations.ts';
 
 /** The result of one check for one member, or for the cluster. With neither a finding nor a gap, the check passed. */

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Finding } from '../../../contract/diagnosis/findings.ts';
+import type { Finding } from '#contract/diagnosis/findings.ts';
 import type { Observations } from '../rules/observations.ts';
 
 const FOLDER = join(import.meta.dirname, 'recordings');

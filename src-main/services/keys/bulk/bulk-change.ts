@@ -8,7 +8,7 @@ import {
   RangeRequest,
   type RequestOp,
   type TxnRequest,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 
 /**
  * The default of etcd's --max-txn-ops, which counts compares and operations separately. A server with a lower limit

@@ -1,11 +1,11 @@
 /** Tests bulk operations that lose their connection or are overtaken by a compaction. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
-import { until } from '../../../base/testing/wait.ts';
-import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
-import { EtcdConnection } from '../../../remote/connection.ts';
-import { RemoteError } from '../../../remote/errors.ts';
-import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
+import { until } from '#base/testing/wait.ts';
+import type { BulkAction, BulkProgress } from '#contract/keys/bulk.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { creations, newBulk } from '../../testing/bulk.ts';
 import { Cable } from '../../testing/cable.ts';

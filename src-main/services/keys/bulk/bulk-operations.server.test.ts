@@ -1,13 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
-import type {
-  BulkAction,
-  BulkCheck,
-  BulkProgress,
-  BulkScope,
-} from '../../../contract/keys/bulk.ts';
-import { EtcdConnection } from '../../../remote/connection.ts';
-import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
+import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { newBulk } from '../../testing/bulk.ts';

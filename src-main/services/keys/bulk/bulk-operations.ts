@@ -1,19 +1,19 @@
 /** Runs the bulk operations of one cluster, one at a time. Each operation can be resumed and undone. */
 
-import { type Clock, systemClock } from '../../../base/clock.ts';
-import type { Disposable } from '../../../base/disposable.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { Disposable } from '#base/disposable.ts';
 import type {
   BulkAction,
   BulkCheck,
   BulkProgress,
   BulkScope,
   UndoCheck,
-} from '../../../contract/keys/bulk.ts';
-import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
-import type { ImportCheck } from '../../../contract/keys/transfer.ts';
-import { diffMessage } from '../../../messages/diff.ts';
-import { keysMessage } from '../../../messages/keys.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
+} from '#contract/keys/bulk.ts';
+import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
+import type { ImportCheck } from '#contract/keys/transfer.ts';
+import { diffMessage } from '#messages/diff.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';

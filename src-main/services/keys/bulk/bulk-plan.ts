@@ -1,16 +1,16 @@
 /** Plans a bulk operation key by key, both for the preview and for the run. */
 
-import { compareBytes, successor } from '../../../base/bytes.ts';
+import { compareBytes, successor } from '#base/bytes.ts';
 import {
   type BulkAction,
   type BulkCheck,
   type BulkRange,
   type BulkScope,
   MAX_BULK_SAMPLE,
-} from '../../../contract/keys/bulk.ts';
-import { keysMessage } from '../../../messages/keys.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
+} from '#contract/keys/bulk.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
 import { hexToLease } from '../../shared/ids.ts';
 import { KEYS_WITH_LEASES, withLeases } from '../key-leases.ts';

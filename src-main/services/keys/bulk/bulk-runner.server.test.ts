@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
-import { EtcdConnection } from '../../../remote/connection.ts';
-import { RemoteError } from '../../../remote/errors.ts';
-import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { type BulkChange, type BulkStep, MAX_BULK_BYTES, MAX_BULK_OPS } from './bulk-change.ts';
 import {

@@ -3,13 +3,13 @@
  * and reported, and the rest continues. Each transaction is journaled before it is sent and after its response, so the
  * operation can be resumed and undone.
  */
-import { errorMessage } from '../../../base/errors.ts';
-import type { BulkProgress } from '../../../contract/keys/bulk.ts';
-import type { LeftKey } from '../../../contract/keys/operations.ts';
-import { keysMessage } from '../../../messages/keys.ts';
-import type { TxnResponse } from '../../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
-import { clusterReplaced, isOverLimit, RemoteError } from '../../../remote/errors.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { LeftKey } from '#contract/keys/operations.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { TxnResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { clusterReplaced, isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
 import {
   type BulkChange,

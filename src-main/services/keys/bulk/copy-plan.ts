@@ -2,9 +2,9 @@
  * The rules for writing a value to a destination key. A copy within or between clusters, a move, an import and an
  * applied comparison differ only in where their values come from.
  */
-import { startsWith } from '../../../base/bytes.ts';
-import { keysMessage } from '../../../messages/keys.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import { startsWith } from '#base/bytes.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
 import type { BulkChange } from './bulk-change.ts';
 

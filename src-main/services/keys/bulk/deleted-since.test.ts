@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
-import { FakeClock } from '../../../base/testing/fake-clock.ts';
+import { FakeClock } from '#base/testing/fake-clock.ts';
 import { deletedSince } from './deleted-since.ts';
 
 it("deletedSince searches back to the operation's revision, and fails if it times out", async () => {

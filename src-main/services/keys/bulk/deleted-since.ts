@@ -1,8 +1,8 @@
-import { compareBytes, successor } from '../../../base/bytes.ts';
-import type { Clock } from '../../../base/clock.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
-import { RemoteError } from '../../../remote/errors.ts';
-import { replayAllDeletions } from '../deletion-replay.ts';
+import { compareBytes, successor } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { replayAllDeletions } from '../history/deletion-replay.ts';
 import { nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
 import type { OperationFile } from './operation-file.ts';

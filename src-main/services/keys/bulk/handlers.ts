@@ -1,9 +1,6 @@
-import type { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '../../../contract/keys/bulk.ts';
-import type {
-  KEY_OPERATION_CALLS,
-  KEY_OPERATION_STREAMS,
-} from '../../../contract/keys/operations.ts';
-import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '../../../contract/keys/transfer.ts';
+import type { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '#contract/keys/bulk.ts';
+import type { KEY_OPERATION_CALLS, KEY_OPERATION_STREAMS } from '#contract/keys/operations.ts';
+import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '#contract/keys/transfer.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import type { KeySource } from '../stale-reads.ts';

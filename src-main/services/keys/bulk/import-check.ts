@@ -1,9 +1,9 @@
 /** Parses a staged file and compares it with the cluster. By default, a file with errors cannot be imported. */
 
-import { type Clock, settlesWithin } from '../../../base/clock.ts';
-import type { ImportCheck } from '../../../contract/keys/transfer.ts';
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
+import type { ImportCheck } from '#contract/keys/transfer.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';

@@ -1,10 +1,10 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Disposable } from '../../../base/disposable.ts';
-import { cleanUp, cleanUpSync } from '../../../base/fs/clean-up.ts';
-import { Sequencer } from '../../../base/sequencer.ts';
-import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import type { Disposable } from '#base/disposable.ts';
+import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
+import { Sequencer } from '#base/sequencer.ts';
+import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import { scratchName } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';

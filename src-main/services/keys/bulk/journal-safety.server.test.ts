@@ -2,11 +2,11 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
-import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
-import type { KeyOperation } from '../../../contract/keys/operations.ts';
-import { EtcdConnection } from '../../../remote/connection.ts';
-import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
+import type { BulkAction, BulkProgress } from '#contract/keys/bulk.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { RecordFile } from '../../shared/record-file.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';

@@ -1,9 +1,9 @@
-import type { BulkScope } from '../../../contract/keys/bulk.ts';
-import type { ExportItem } from '../../../contract/keys/transfer.ts';
-import type { StreamParsed } from '../../../contract/streams.ts';
-import { exportsMessage } from '../../../messages/exports.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
-import { RemoteError } from '../../../remote/errors.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { ExportItem } from '#contract/keys/transfer.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { exportsMessage } from '#messages/exports.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { StreamSink, StreamSource, Weight } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';

@@ -5,9 +5,9 @@ import {
   type ImportCheck,
   type ImportSample,
   MAX_IMPORT_CHOICES,
-} from '../../../contract/keys/transfer.ts';
-import { wholeCharacters } from '../../../contract/values/preview.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+} from '#contract/keys/transfer.ts';
+import { wholeCharacters } from '#contract/values/preview.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';

@@ -1,9 +1,9 @@
 /** Deletes the copies of imported files that a crashed app or a killed command left behind. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage } from '../../../base/errors.ts';
-import { cleanUp, sweepDiscarded } from '../../../base/fs/clean-up.ts';
-import type { Logger } from '../../../base/logger.ts';
+import { errorMessage } from '#base/errors.ts';
+import { cleanUp, sweepDiscarded } from '#base/fs/clean-up.ts';
+import type { Logger } from '#base/logger.ts';
 import { isScratchInUse, sweepScratchFolders } from '../../shared/scratch-folder.ts';
 import { STAGING_FOLDER } from './import-staging.ts';
 

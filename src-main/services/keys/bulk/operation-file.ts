@@ -3,8 +3,8 @@
  * `tried` before it is sent and `answered` after its response. Changing these types changes the stored format.
  */
 import { z } from 'zod';
-import type { BulkAction, BulkScope } from '../../../contract/keys/bulk.ts';
-import type { EditVerb, LeftKey } from '../../../contract/keys/operations.ts';
+import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
+import type { EditVerb, LeftKey } from '#contract/keys/operations.ts';
 import { RecordFile } from '../../shared/record-file.ts';
 import type { UndoPlan } from '../edit-undo.ts';
 import type { BulkChange, BulkStep } from './bulk-change.ts';

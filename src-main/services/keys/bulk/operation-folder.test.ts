@@ -2,11 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import {
-  allowDeletion,
-  blockDeletion,
-  captureWarnings,
-} from '../../../base/testing/undeletable.ts';
+import { allowDeletion, blockDeletion, captureWarnings } from '#base/testing/undeletable.ts';
 import { OperationFolder } from './operation-folder.ts';
 
 it('never prunes an unreadable journal, and retries one that it cannot delete', async () => {

@@ -7,15 +7,15 @@
  */
 import { copyFile, link, lstat, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type CodedError, errorMessage } from '../../../base/errors.ts';
-import { cleanUp, warnOfLeftover } from '../../../base/fs/clean-up.ts';
-import { Sequencer } from '../../../base/sequencer.ts';
+import { type CodedError, errorMessage } from '#base/errors.ts';
+import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import {
   MAX_EDIT_BYTES_KEPT,
   MAX_EDITS_KEPT,
   MAX_OPERATIONS_KEPT,
-} from '../../../contract/keys/operations.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+} from '#contract/keys/operations.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import { planUndo } from '../edit-undo.ts';
 import type { AppliedEdit } from '../key-edit.ts';

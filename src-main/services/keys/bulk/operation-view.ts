@@ -1,6 +1,6 @@
 /** Converts a stored bulk operation to the contract's list and progress types. */
-import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '../../../contract/keys/bulk.ts';
-import type { KeyOperation } from '../../../contract/keys/operations.ts';
+import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
 import { NOTHING_DONE } from './bulk-runner.ts';
 import { editOf, type Work } from './operation-file.ts';
 import type { StoredOperation, UnreadableOperation } from './operation-folder.ts';

@@ -1,8 +1,8 @@
 /** Produces the remaining steps of an operation from its journal. */
 
 import { rename, rm } from 'node:fs/promises';
-import type { Clock } from '../../../base/clock.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
+import type { Clock } from '#base/clock.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { BulkStep, Cursor } from './bulk-change.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';

@@ -1,11 +1,11 @@
 /** Tests bulk operations that outlive the app, the connection or the cluster. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
-import { until } from '../../../base/testing/wait.ts';
-import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
-import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
-import { EtcdConnection } from '../../../remote/connection.ts';
-import { ANY_ENGINE } from '../../../remote/testing/etcd.ts';
+import { until } from '#base/testing/wait.ts';
+import type { BulkAction, BulkProgress } from '#contract/keys/bulk.ts';
+import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ANY_ENGINE } from '#remote/testing/etcd.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
 import type { StreamSink } from '../../session/stream.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';

@@ -1,7 +1,7 @@
 /** Retries transient errors, so that a leader change or a dropped connection only delays a bulk operation. */
-import { type Clock, systemClock } from '../../../base/clock.ts';
-import type { ContractErrorCode } from '../../../contract/errors.ts';
-import { RemoteError } from '../../../remote/errors.ts';
+import { type Clock, systemClock } from '#base/clock.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { RemoteError } from '#remote/errors.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 
 /** An election takes seconds, and a node restart takes longer. */

@@ -1,8 +1,8 @@
 /** Keeps an operation from being undone or resumed on any cluster but the one that it ran on. */
 
-import { keysMessage } from '../../../messages/keys.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
-import { RemoteError } from '../../../remote/errors.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { AppliedTxn, OperationFile } from './operation-file.ts';

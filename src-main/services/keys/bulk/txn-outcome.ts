@@ -2,9 +2,9 @@
  * Determines the outcome of a transaction whose response was lost. Applying a change invalidates its condition, so the
  * keys reveal the outcome and a retry never applies the transaction twice.
  */
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
-import { ResponseHeader, type TxnResponse } from '../../../proto/etcd/rpc.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { ResponseHeader, type TxnResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { type BulkChange, type BulkPut, toReads, toTxn } from './bulk-change.ts';
 
 type TxnClient = Pick<EtcdConnection, 'txn'>;

@@ -1,7 +1,7 @@
 /** Seeded properties of import and export: nothing in a file vanishes unreported, and an export reads back exactly. */
 import { expect, it } from 'vitest';
-import { type Random, seededRandom } from '../../../base/prng.ts';
-import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
+import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import { read } from './testing/read.ts';
 import { keyWriter } from './write-keys.ts';
 

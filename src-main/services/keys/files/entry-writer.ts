@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
-import { type ImportFault, MAX_IMPORT_SAMPLE } from '../../../contract/keys/transfer.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { type ImportFault, MAX_IMPORT_SAMPLE } from '#contract/keys/transfer.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { asText } from './as-text.ts';
 import type { ParsedEntry } from './entry.ts';
 

@@ -1,8 +1,8 @@
 /** Builds and validates one entry of an imported file from its fields. */
-import { MAX_KEY_BYTES } from '../../../contract/fields.ts';
-import type { ImportFault } from '../../../contract/keys/transfer.ts';
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { MAX_KEY_BYTES } from '#contract/fields.ts';
+import type { ImportFault } from '#contract/keys/transfer.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 
 export interface FileEntry {
   line: number;

@@ -1,8 +1,8 @@
 /** Parses a key file in a worker thread, so that the app stays responsive. */
 import { Worker } from 'node:worker_threads';
-import { systemErrorCode } from '../../../base/errors.ts';
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { systemErrorCode } from '#base/errors.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import type { ReaderMessage } from './key-file-reader.ts';
 import { type ReadFile, type ReadingJob, readKeyFile } from './read-file.ts';

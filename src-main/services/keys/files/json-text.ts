@@ -1,7 +1,7 @@
 /** A streaming JSON reader that keeps only the current value in memory. The libraries for this report no line numbers. */
 
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { MAX_DEPTH, MAX_PIECE_CHARS } from './limits.ts';
 import { countBreaks, manifestTooLarge, ParseError, pieceTooLarge, tooDeep } from './text.ts';
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { findProgram } from '../../../../test/support/programs/find.mjs';
-import { seededRandom } from '../../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
+import { findProgram } from '#test/support/programs/find.mjs';
 import { toYaml } from './key-yaml.ts';
 
 /** Strings that have a special meaning in some version of YAML. */

@@ -2,8 +2,8 @@
  * Reads a .env file by the rules that shells, Docker and dotenv share: quotes are removed, and so are comments that
  * follow whitespace. dotenv itself reports no line numbers and silently skips what it cannot read.
  */
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { type ParsedEntry, textEntry } from './entry.ts';
 import { endOfString } from './json-text.ts';
 import { MAX_PIECE_CHARS, MAX_QUOTED_LINES } from './limits.ts';

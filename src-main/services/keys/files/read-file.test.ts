@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
+import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import { pairs, read } from './testing/read.ts';
 import { openText } from './text.ts';
 

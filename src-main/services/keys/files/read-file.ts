@@ -1,16 +1,16 @@
 /** Converts a key file of any supported format to validated JSON Lines. */
 import { closeSync, openSync, readSync } from 'node:fs';
-import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
-import type { ImportedFile, ImportFault } from '../../../contract/keys/transfer.ts';
-import { exportsMessage } from '../../../messages/exports.ts';
-import { importsMessage } from '../../../messages/imports.ts';
-import { chooseFormat, encodingQuestion } from './choose-reading.ts';
+import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
+import type { ImportedFile, ImportFault } from '#contract/keys/transfer.ts';
+import { exportsMessage } from '#messages/exports.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { chooseFormat, encodingQuestion } from './detect/choose-reading.ts';
+import { readAs } from './detect/recognize.ts';
 import type { FileEntry } from './entry.ts';
 import { EntryWriter } from './entry-writer.ts';
 import { jsonShape } from './json-layout.ts';
 import { KeysOnlyDetector } from './keys-only.ts';
 import { DEFAULT_REQUEST_BYTES } from './limits.ts';
-import { readAs } from './recognize.ts';
 import { openText, ParseError, type TextFile, unknownEncoding } from './text.ts';
 import { isDecodedExport } from './write-decoded.ts';
 

@@ -1,5 +1,5 @@
 /** Reads keys from JSON: JSON Lines, an array of records, the responses of etcd, or nested objects. */
-import { importsMessage } from '../../../messages/imports.ts';
+import { importsMessage } from '#messages/imports.ts';
 import {
   joinNames,
   leftOut,

@@ -1,6 +1,6 @@
 /** Reads the keys of Kubernetes ConfigMaps and Secrets, in YAML or JSON. */
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { base64Bytes, joinNames, leftOut, type Parsed, textEntry } from './entry.ts';
 import { fieldsOf, isNull, type YamlField, type YamlNode, yamlRoots } from './yaml-tree.ts';
 

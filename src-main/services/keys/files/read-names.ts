@@ -1,6 +1,6 @@
 /** Reads Java properties, and the plain output of etcdctl and Consul. */
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { type Parsed, type ParsedEntry, textEntry } from './entry.ts';
 import { MAX_PIECE_CHARS } from './limits.ts';
 import { type Line, linesOf, pieceTooLarge } from './text.ts';

@@ -1,6 +1,6 @@
 /** Reads keys from a table with a key column and a value column. */
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { ALIGNED, alignedLayout, alignedRows } from './aligned-rows.ts';
 import { base64Bytes, leftOut, type Parsed, type ParsedEntry, textEntry } from './entry.ts';
 import {

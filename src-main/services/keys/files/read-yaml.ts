@@ -1,6 +1,6 @@
 /** Reads keys from YAML: a list of records, or nested mappings. */
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { joinNames, leftOut, type Parsed, readRecord, textEntry } from './entry.ts';
 import { fieldsOf, type YamlNode, yamlRoots } from './yaml-tree.ts';
 

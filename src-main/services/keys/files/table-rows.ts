@@ -1,6 +1,6 @@
 /** Splits CSV into rows with line numbers, accepting the variants that tools and spreadsheets write. */
 import { CsvError, Parser } from 'csv-parse';
-import { keysMessage } from '../../../messages/keys.ts';
+import { keysMessage } from '#messages/keys.ts';
 import { MAX_PIECE_CHARS } from './limits.ts';
 import { countBreaks, ParseError, pieceTooLarge } from './text.ts';
 

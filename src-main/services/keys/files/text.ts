@@ -1,11 +1,11 @@
 /** Decodes a file to text. Handles UTF-8, UTF-16 and legacy encodings, byte order marks, and gzip. */
 import { crc32 } from 'node:zlib';
 import { Gunzip } from 'fflate';
-import type { ImportEncoding } from '../../../contract/keys/file-formats.ts';
-import type { ImportedFile } from '../../../contract/keys/transfer.ts';
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
-import { type EncodingDoubt, legacyEncodings } from './legacy-encoding.ts';
+import type { ImportEncoding } from '#contract/keys/file-formats.ts';
+import type { ImportedFile } from '#contract/keys/transfer.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
+import { type EncodingDoubt, legacyEncodings } from './detect/legacy-encoding.ts';
 import {
   MAX_DEPTH,
   MAX_EXPORT_MIB,

@@ -2,7 +2,7 @@
  * Writes decoded values for reading. Entries have neither `key` nor `value`, and no document is a Kubernetes object, so
  * that neither an import nor kubectl accepts masked or partly decoded text.
  */
-import type { DecodedValue, StoredValue } from '../../../contract/values/decoded.ts';
+import type { DecodedValue, StoredValue } from '#contract/values/decoded.ts';
 import { asText } from './as-text.ts';
 import { toYaml } from './key-yaml.ts';
 

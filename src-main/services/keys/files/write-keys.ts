@@ -1,11 +1,11 @@
 /** Writes keys in the export formats. */
 
 import { isUtf8 } from 'node:buffer';
-import type { Text } from '../../../base/message.ts';
-import type { ExportFormat } from '../../../contract/keys/file-formats.ts';
-import { importsMessage } from '../../../messages/imports.ts';
-import { keysMessage } from '../../../messages/keys.ts';
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import type { Text } from '#base/message.ts';
+import type { ExportFormat } from '#contract/keys/file-formats.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { keysMessage } from '#messages/keys.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { asText } from './as-text.ts';

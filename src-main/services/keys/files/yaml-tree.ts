@@ -7,7 +7,7 @@ import {
   SCALAR_STYLE,
   YAMLException,
 } from 'js-yaml';
-import { importsMessage } from '../../../messages/imports.ts';
+import { importsMessage } from '#messages/imports.ts';
 import { base64Bytes, leftOut, type Parsed } from './entry.ts';
 import {
   MAX_ALIASED_CHARS,

@@ -1,5 +1,5 @@
 // Builds protobuf values that no API server would write.
-import { varintBytes, writeVarint } from '../../../base/varint.ts';
+import { varintBytes, writeVarint } from '#base/varint.ts';
 
 function varint(value: number): Buffer {
   const bytes = Buffer.alloc(varintBytes(value));

@@ -1,4 +1,4 @@
-import type { EtcdConnection } from '../../../remote/connection.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
 import { storedObjects } from '../../kubernetes-codec/testing/stored-objects.ts';
 
 /** Writes the sample objects below a prefix, as an API server with that `--etcd-prefix` would. */

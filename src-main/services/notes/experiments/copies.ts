@@ -2,11 +2,11 @@
 import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { prefixEnd } from '../../../base/bytes.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { cleanUp } from '../../../base/fs/clean-up.ts';
-import { experimentsMessage } from '../../../messages/experiments.ts';
-import { nodePaths } from '../../../supervisor/layout.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { errorMessage } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
+import { nodePaths } from '#supervisor/layout.ts';
 import { downloadSnapshot } from '../../clusters/cluster-clone.ts';
 import { failure } from '../../shared/errors.ts';
 import { inParallel } from '../../shared/parallel.ts';

@@ -3,27 +3,22 @@
  * cleans up afterwards.
  */
 import { randomBytes } from 'node:crypto';
-import { idToHex, prefixEnd } from '../../../base/bytes.ts';
-import type { Clock } from '../../../base/clock.ts';
-import { errorMessage } from '../../../base/errors.ts';
+import { idToHex, prefixEnd } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
 import type {
   ExperimentActor,
   ExperimentItem,
   ExperimentParams,
-} from '../../../contract/notes/experiments.ts';
-import { experimentsMessage } from '../../../messages/experiments.ts';
-import { type Event, Event_EventType, type KeyValue } from '../../../proto/etcd/kv.ts';
-import type {
-  RangeRequest,
-  RangeResponse,
-  TxnRequest,
-  TxnResponse,
-} from '../../../proto/etcd/rpc.ts';
-import { type LockResponse, LockService } from '../../../proto/etcd/v3lock.ts';
-import type { Method } from '../../../remote/channel.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
-import { isServiceError, RemoteError, toRemoteError } from '../../../remote/errors.ts';
-import { WatchSubscription } from '../../../remote/watch.ts';
+} from '#contract/notes/experiments.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
+import { type Event, Event_EventType, type KeyValue } from '#proto/etcd/kv.ts';
+import type { RangeRequest, RangeResponse, TxnRequest, TxnResponse } from '#proto/etcd/rpc.ts';
+import { type LockResponse, LockService } from '#proto/etcd/v3lock.ts';
+import type { Method } from '#remote/channel.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { isServiceError, RemoteError, toRemoteError } from '#remote/errors.ts';
+import { WatchSubscription } from '#remote/watch.ts';
 import { failure } from '../../shared/errors.ts';
 
 /** Experiments write only below this prefix. */

@@ -2,7 +2,7 @@
  * The table of experiments that the notes offer, with each one's question and the cluster that it needs. Experiments
  * make real calls, and compute their results from the responses.
  */
-import type { NoteText } from '../../../contract/notes/notes.ts';
+import type { NoteText } from '#contract/notes/notes.ts';
 import { KEPT_ENTRIES, laggard, mirror, onDisk, restore } from './copies.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { health, jsonGateway, roles, v2Reads } from './http.ts';

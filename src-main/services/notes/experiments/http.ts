@@ -1,8 +1,8 @@
 /** Experiments over HTTP: health checks, metrics, the v2 API, and the JSON gateway, which also creates the users. */
-import { prefixEnd } from '../../../base/bytes.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { Access } from '../../../remote/access.ts';
-import { EtcdConnection } from '../../../remote/connection.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { errorMessage } from '#base/errors.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
 

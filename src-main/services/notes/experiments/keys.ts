@@ -1,14 +1,14 @@
 /** Experiments on keys, transactions, locks and elections. */
-import { prefixEnd } from '../../../base/bytes.ts';
+import { prefixEnd } from '#base/bytes.ts';
 import {
   Compare,
   Compare_CompareResult,
   Compare_CompareTarget,
   DeleteRangeRequest,
   type RequestOp,
-} from '../../../proto/etcd/rpc.ts';
-import { type CampaignResponse, ElectionService } from '../../../proto/etcd/v3election.ts';
-import { LockService } from '../../../proto/etcd/v3lock.ts';
+} from '#proto/etcd/rpc.ts';
+import { type CampaignResponse, ElectionService } from '#proto/etcd/v3election.ts';
+import { LockService } from '#proto/etcd/v3lock.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { putOp } from './requests.ts';
 

@@ -1,6 +1,6 @@
 /** Experiments on lease renewal, expiry and attached keys. */
-import { EtcdConnection } from '../../../remote/connection.ts';
-import { renewOnce } from '../../../remote/lease-keeper.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { renewOnce } from '#remote/lease-keeper.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
 

@@ -1,8 +1,8 @@
 /** Experiments on quotas, compaction and defragmentation, each on a temporary single-node cluster. */
 
-import { experimentsMessage } from '../../../messages/experiments.ts';
-import { AlarmRequest_AlarmAction } from '../../../proto/etcd/rpc.ts';
-import { RemoteError } from '../../../remote/errors.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
+import { AlarmRequest_AlarmAction } from '#proto/etcd/rpc.ts';
+import { RemoteError } from '#remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import type { OwnCluster } from './own-cluster.ts';

@@ -1,5 +1,5 @@
 /** Experiments on cluster membership, each on a temporary cluster. */
-import { initialMembers } from '../../../supervisor/node-args.ts';
+import { initialMembers } from '#supervisor/node-args.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
 

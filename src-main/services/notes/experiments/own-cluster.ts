@@ -1,8 +1,8 @@
 /** Controls the members of an experiment's temporary cluster, and records every step. */
-import { errorMessage } from '../../../base/errors.ts';
-import type { CallParsed } from '../../../contract/calls.ts';
-import { experimentsMessage } from '../../../messages/experiments.ts';
-import type { StatusResponse } from '../../../proto/etcd/rpc.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { CallParsed } from '#contract/calls.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
+import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import { failure } from '../../shared/errors.ts';
 import type { ExperimentRun } from './experiment-run.ts';

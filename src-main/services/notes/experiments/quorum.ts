@@ -1,5 +1,5 @@
 /** Experiments on quorum and elections. Each runs on a temporary cluster, because members have to fail. */
-import { EtcdConnection } from '../../../remote/connection.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
 import { modRevisionIs, putOp } from './requests.ts';

@@ -5,7 +5,7 @@ import {
   Compare_CompareTarget,
   PutRequest,
   type RequestOp,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 
 export function putOp(key: Buffer, value: string): RequestOp {
   const request = { ...PutRequest.create(), key, value: Buffer.from(value) };

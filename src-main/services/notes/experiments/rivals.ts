@@ -1,12 +1,12 @@
 /** Experiments with several competing clients. */
-import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import {
   Compare,
   Compare_CompareResult,
   Compare_CompareTarget,
   RangeRequest,
   type RequestOp,
-} from '../../../proto/etcd/rpc.ts';
+} from '#proto/etcd/rpc.ts';
 import type { ExperimentRun, ExperimentWatch } from './experiment-run.ts';
 import { modRevisionIs, putOp } from './requests.ts';
 

@@ -1,13 +1,13 @@
 /** Runs the experiments of the notes, each as a stream that closes when the experiment finishes. */
 
-import type { Clock } from '../../../base/clock.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import { can } from '../../../contract/clusters/capabilities.ts';
-import type { ExperimentItem } from '../../../contract/notes/experiments.ts';
-import type { StreamParsed } from '../../../contract/streams.ts';
-import { experimentsMessage } from '../../../messages/experiments.ts';
-import { clientUrl } from '../../../supervisor/layout.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ExperimentItem } from '#contract/notes/experiments.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
+import { clientUrl } from '#supervisor/layout.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import type { ClustersService } from '../../clusters/clusters.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';

@@ -1,7 +1,7 @@
 /** Temporary clusters that an experiment starts and deletes, so that the user's clusters are not affected. */
-import type { TimingPreset } from '../../../contract/clusters/local.ts';
-import { experimentsMessage } from '../../../messages/experiments.ts';
-import { findEtcd } from '../../../supervisor/etcd-binary.ts';
+import type { TimingPreset } from '#contract/clusters/local.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
+import { findEtcd } from '#supervisor/etcd-binary.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import type { ClustersService } from '../../clusters/clusters.ts';
 import { failure } from '../../shared/errors.ts';

@@ -1,15 +1,15 @@
 /** An experiment with several watches on one stream, as etcd's clients use them. */
-import { prefixEnd } from '../../../base/bytes.ts';
-import { experimentsMessage } from '../../../messages/experiments.ts';
-import { Event_EventType } from '../../../proto/etcd/kv.ts';
+import { prefixEnd } from '#base/bytes.ts';
+import { experimentsMessage } from '#messages/experiments.ts';
+import { Event_EventType } from '#proto/etcd/kv.ts';
 import {
   WatchCreateRequest,
   WatchCreateRequest_FilterType,
   type WatchRequest,
   type WatchResponse,
   WatchService,
-} from '../../../proto/etcd/rpc.ts';
-import type { EndpointChannel } from '../../../remote/channel.ts';
+} from '#proto/etcd/rpc.ts';
+import type { EndpointChannel } from '#remote/channel.ts';
 import { failure } from '../../shared/errors.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 

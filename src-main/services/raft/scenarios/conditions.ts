@@ -1,5 +1,5 @@
 /** The conditions that a scenario can wait for, evaluated on the members' Raft state. */
-import type { RaftEventView, RaftMemberView, RaftView } from '../../../contract/raft/raft.ts';
+import type { RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
 
 /** Returns the member that reports itself as leader in the highest term. */
 export function leaderIn({ members }: Pick<RaftView, 'members'>): RaftMemberView | null {

@@ -1,8 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/logger.ts';
-import type { ScenarioInfo } from '../../../contract/raft/scenarios.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Logger } from '#base/logger.ts';
+import type { ScenarioInfo } from '#contract/raft/scenarios.ts';
 import { type Scenario, scenarioSchema } from './schema.ts';
 
 /** Loads the scenarios in file name order. An invalid file is skipped with a warning. */

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import type { RaftView } from '../../../contract/raft/raft.ts';
-import type { ScenarioProgress } from '../../../contract/raft/scenarios.ts';
+import type { RaftView } from '#contract/raft/raft.ts';
+import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import type { StreamSink } from '../../session/stream.ts';
 import { ScenarioPlayer } from './player.ts';

@@ -1,8 +1,8 @@
-import type { Clock } from '../../../base/clock.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import type { RaftView } from '../../../contract/raft/raft.ts';
-import type { ScenarioProgress } from '../../../contract/raft/scenarios.ts';
-import { featuresMessage } from '../../../messages/features.ts';
+import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { RaftView } from '#contract/raft/raft.ts';
+import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
+import { featuresMessage } from '#messages/features.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import {

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../base/clock.ts';
-import type { ScenarioInfo, ScenarioProgress } from '../../../contract/raft/scenarios.ts';
-import { featuresMessage } from '../../../messages/features.ts';
+import type { Clock } from '#base/clock.ts';
+import type { ScenarioInfo, ScenarioProgress } from '#contract/raft/scenarios.ts';
+import { featuresMessage } from '#messages/features.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { infoOf } from './load.ts';

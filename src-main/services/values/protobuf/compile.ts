@@ -20,9 +20,9 @@ import {
   file_google_protobuf_type,
   file_google_protobuf_wrappers,
 } from '@bufbuild/protobuf/wkt';
-import { errorMessage } from '../../../base/errors.ts';
-import { MAX_SCHEMA_BYTES, type SchemaFile } from '../../../contract/values/decoded.ts';
-import { valuesMessage } from '../../../messages/values.ts';
+import { errorMessage } from '#base/errors.ts';
+import { MAX_SCHEMA_BYTES, type SchemaFile } from '#contract/values/decoded.ts';
+import { valuesMessage } from '#messages/values.ts';
 import { failure } from '../../shared/errors.ts';
 import { parseProto } from './parse-proto.ts';
 

@@ -2,7 +2,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
-import type { SchemaFile } from '../../../contract/values/decoded.ts';
+import type { SchemaFile } from '#contract/values/decoded.ts';
 import { field } from '../../kubernetes-codec/testing/protobuf.ts';
 import { parseProto } from './parse-proto.ts';
 import { Schemas } from './schemas.ts';

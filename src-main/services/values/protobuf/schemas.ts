@@ -8,10 +8,10 @@ import {
   toJson,
 } from '@bufbuild/protobuf';
 import { reflect } from '@bufbuild/protobuf/reflect';
-import { errorMessage } from '../../../base/errors.ts';
-import type { Message, Text } from '../../../base/message.ts';
-import type { SchemaFile } from '../../../contract/values/decoded.ts';
-import { valuesMessage } from '../../../messages/values.ts';
+import { errorMessage } from '#base/errors.ts';
+import type { Message, Text } from '#base/message.ts';
+import type { SchemaFile } from '#contract/values/decoded.ts';
+import { valuesMessage } from '#messages/values.ts';
 import { failure } from '../../shared/errors.ts';
 import { compileSchemas, messageTypes } from './compile.ts';
 import { copyUnknown, unknownPaths } from './unknown-fields.ts';

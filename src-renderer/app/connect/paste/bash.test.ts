@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { seededRandom } from '../../../../src-main/base/prng.ts';
-import { has } from '../../../../test/support/programs/find.mjs';
+import { seededRandom } from '#base/prng.ts';
+import { has } from '#test/support/programs/find.mjs';
 import { readPasted } from '../paste.ts';
 
 const CASES = 1_000;

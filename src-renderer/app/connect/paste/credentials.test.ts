@@ -1,6 +1,6 @@
 /** Every supported way to pass an address, credentials and the TLS switch, and the lookalikes that must be ignored. */
 import { describe, expect, it } from 'vitest';
-import { SHELLS, settingFor } from '../../../../src-main/contract/shell/command.ts';
+import { SHELLS, settingFor } from '#contract/shell/command.ts';
 import { type Pasted, readPasted } from '../paste.ts';
 
 type Case = [text: string, expected: Partial<Pasted>];

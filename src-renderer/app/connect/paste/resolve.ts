@@ -1,5 +1,5 @@
 /** Chooses one connection among the sources in a text, and turns its settings into values for the form. */
-import { hasWrongPort, isEndpoint } from '../../../../src-main/contract/clusters/address.ts';
+import { hasWrongPort, isEndpoint } from '#contract/clusters/address.ts';
 import { splitAddresses } from '../addresses.ts';
 import { UNKNOWN } from './dialects.ts';
 import type { Field, Settings, Source } from './settings.ts';

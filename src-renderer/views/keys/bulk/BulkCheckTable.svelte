@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { BulkCheck } from '../../../../src-main/contract/keys/bulk.ts';
-import Icon from '../../../components/Icon.svelte';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatInteger } from '../../../lib/format.ts';
+import Icon from '#components/Icon.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import type { BulkCheck } from '#contract/keys/bulk.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import type { BulkKind } from './bulk-model.svelte.ts';
 import { keysBulkMessages } from './messages.ts';
 

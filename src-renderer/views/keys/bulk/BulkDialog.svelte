@@ -1,13 +1,13 @@
 <script lang="ts">
-import ActionCode from '../../../components/ActionCode.svelte';
-import Button from '../../../components/Button.svelte';
-import Checkbox from '../../../components/Checkbox.svelte';
-import Segments from '../../../components/Segments.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { displayShort } from '../../../lib/bytes.ts';
-import { type CommandPlace, changeCommand } from '../../../lib/code/raftdeck.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatInteger } from '../../../lib/format.ts';
+import ActionCode from '#components/ActionCode.svelte';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import Segments from '#components/Segments.svelte';
+import TextField from '#components/TextField.svelte';
+import { displayShort } from '#lib/bytes.ts';
+import { type CommandPlace, changeCommand } from '#lib/code/raftdeck.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import LeaseField from '../LeaseField.svelte';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import BulkCheckTable from './BulkCheckTable.svelte';

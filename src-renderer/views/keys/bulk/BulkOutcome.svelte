@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import Notice from '../../../components/Notice.svelte';
-import { useMessages } from '../../../lib/context.ts';
-import { formatInteger } from '../../../lib/format.ts';
+import type { ContractClient } from '#api/client.ts';
+import Notice from '#components/Notice.svelte';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import { keysBulkMessages, type OutcomeVerb } from './messages.ts';
 import SkippedKeysList from './SkippedKeysList.svelte';
 

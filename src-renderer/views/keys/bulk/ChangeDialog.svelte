@@ -1,15 +1,15 @@
 <script lang="ts">
 import { onDestroy, type Snippet } from 'svelte';
-import type { KeyPlace } from '../../../../src-main/contract/users/spans.ts';
-import { errorText } from '../../../api/client.ts';
-import ActionCode from '../../../components/ActionCode.svelte';
-import Button from '../../../components/Button.svelte';
-import Meter from '../../../components/Meter.svelte';
-import Notice from '../../../components/Notice.svelte';
-import WriteDialog from '../../../components/WriteDialog.svelte';
-import { type CommandPlace, undoCommand } from '../../../lib/code/raftdeck.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatInteger } from '../../../lib/format.ts';
+import { errorText } from '#api/client.ts';
+import ActionCode from '#components/ActionCode.svelte';
+import Button from '#components/Button.svelte';
+import Meter from '#components/Meter.svelte';
+import Notice from '#components/Notice.svelte';
+import WriteDialog from '#components/WriteDialog.svelte';
+import type { KeyPlace } from '#contract/users/spans.ts';
+import { type CommandPlace, undoCommand } from '#lib/code/raftdeck.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import BulkOutcome from './BulkOutcome.svelte';
 import type { ChangeCheck, ChangeRun } from './change-run.svelte.ts';
 import { keysBulkMessages, type OutcomeVerb } from './messages.ts';

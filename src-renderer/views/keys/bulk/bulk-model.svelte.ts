@@ -1,7 +1,7 @@
-import type { BulkAction, BulkCheck, BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import type { KeyPlace } from '../../../../src-main/contract/users/spans.ts';
-import type { ContractClient, StreamHandle, StreamHandlers } from '../../../api/client.ts';
-import { typedBytes } from '../../../lib/bytes.ts';
+import type { ContractClient, StreamHandle, StreamHandlers } from '#api/client.ts';
+import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyPlace } from '#contract/users/spans.ts';
+import { typedBytes } from '#lib/bytes.ts';
 import { ChangeRun } from './change-run.svelte.ts';
 
 export type BulkKind = BulkAction['kind'];

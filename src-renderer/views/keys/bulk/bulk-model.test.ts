@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { BulkCheck, BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { BulkCheck, BulkProgress } from '#contract/keys/bulk.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { type BulkKind, BulkModel } from './bulk-model.svelte.ts';
 import { commonFolder } from './common-folder.ts';
 

@@ -1,5 +1,5 @@
-import type { BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
-import type { ContractClient, StreamHandle } from '../../../api/client.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
 
 /**
  * `form` waits for input, and `checked` shows the preview. `ended` and `undone` mean that the change or its undo has

@@ -1,4 +1,4 @@
-import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
 
 /** Returns the longest common prefix of the keys that ends with a separator. */
 export function commonFolder(keys: readonly Uint8Array[], separator: Uint8Array): Uint8Array {

@@ -1,4 +1,4 @@
-import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
+import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** What an operation did to its keys. */
 export type OutcomeVerb = 'delete' | 'copy' | 'move' | 'write' | 'change' | 'undo' | 'redo';

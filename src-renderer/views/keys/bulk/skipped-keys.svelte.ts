@@ -1,6 +1,6 @@
-import type { LeftKey } from '../../../../src-main/contract/keys/operations.ts';
-import type { ContractClient, StreamHandle } from '../../../api/client.ts';
-import { displayBytes, plainText } from '../../../lib/bytes.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { LeftKey } from '#contract/keys/operations.ts';
+import { displayBytes, plainText } from '#lib/bytes.ts';
 
 /** Streams the list of keys that an operation skipped. */
 export class SkippedKeys {

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import { useMessages } from '../../../lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import type { CodeEditorView, Edit, EditorSettings, Mark } from './code-editor.ts';
 import { editorPhrases } from './editor-phrases.ts';
 import type { Issue } from './issue.ts';

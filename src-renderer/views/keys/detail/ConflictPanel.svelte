@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import Button from '../../../components/Button.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
 import ConflictHead from './ConflictHead.svelte';
 import { inspectContent } from './content.ts';

@@ -1,13 +1,13 @@
 <script lang="ts">
-import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
-import IconButton from '../../../components/IconButton.svelte';
-import Menu, { type MenuItem } from '../../../components/Menu.svelte';
-import { copyText } from '../../../lib/clipboard.ts';
-import type { KeyAction } from '../../../lib/code/actions.ts';
-import { SHELL_NAMES } from '../../../lib/code/command.ts';
-import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
-import { toTypeScript } from '../../../lib/code/typescript.ts';
-import { useApp, useMessages, useT } from '../../../lib/context.ts';
+import IconButton from '#components/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/Menu.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { copyText } from '#lib/clipboard.ts';
+import type { KeyAction } from '#lib/code/actions.ts';
+import { SHELL_NAMES } from '#lib/code/command.ts';
+import { toEtcdctl } from '#lib/code/etcdctl.ts';
+import { toTypeScript } from '#lib/code/typescript.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { keyDetailMessages } from './messages.ts';
 
 type Verb = 'Read' | 'Save' | 'Watch' | 'Delete' | 'Restore';

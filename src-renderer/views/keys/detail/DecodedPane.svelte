@@ -1,16 +1,16 @@
 <script lang="ts">
-import { errorText } from '../../../api/client.ts';
-import { asSentence } from '../../../api/errors.ts';
-import Button from '../../../components/Button.svelte';
-import CopyButton from '../../../components/CopyButton.svelte';
-import EmptyState from '../../../components/EmptyState.svelte';
-import Notice from '../../../components/Notice.svelte';
-import Skeleton from '../../../components/Skeleton.svelte';
-import DecodeNotes from '../../../components/values/DecodeNotes.svelte';
-import { valueMessages } from '../../../components/values/messages.ts';
-import RevealButton from '../../../components/values/RevealButton.svelte';
-import { displayText } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import { asSentence } from '#api/errors.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Notice from '#components/Notice.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import DecodeNotes from '#components/values/DecodeNotes.svelte';
+import { valueMessages } from '#components/values/messages.ts';
+import RevealButton from '#components/values/RevealButton.svelte';
+import { displayText } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import { isDecodedKind, type ViewKind } from './content.ts';

@@ -1,16 +1,16 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
-import { asCallError, errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import Checkbox from '../../../components/Checkbox.svelte';
-import DiffView from '../../../components/DiffView.svelte';
-import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
-import Notice from '../../../components/Notice.svelte';
-import { putIf } from '../../../lib/code/actions.ts';
-import { registerAll, useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes } from '../../../lib/format.ts';
-import { countChanged, diffLines, diffRows, splitLines } from '../../../lib/line-diff.ts';
+import { asCallError, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import DiffView from '#components/DiffView.svelte';
+import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
+import Notice from '#components/Notice.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { putIf } from '#lib/code/actions.ts';
+import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
+import { countChanged, diffLines, diffRows, splitLines } from '#lib/line-diff.ts';
 import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import CopyAs from './CopyAs.svelte';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import Button from '../../../components/Button.svelte';
-import Checkbox from '../../../components/Checkbox.svelte';
-import Select from '../../../components/Select.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import Select from '#components/Select.svelte';
+import { useMessages } from '#lib/context.ts';
 import type { Draft, DraftMode } from './draft.svelte.ts';
 import { kindLabel } from './kind-label.ts';
 import { keyDetailMessages } from './messages.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import VirtualList from '../../../components/VirtualList.svelte';
-import { hexRow, hexRowCount } from '../../../lib/hex.ts';
+import VirtualList from '#components/VirtualList.svelte';
+import { hexRow, hexRowCount } from '#lib/hex.ts';
 
 interface Props {
   value: Uint8Array;

@@ -1,11 +1,11 @@
 <!-- The clients that watch the open key, and the one that last wrote it. -->
 <script lang="ts">
-import { clientText } from '../../../../src-main/contract/clients/wording.ts';
-import { ContractCallError, type ContractClient, errorText } from '../../../api/client.ts';
-import { typedBytes } from '../../../lib/bytes.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatClock } from '../../../lib/format.ts';
-import { Polled } from '../../../lib/poll.svelte.ts';
+import { ContractCallError, type ContractClient, errorText } from '#api/client.ts';
+import { clientText } from '#contract/clients/wording.ts';
+import { typedBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
+import { Polled } from '#lib/poll.svelte.ts';
 import { keyClientMessages } from './client-messages.ts';
 
 interface Props {

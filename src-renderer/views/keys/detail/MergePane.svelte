@@ -1,10 +1,10 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import Button from '../../../components/Button.svelte';
-import Segments from '../../../components/Segments.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { reveal } from '../../../lib/reveal.ts';
+import Button from '#components/Button.svelte';
+import Segments from '#components/Segments.svelte';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { reveal } from '#lib/reveal.ts';
 import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import ConflictHead from './ConflictHead.svelte';

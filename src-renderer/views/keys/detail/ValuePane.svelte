@@ -1,10 +1,10 @@
 <script lang="ts">
-import Button from '../../../components/Button.svelte';
-import CopyButton from '../../../components/CopyButton.svelte';
-import EmptyState from '../../../components/EmptyState.svelte';
-import Skeleton from '../../../components/Skeleton.svelte';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes } from '../../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import type { ViewKind } from './content.ts';

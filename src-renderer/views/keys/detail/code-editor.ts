@@ -40,7 +40,7 @@ import {
   keymap,
   lineNumbers,
 } from '@codemirror/view';
-import { diffLines } from '../../../lib/line-diff.ts';
+import { diffLines } from '#lib/line-diff.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import type { Issue } from './issue.ts';

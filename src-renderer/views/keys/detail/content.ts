@@ -1,6 +1,6 @@
-import { type Packing, packingOf } from '../../../../src-main/contract/values/packing.ts';
-import { fromBase64, isPlainText, utf8Decode } from '../../../lib/bytes.ts';
-import { checkJson } from '../../../lib/json-text.ts';
+import { type Packing, packingOf } from '#contract/values/packing.ts';
+import { fromBase64, isPlainText, utf8Decode } from '#lib/bytes.ts';
+import { checkJson } from '#lib/json-text.ts';
 import { type LegacyEncoding, legacyEncodingOf } from './legacy-text.ts';
 import { messagePackText } from './message-pack.ts';
 import { looksLikeMessage } from './wire.ts';

@@ -1,8 +1,8 @@
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import type { DecodedValue, StoredValue } from '../../../../src-main/contract/values/decoded.ts';
-import { exposesSecrets } from '../../../../src-main/contract/values/sensitive.ts';
-import type { DecoderClient } from '../../../components/values/decoder-client.svelte.ts';
-import { equalBytes } from '../../../lib/bytes.ts';
+import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import type { DecodedValue, StoredValue } from '#contract/values/decoded.ts';
+import { exposesSecrets } from '#contract/values/sensitive.ts';
+import { equalBytes } from '#lib/bytes.ts';
 
 interface Result {
   of: StoredValue;

@@ -1,5 +1,5 @@
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import { displayBytes, equalBytes, toHex } from '../../../lib/bytes.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { displayBytes, equalBytes, toHex } from '#lib/bytes.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { type Content, inspectContent, type ViewKind } from './content.ts';
 import { Decoding } from './decoding.svelte.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { utf8Encode } from '../../../lib/bytes.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { KeyBrowser } from '../key-browser.svelte.ts';
 import { DetailModel } from './detail-model.svelte.ts';
 import type { DraftStore } from './draft-store.ts';

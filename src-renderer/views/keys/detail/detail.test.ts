@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { until } from '../../../../src-main/base/testing/wait.ts';
-import type { CallInput } from '../../../../src-main/contract/calls.ts';
-import type { KeyDetail, KeyHistoryPage } from '../../../../src-main/contract/keys/rows.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { utf8Encode } from '../../../lib/bytes.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { until } from '#base/testing/wait.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type { KeyDetail, KeyHistoryPage } from '#contract/keys/rows.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import type { DraftRecord } from './draft.svelte.ts';
 import { DraftJournal, MAX_JOURNAL_CHARS } from './draft-journal.ts';
 import { DraftPersister, type DraftStore, MAX_STORED_BYTES } from './draft-store.ts';

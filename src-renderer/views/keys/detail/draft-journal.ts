@@ -2,7 +2,7 @@
  * Saves the last draft changes before a tab unloads. IndexedDB writes are asynchronous and are lost if they have not
  * committed by then, whereas Web Storage writes are synchronous.
  */
-import { fromBase64, toBase64 } from '../../../lib/bytes.ts';
+import { fromBase64, toBase64 } from '#lib/bytes.ts';
 import type { DraftMode, DraftRecord } from './draft.svelte.ts';
 import type { TextStore } from './viewer-memory.ts';
 

@@ -1,5 +1,5 @@
 /** Persists drafts across reloads. It uses IndexedDB because values can be large and binary. */
-import { toHex } from '../../../lib/bytes.ts';
+import { toHex } from '#lib/bytes.ts';
 import type { DraftRecord } from './draft.svelte.ts';
 import type { DraftClaims } from './draft-claims.ts';
 import { type DraftChanges, DraftJournal } from './draft-journal.ts';

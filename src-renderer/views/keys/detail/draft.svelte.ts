@@ -1,10 +1,10 @@
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import { MAX_PUT_BYTES } from '../../../../src-main/contract/keys/size.ts';
-import { isSensitive } from '../../../../src-main/contract/values/sensitive.ts';
-import { equalBytes, fromBase64, toBase64, utf8Encode } from '../../../lib/bytes.ts';
-import { parseHexText, toHexText } from '../../../lib/hex.ts';
-import { checkJson, formatJson, minifyJson } from '../../../lib/json-text.ts';
-import { countChanged, diffLines, splitLines } from '../../../lib/line-diff.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+import { equalBytes, fromBase64, toBase64, utf8Encode } from '#lib/bytes.ts';
+import { parseHexText, toHexText } from '#lib/hex.ts';
+import { checkJson, formatJson, minifyJson } from '#lib/json-text.ts';
+import { countChanged, diffLines, splitLines } from '#lib/line-diff.ts';
 import { inspectContent, type LineEnding, type ViewKind } from './content.ts';
 import { format, type Language } from './languages.ts';
 

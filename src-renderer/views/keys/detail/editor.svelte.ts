@@ -1,7 +1,7 @@
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import { asCallError, type ContractClient } from '../../../api/client.ts';
-import { type DecoderClient, decoderOf } from '../../../components/values/decoder-client.svelte.ts';
-import { equalBytes, utf8Encode } from '../../../lib/bytes.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import { type DecoderClient, decoderOf } from '#components/values/decoder-client.svelte.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { equalBytes, utf8Encode } from '#lib/bytes.ts';
 import type { ViewKind } from './content.ts';
 import { Draft, type DraftMessage, type DraftRecord } from './draft.svelte.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { CallInput } from '../../../../src-main/contract/calls.ts';
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import { MAX_PUT_BYTES } from '../../../../src-main/contract/keys/size.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { formatJson } from '../../../lib/json-text.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
+import { formatJson } from '#lib/json-text.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { Draft } from './draft.svelte.ts';
 import { Editor, MAX_DRAFTS } from './editor.svelte.ts';
 

@@ -1,11 +1,7 @@
-import type { KeyVersion } from '../../../../src-main/contract/keys/rows.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import {
-  type DecodedDiff,
-  type DiffSide,
-  decodedDiff,
-} from '../../../components/values/decoded-text.ts';
-import { decoderOf } from '../../../components/values/decoder-client.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
+import { type DecodedDiff, type DiffSide, decodedDiff } from '#components/values/decoded-text.ts';
+import { decoderOf } from '#components/values/decoder-client.svelte.ts';
+import type { KeyVersion } from '#contract/keys/rows.ts';
 import type { ViewKind } from './content.ts';
 import { linesOf } from './render.ts';
 

@@ -1,4 +1,4 @@
-import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { ViewKind } from './content.ts';
 import type { keyDetailMessages } from './messages.ts';
 

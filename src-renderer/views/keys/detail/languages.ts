@@ -1,6 +1,6 @@
 /** Validation and formatting for the languages in which values are edited. */
 
-import { checkJson, formatJson } from '../../../lib/json-text.ts';
+import { checkJson, formatJson } from '#lib/json-text.ts';
 import { type Issue, lineOfOffset, offsetOfLine } from './issue.ts';
 
 export type Language = 'json' | 'yaml' | 'xml' | 'text';

@@ -1,4 +1,4 @@
-import type { ContractClient } from '../../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
 
 /** The polling interval. Any client can renew the lease at any time. */
 export const READ_EVERY_MS = 5_000;

@@ -1,5 +1,5 @@
-import type { ContractClient, StreamHandle } from '../../../api/client.ts';
-import { REOPEN_MS } from '../../../api/follow.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { REOPEN_MS } from '#api/follow.ts';
 
 /** The shortest time between two reads of a key that keeps changing. */
 export const REREAD_MS = 250;

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { REOPEN_MS } from '../../../api/follow.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import { REOPEN_MS } from '#api/follow.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { LiveKey, REREAD_MS } from './live-key.svelte.ts';
 import { OpenKey } from './open-key.svelte.ts';
 

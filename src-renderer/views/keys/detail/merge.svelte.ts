@@ -1,4 +1,4 @@
-import { splitLines } from '../../../lib/line-diff.ts';
+import { splitLines } from '#lib/line-diff.ts';
 import type { Edit } from './code-editor.ts';
 import { type Chunk, merge3 } from './merge3.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { splitLines } from '../../../lib/line-diff.ts';
-import { edited, numbers } from '../../../lib/testing/edits.ts';
+import { splitLines } from '#lib/line-diff.ts';
+import { edited, numbers } from '#lib/testing/edits.ts';
 import { type Chunk, merge3 } from './merge3.ts';
 
 describe('merge3', () => {

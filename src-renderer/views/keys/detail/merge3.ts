@@ -1,6 +1,6 @@
 /** Three-way merge by lines: splits two edits of one text into unchanged, changed and conflicting chunks. */
 import { diff3MergeRegions } from 'node-diff3';
-import { diffLines, type Hunk } from '../../../lib/line-diff.ts';
+import { diffLines, type Hunk } from '#lib/line-diff.ts';
 
 export type ChunkKind =
   /** Neither side changed these lines. */

@@ -1,5 +1,5 @@
 import { decode } from '@msgpack/msgpack';
-import { toBase64 } from '../../../lib/bytes.ts';
+import { toBase64 } from '#lib/bytes.ts';
 
 /** Larger values are not decoded, because that would delay showing them. */
 const MAX_BYTES = 1024 * 1024;

@@ -1,7 +1,7 @@
-import type { KeyMetadata } from '../../../../src-main/contract/keys/metadata.ts';
-import { displayText } from '../../../lib/bytes.ts';
-import { formatInteger, formatWhen } from '../../../lib/format.ts';
-import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { KeyMetadata } from '#contract/keys/metadata.ts';
+import { displayText } from '#lib/bytes.ts';
+import { formatInteger, formatWhen } from '#lib/format.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { keysStoreMessages } from '../store-messages.ts';
 
 export interface Fact {

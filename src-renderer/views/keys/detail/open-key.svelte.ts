@@ -1,6 +1,6 @@
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import { equalBytes } from '../../../lib/bytes.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { equalBytes } from '#lib/bytes.ts';
 
 export type OpenState =
   | { kind: 'none' }

@@ -3,7 +3,7 @@ import { jsonLanguage } from '@codemirror/lang-json';
 import { xmlLanguage } from '@codemirror/lang-xml';
 import formatXmlText from 'xml-formatter';
 import { type Document, isMap, isPair, isScalar, parseAllDocuments } from 'yaml';
-import { DUPLICATE_KEY, duplicateKeyAt } from '../../../../src-main/base/yaml-keys.ts';
+import { DUPLICATE_KEY, duplicateKeyAt } from '#base/yaml-keys.ts';
 import { type Issue, lineOfOffset } from './issue.ts';
 import { PARSER_ERRORS } from './parser-errors.ts';
 

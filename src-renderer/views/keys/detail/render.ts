@@ -1,9 +1,9 @@
 /** Renders a value for a viewer as text, as bytes, or as the reason that the viewer cannot show it. */
 
-import { MAX_UNPACKED_BYTES } from '../../../../src-main/contract/values/packing.ts';
-import { fromBase64, toBase64, utf8Decode } from '../../../lib/bytes.ts';
-import { toHexText } from '../../../lib/hex.ts';
-import { checkJson, formatJson } from '../../../lib/json-text.ts';
+import { MAX_UNPACKED_BYTES } from '#contract/values/packing.ts';
+import { fromBase64, toBase64, utf8Decode } from '#lib/bytes.ts';
+import { toHexText } from '#lib/hex.ts';
+import { checkJson, formatJson } from '#lib/json-text.ts';
 import { inspectContent, type ViewKind } from './content.ts';
 import { format, type Language } from './languages.ts';
 import { decodeLegacy } from './legacy-text.ts';

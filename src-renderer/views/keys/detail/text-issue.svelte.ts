@@ -1,4 +1,4 @@
-import { useApp } from '../../../lib/context.ts';
+import { useApp } from '#lib/context.ts';
 import type { Issue } from './issue.ts';
 import { check, type Language } from './languages.ts';
 import { parserErrorInChinese } from './parser-errors.ts';

@@ -1,4 +1,4 @@
-import { toHex } from '../../../lib/bytes.ts';
+import { toHex } from '#lib/bytes.ts';
 import type { ViewKind } from './content.ts';
 
 /** The number of prefixes remembered per cluster. The oldest choice is evicted first. */

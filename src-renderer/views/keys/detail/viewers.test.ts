@@ -1,7 +1,7 @@
 import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
-import { packingOf } from '../../../../src-main/contract/values/packing.ts';
-import { fromHex, utf8Encode } from '../../../lib/bytes.ts';
+import { packingOf } from '#contract/values/packing.ts';
+import { fromHex, utf8Encode } from '#lib/bytes.ts';
 import { inspectContent, looksLikeYaml } from './content.ts';
 import { renderNow } from './render.ts';
 import { unpack } from './unpack.ts';

@@ -2,7 +2,7 @@
  * Decodes protocol buffers without a schema, from the wire format (protobuf.dev, "Encoding"). A length-delimited field
  * can be text, a message or bytes. Its type is guessed from the content, and `bytes` always holds the raw data.
  */
-import { isPlainText, toHex, utf8Decode } from '../../../lib/bytes.ts';
+import { isPlainText, toHex, utf8Decode } from '#lib/bytes.ts';
 
 export type WireField =
   | { number: number; kind: 'varint'; value: bigint }

@@ -1,10 +1,10 @@
 <script lang="ts">
-import Button from '../../../components/Button.svelte';
-import IconButton from '../../../components/IconButton.svelte';
-import Popover from '../../../components/Popover.svelte';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import { typedBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Popover from '#components/Popover.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import { typedBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import type { KeyBookmarks } from './key-bookmarks.svelte.ts';
 import { keysListMessages } from './messages.ts';
 

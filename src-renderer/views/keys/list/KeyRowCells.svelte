@@ -1,13 +1,13 @@
 <script lang="ts">
 import type { ComponentProps } from 'svelte';
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
-import type { KeyPreview, TextMatch } from '../../../../src-main/contract/keys/search.ts';
-import Checkbox from '../../../components/Checkbox.svelte';
-import Icon from '../../../components/Icon.svelte';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import PreviewText from '../../../components/values/PreviewText.svelte';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatInteger, formatVersion } from '../../../lib/format.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import Icon from '#components/Icon.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import PreviewText from '#components/values/PreviewText.svelte';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import type { KeyPreview, TextMatch } from '#contract/keys/search.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatInteger, formatVersion } from '#lib/format.ts';
 import { keysMessages } from '../messages.ts';
 import { excerptOf } from '../search/query.ts';
 import type { Columns } from './list-mode.svelte.ts';

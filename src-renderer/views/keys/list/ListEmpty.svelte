@@ -1,12 +1,12 @@
 <script lang="ts">
-import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
-import { asCallError, errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import CommandLine from '../../../components/CommandLine.svelte';
-import EmptyState from '../../../components/EmptyState.svelte';
-import Skeleton from '../../../components/Skeleton.svelte';
-import { etcdctl } from '../../../lib/code/etcdctl.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
+import { asCallError, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { etcdctl } from '#lib/code/etcdctl.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { isDenied } from '../search/key-results.svelte.ts';

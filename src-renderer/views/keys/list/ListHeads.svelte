@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { KeyOrder } from '../../../../src-main/contract/keys/search.ts';
-import ColumnHead from '../../../components/ColumnHead.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import ColumnHead from '#components/ColumnHead.svelte';
+import type { KeyOrder } from '#contract/keys/search.ts';
+import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
 import { keysStoreMessages } from '../store-messages.ts';
 import type { Columns, ListMode } from './list-mode.svelte.ts';

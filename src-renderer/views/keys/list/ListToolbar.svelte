@@ -1,10 +1,10 @@
 <script lang="ts">
-import Button from '../../../components/Button.svelte';
-import IconButton from '../../../components/IconButton.svelte';
-import type { MenuItem } from '../../../components/Menu.svelte';
-import Segments from '../../../components/Segments.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import type { MenuItem } from '#components/Menu.svelte';
+import Segments from '#components/Segments.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysSearchMessages } from '../search/messages.ts';

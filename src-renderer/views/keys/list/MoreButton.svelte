@@ -1,6 +1,6 @@
 <script lang="ts">
-import IconButton from '../../../components/IconButton.svelte';
-import Menu, { type MenuItem } from '../../../components/Menu.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/Menu.svelte';
 
 interface Props {
   label: string;

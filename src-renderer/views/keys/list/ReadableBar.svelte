@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '../../../components/Button.svelte';
-import { useT } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import { useT } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { listedText } from './listed.ts';
 

@@ -1,16 +1,16 @@
 <script lang="ts">
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import Menu, { type MenuItem } from '../../../components/Menu.svelte';
-import type { Anchor } from '../../../components/Popover.svelte';
-import { displayBytes, plainText } from '../../../lib/bytes.ts';
-import { copyText } from '../../../lib/clipboard.ts';
-import type { KeyAction } from '../../../lib/code/actions.ts';
-import { SHELL_NAMES } from '../../../lib/code/command.ts';
-import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
-import { toTypeScript } from '../../../lib/code/typescript.ts';
-import { useApp, useMessages, useT } from '../../../lib/context.ts';
+import Menu, { type MenuItem } from '#components/Menu.svelte';
+import type { Anchor } from '#components/Popover.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { displayBytes, plainText } from '#lib/bytes.ts';
+import { copyText } from '#lib/clipboard.ts';
+import type { KeyAction } from '#lib/code/actions.ts';
+import { SHELL_NAMES } from '#lib/code/command.ts';
+import { toEtcdctl } from '#lib/code/etcdctl.ts';
+import { toTypeScript } from '#lib/code/typescript.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';

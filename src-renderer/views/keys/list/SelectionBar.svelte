@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import Button from '../../../components/Button.svelte';
-import CopyButton from '../../../components/CopyButton.svelte';
-import IconButton from '../../../components/IconButton.svelte';
-import { readsInShell } from '../../../lib/code/reads.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import IconButton from '#components/IconButton.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { readsInShell } from '#lib/code/reads.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { keysBulkMessages } from '../bulk/messages.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';

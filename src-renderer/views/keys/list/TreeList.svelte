@@ -1,14 +1,14 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import { errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import Checkbox from '../../../components/Checkbox.svelte';
-import Icon from '../../../components/Icon.svelte';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import VirtualList from '../../../components/VirtualList.svelte';
-import { displayBytes, equalBytes, typedBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatInteger } from '../../../lib/format.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import Icon from '#components/Icon.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import VirtualList from '#components/VirtualList.svelte';
+import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import type { KeyTree, TreeRow } from './key-tree.svelte.ts';

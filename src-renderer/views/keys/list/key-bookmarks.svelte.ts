@@ -1,4 +1,4 @@
-import { displayBytes } from '../../../lib/bytes.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import type { TextStore } from './list-mode.svelte.ts';
 
 const NAME = 'raftdeck.keys-bookmarks';

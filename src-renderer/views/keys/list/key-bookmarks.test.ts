@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { utf8Encode } from '../../../lib/bytes.ts';
+import { utf8Encode } from '#lib/bytes.ts';
 import { KeyBookmarks, MAX_RECENT, MAX_STARRED } from './key-bookmarks.svelte.ts';
 
 function memory() {

@@ -1,7 +1,7 @@
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
-import type { KeyPreview } from '../../../../src-main/contract/keys/search.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import { toHex } from '../../../lib/bytes.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import type { KeyPreview } from '#contract/keys/search.ts';
+import { toHex } from '#lib/bytes.ts';
 
 /** The pause after scrolling, so that rows that only pass by are not read. */
 const DELAY_MS = 60;

@@ -1,7 +1,7 @@
-import type { KeyLevelEntry } from '../../../../src-main/contract/keys/level.ts';
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import { equalBytes, toHex } from '../../../lib/bytes.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { KeyLevelEntry } from '#contract/keys/level.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { equalBytes, toHex } from '#lib/bytes.ts';
 
 /** The number of entries per request. More are loaded when the last one scrolls into view. */
 export const LEVEL_ENTRIES = 200;

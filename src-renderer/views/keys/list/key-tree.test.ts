@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { CallInput } from '../../../../src-main/contract/calls.ts';
-import type { KeyLevel, KeyLevelEntry } from '../../../../src-main/contract/keys/level.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type { KeyLevel, KeyLevelEntry } from '#contract/keys/level.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { KeyTree, type TreeRow } from './key-tree.svelte.ts';
 
 const encode = (text: string) => new TextEncoder().encode(text);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { typedBytes, utf8Decode } from '../../../lib/bytes.ts';
+import { typedBytes, utf8Decode } from '#lib/bytes.ts';
 import { isEveryKey, isOneKey, listedText, oneKey, parseListed, sameListed } from './listed.ts';
 
 test('typed text is parsed as a prefix, or as a range if it has a separate .. or …', () => {

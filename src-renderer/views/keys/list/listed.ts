@@ -1,4 +1,4 @@
-import { displayBytes, displayShort, equalBytes, typedBytes } from '../../../lib/bytes.ts';
+import { displayBytes, displayShort, equalBytes, typedBytes } from '#lib/bytes.ts';
 
 /** The scope of a listing: the keys that start with `prefix`, or the half-open range from `prefix` to `rangeEnd`. */
 export interface Listed {

@@ -1,4 +1,4 @@
-import { useApp, useMessages } from '../../../lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
 import { MAX_MARKED, MAX_MARKED_FOLDERS } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';

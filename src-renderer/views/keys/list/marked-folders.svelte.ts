@@ -1,5 +1,5 @@
-import type { BulkRange } from '../../../../src-main/contract/keys/bulk.ts';
-import { compareBytes, equalBytes, prefixRangeEnd } from '../../../lib/bytes.ts';
+import type { BulkRange } from '#contract/keys/bulk.ts';
+import { compareBytes, equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
 
 /** The maximum number of selected keys, which is the limit of one delete call. */
 export const MAX_MARKED = 1_000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { displayBytes, utf8Encode } from '../../../lib/bytes.ts';
+import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_MARKED_FOLDERS, MarkedFolders } from './marked-folders.svelte.ts';
 
 /** Applies marks in order. A trailing slash denotes a folder, and a leading minus unmarks. */

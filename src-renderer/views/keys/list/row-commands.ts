@@ -1,4 +1,4 @@
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import type { RowTarget } from './row-target.ts';

@@ -1,5 +1,5 @@
-import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
 
 /** The key or folder that a row represents. */
 export type RowTarget = { kind: 'key'; row: KeyRow } | { kind: 'folder'; prefix: Uint8Array };

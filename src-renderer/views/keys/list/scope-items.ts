@@ -1,8 +1,8 @@
-import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import type { MenuItem } from '../../../components/Menu.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { scopeParams } from '../../../lib/scope-param.ts';
+import type { MenuItem } from '#components/Menu.svelte';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { scopeParams } from '#lib/scope-param.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import { keysBulkMessages } from '../bulk/messages.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';

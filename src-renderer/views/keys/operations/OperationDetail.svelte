@@ -1,15 +1,15 @@
 <script lang="ts">
-import type { KeyOperation } from '../../../../src-main/contract/keys/operations.ts';
-import { asSentence, errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import ExactText from '../../../components/ExactText.svelte';
-import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
-import Meter from '../../../components/Meter.svelte';
-import Notice from '../../../components/Notice.svelte';
-import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatDateTime } from '../../../lib/format.ts';
-import { MAX_EDIT_BYTES_KEPT, MAX_EDITS_KEPT, MAX_OPERATIONS_KEPT } from '../../../lib/limits.ts';
+import { asSentence, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import ExactText from '#components/ExactText.svelte';
+import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
+import Meter from '#components/Meter.svelte';
+import Notice from '#components/Notice.svelte';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import { displayBytes, equalBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatDateTime } from '#lib/format.ts';
+import { MAX_EDIT_BYTES_KEPT, MAX_EDITS_KEPT, MAX_OPERATIONS_KEPT } from '#lib/limits.ts';
 import BulkOutcome from '../bulk/BulkOutcome.svelte';
 import { keysOperationsMessages } from './messages.ts';
 import { operationTitle, outcomeVerb } from './operation-title.ts';

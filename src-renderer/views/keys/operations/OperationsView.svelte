@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import Button from '../../../components/Button.svelte';
-import EmptyState from '../../../components/EmptyState.svelte';
-import Icon from '../../../components/Icon.svelte';
-import VirtualList from '../../../components/VirtualList.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatWhen } from '../../../lib/format.ts';
-import { isFocusLost } from '../../../lib/lost-focus.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Icon from '#components/Icon.svelte';
+import VirtualList from '#components/VirtualList.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatWhen } from '#lib/format.ts';
+import { isFocusLost } from '#lib/lost-focus.ts';
 import { keysOperationsMessages } from './messages.ts';
 import OperationDetail from './OperationDetail.svelte';
 import { operationTitle } from './operation-title.ts';

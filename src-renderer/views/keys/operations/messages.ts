@@ -1,4 +1,4 @@
-import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
+import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages for the list of operations. */
 const en = {

@@ -1,7 +1,7 @@
-import type { BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
-import type { KeyOperation } from '../../../../src-main/contract/keys/operations.ts';
-import { asCallError, type ContractClient, type StreamHandle } from '../../../api/client.ts';
-import { followNewest } from '../../../api/follow.ts';
+import { asCallError, type ContractClient, type StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
 
 /** The state of an operation. `cutOff` means that it was interrupted by an error or by the app exiting. */
 export type OperationState =

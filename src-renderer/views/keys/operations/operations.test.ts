@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
-import type { KeyOperation } from '../../../../src-main/contract/keys/operations.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { utf8Encode } from '../../../lib/bytes.ts';
-import { I18n } from '../../../lib/i18n/i18n.svelte.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { SkippedKeys } from '../bulk/skipped-keys.svelte.ts';
 import { keysOperationsMessages } from './messages.ts';
 import { operationTitle } from './operation-title.ts';

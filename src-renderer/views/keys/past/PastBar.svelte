@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onDestroy, onMount, untrack } from 'svelte';
-import { asCallError } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import Icon from '../../../components/Icon.svelte';
-import Notice from '../../../components/Notice.svelte';
-import Select from '../../../components/Select.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatDateTime, formatDuration, formatInteger } from '../../../lib/format.ts';
+import { asCallError } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Icon from '#components/Icon.svelte';
+import Notice from '#components/Notice.svelte';
+import Select from '#components/Select.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatDateTime, formatDuration, formatInteger } from '#lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysPastMessages } from './messages.ts';
 import type { PastModel } from './past-model.svelte.ts';

@@ -1,5 +1,5 @@
-import type { RevisionAt } from '../../../../src-main/contract/storage/storage.ts';
-import type { ContractClient } from '../../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
 
 /** The ages offered in the "Go back by" menu. */
 const AGES_MS = [60_000, 300_000, 900_000, 3_600_000, 14_400_000, 86_400_000, 604_800_000];

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { PastModel } from './past-model.svelte.ts';
 import { RestorePlan } from './restore-plan.svelte.ts';
 

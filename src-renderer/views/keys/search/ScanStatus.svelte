@@ -1,9 +1,9 @@
 <script lang="ts">
-import { errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import Meter from '../../../components/Meter.svelte';
-import Notice from '../../../components/Notice.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Meter from '#components/Meter.svelte';
+import Notice from '#components/Notice.svelte';
+import { useMessages } from '#lib/context.ts';
 import type { KeyResults } from './key-results.svelte.ts';
 import type { ScanPlan } from './key-scan.svelte.ts';
 import { keysSearchMessages } from './messages.ts';

@@ -1,8 +1,8 @@
-import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
-import type { KeyOrder, SearchHit } from '../../../../src-main/contract/keys/search.ts';
-import { asCallError, type ContractClient } from '../../../api/client.ts';
-import { prefixRangeEnd, toHex, typedBytes } from '../../../lib/bytes.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import type { KeyOrder, SearchHit } from '#contract/keys/search.ts';
+import { prefixRangeEnd, toHex, typedBytes } from '#lib/bytes.ts';
 import { KeyPages } from '../key-pages.svelte.ts';
 import { EVERY_KEY, type Listed, oneKey } from '../list/listed.ts';
 import { MAX_MARKED } from '../list/marked-folders.svelte.ts';

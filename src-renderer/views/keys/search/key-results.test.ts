@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
-import type { SearchProgress } from '../../../../src-main/contract/keys/search.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { UserAccess } from '../../../lib/access.svelte.ts';
-import { displayBytes, prefixRangeEnd, utf8Encode } from '../../../lib/bytes.ts';
-import { FakeClient, summary } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import type { SearchProgress } from '#contract/keys/search.ts';
+import { UserAccess } from '#lib/access.svelte.ts';
+import { displayBytes, prefixRangeEnd, utf8Encode } from '#lib/bytes.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { SEARCH_DELAY_MS } from '../key-browser.svelte.ts';
 import { KeysModel } from '../keys-model.svelte.ts';
 import { AUTO_SCAN_KEYS, AUTO_SCAN_VALUES } from './key-results.svelte.ts';

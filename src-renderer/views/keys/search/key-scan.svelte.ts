@@ -1,11 +1,7 @@
-import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
-import type {
-  KeyOrder,
-  SearchHit,
-  SearchProgress,
-} from '../../../../src-main/contract/keys/search.ts';
-import type { ContractClient, StreamHandle } from '../../../api/client.ts';
-import { equalBytes } from '../../../lib/bytes.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import type { KeyOrder, SearchHit, SearchProgress } from '#contract/keys/search.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import type { Listed } from '../list/listed.ts';
 import { foldsCase, type QueryOptions } from './query.ts';
 

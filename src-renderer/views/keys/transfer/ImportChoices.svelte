@@ -1,18 +1,18 @@
 <script lang="ts">
+import { localize } from '#api/client.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import FormRow from '#components/FormRow.svelte';
+import Notice from '#components/Notice.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
 import {
   IMPORT_ENCODINGS,
   IMPORT_FORMATS,
   type ImportEncoding,
   type ImportFormat,
-} from '../../../../src-main/contract/keys/file-formats.ts';
-import type { ImportedFile } from '../../../../src-main/contract/keys/transfer.ts';
-import { localize } from '../../../api/client.ts';
-import Checkbox from '../../../components/Checkbox.svelte';
-import FormRow from '../../../components/FormRow.svelte';
-import Notice from '../../../components/Notice.svelte';
-import Select from '../../../components/Select.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { useMessages } from '../../../lib/context.ts';
+} from '#contract/keys/file-formats.ts';
+import type { ImportedFile } from '#contract/keys/transfer.ts';
+import { useMessages } from '#lib/context.ts';
 import ImportQuestion from './ImportQuestion.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';

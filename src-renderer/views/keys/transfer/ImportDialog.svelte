@@ -1,10 +1,10 @@
 <script lang="ts">
-import ActionCode from '../../../components/ActionCode.svelte';
-import Button from '../../../components/Button.svelte';
-import { typedBytes } from '../../../lib/bytes.ts';
-import { type CommandPlace, importCommand } from '../../../lib/code/raftdeck.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatInteger } from '../../../lib/format.ts';
+import ActionCode from '#components/ActionCode.svelte';
+import Button from '#components/Button.svelte';
+import { typedBytes } from '#lib/bytes.ts';
+import { type CommandPlace, importCommand } from '#lib/code/raftdeck.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import ChangeDialog from '../bulk/ChangeDialog.svelte';
 import ImportChoices from './ImportChoices.svelte';
 import ImportSummary from './ImportSummary.svelte';

@@ -1,12 +1,12 @@
 <script lang="ts">
-import type { ImportQuestion, ImportReading } from '../../../../src-main/contract/keys/transfer.ts';
-import { plainPreview } from '../../../../src-main/contract/values/preview.ts';
-import Button from '../../../components/Button.svelte';
-import ExactText from '../../../components/ExactText.svelte';
-import Notice from '../../../components/Notice.svelte';
-import PreviewText from '../../../components/values/PreviewText.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import ExactText from '#components/ExactText.svelte';
+import Notice from '#components/Notice.svelte';
+import PreviewText from '#components/values/PreviewText.svelte';
+import type { ImportQuestion, ImportReading } from '#contract/keys/transfer.ts';
+import { plainPreview } from '#contract/values/preview.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import { keysTransferMessages } from './messages.ts';
 
 interface Props {

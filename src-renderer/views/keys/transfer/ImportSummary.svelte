@@ -1,14 +1,14 @@
 <script lang="ts">
-import type { ImportCheck } from '../../../../src-main/contract/keys/transfer.ts';
-import { plainPreview } from '../../../../src-main/contract/values/preview.ts';
-import { localize } from '../../../api/client.ts';
-import Checkbox from '../../../components/Checkbox.svelte';
-import Notice from '../../../components/Notice.svelte';
-import Segments from '../../../components/Segments.svelte';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import PreviewText from '../../../components/values/PreviewText.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
+import { localize } from '#api/client.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import Notice from '#components/Notice.svelte';
+import Segments from '#components/Segments.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import PreviewText from '#components/values/PreviewText.svelte';
+import type { ImportCheck } from '#contract/keys/transfer.ts';
+import { plainPreview } from '#contract/values/preview.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
 

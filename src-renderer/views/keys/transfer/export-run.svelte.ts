@@ -1,8 +1,8 @@
-import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import { type ExportFormat, extensionOf } from '../../../../src-main/contract/keys/file-formats.ts';
-import type { ExportItem } from '../../../../src-main/contract/keys/transfer.ts';
-import type { ContractClient, StreamHandle } from '../../../api/client.ts';
-import { fileName, saveBlob } from '../../../lib/save-file.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { type ExportFormat, extensionOf } from '#contract/keys/file-formats.ts';
+import type { ExportItem } from '#contract/keys/transfer.ts';
+import { fileName, saveBlob } from '#lib/save-file.ts';
 
 export type ExportState = 'idle' | 'running' | 'done' | 'failed';
 

@@ -1,11 +1,8 @@
-import type {
-  ImportEncoding,
-  ImportFormat,
-} from '../../../../src-main/contract/keys/file-formats.ts';
-import type { ImportCheck, ImportedFile } from '../../../../src-main/contract/keys/transfer.ts';
-import type { StreamHandle, StreamHandlers } from '../../../api/client.ts';
-import { equalBytes, typedBytes } from '../../../lib/bytes.ts';
-import { MAX_IMPORT_CHUNK_BYTES } from '../../../lib/limits.ts';
+import type { StreamHandle, StreamHandlers } from '#api/client.ts';
+import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
+import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
+import { equalBytes, typedBytes } from '#lib/bytes.ts';
+import { MAX_IMPORT_CHUNK_BYTES } from '#lib/limits.ts';
 import { type ChangePhase, ChangeRun } from '../bulk/change-run.svelte.ts';
 
 /** Imports one file of keys into a cluster. */

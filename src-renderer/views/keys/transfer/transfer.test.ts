@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
-import type { ImportCheck } from '../../../../src-main/contract/keys/transfer.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { fileName } from '../../../lib/save-file.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { ImportCheck } from '#contract/keys/transfer.ts';
+import { fileName } from '#lib/save-file.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { ExportRun } from './export-run.svelte.ts';
 import { ImportRun } from './import-run.svelte.ts';
 

@@ -1,6 +1,6 @@
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import type { DeletedKey, KeyTrash } from '../../../../src-main/contract/keys/trash.ts';
-import type { ContractClient } from '../../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import type { DeletedKey, KeyTrash } from '#contract/keys/trash.ts';
 
 export type Last =
   | { kind: 'none' }

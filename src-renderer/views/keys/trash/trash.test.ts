@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
-import type { DeletedKey, KeyTrash } from '../../../../src-main/contract/keys/trash.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { utf8Encode } from '../../../lib/bytes.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import type { DeletedKey, KeyTrash } from '#contract/keys/trash.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { TrashModel } from './trash-model.svelte.ts';
 
 const deleted = (name: string, deletedRevision: number): DeletedKey => ({

@@ -1,8 +1,8 @@
 <script lang="ts">
-import IconButton from '../../../components/IconButton.svelte';
-import Select from '../../../components/Select.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import IconButton from '#components/IconButton.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import { keysTxnMessages } from './messages.ts';
 import type { Operator, Target, TxnDraft } from './txn-draft.svelte.ts';
 

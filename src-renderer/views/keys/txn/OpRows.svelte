@@ -1,9 +1,9 @@
 <script lang="ts">
-import Checkbox from '../../../components/Checkbox.svelte';
-import IconButton from '../../../components/IconButton.svelte';
-import Select from '../../../components/Select.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import Checkbox from '#components/Checkbox.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import { useMessages } from '#lib/context.ts';
 import { keysTxnMessages } from './messages.ts';
 import type { Branch, Kind, TxnDraft } from './txn-draft.svelte.ts';
 

@@ -1,16 +1,16 @@
 <script lang="ts">
-import type { TxnResult } from '../../../../src-main/contract/keys/txn.ts';
-import { plainPreview } from '../../../../src-main/contract/values/preview.ts';
-import { asCallError, type ContractClient, errorText } from '../../../api/client.ts';
-import Badge from '../../../components/Badge.svelte';
-import Notice from '../../../components/Notice.svelte';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import PreviewText from '../../../components/values/PreviewText.svelte';
-import ValuePreview from '../../../components/values/ValuePreview.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes } from '../../../lib/format.ts';
-import { MAX_TXN_ROWS } from '../../../lib/limits.ts';
+import { asCallError, type ContractClient, errorText } from '#api/client.ts';
+import Badge from '#components/Badge.svelte';
+import Notice from '#components/Notice.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import PreviewText from '#components/values/PreviewText.svelte';
+import ValuePreview from '#components/values/ValuePreview.svelte';
+import type { TxnResult } from '#contract/keys/txn.ts';
+import { plainPreview } from '#contract/values/preview.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
+import { MAX_TXN_ROWS } from '#lib/limits.ts';
 import { keysTxnMessages } from './messages.ts';
 import type { TxnRun } from './txn-run.svelte.ts';
 

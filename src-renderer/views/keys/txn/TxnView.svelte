@@ -1,16 +1,16 @@
 <script lang="ts">
 import { onDestroy, onMount, tick } from 'svelte';
-import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import CommandLine from '../../../components/CommandLine.svelte';
-import CopyButton from '../../../components/CopyButton.svelte';
-import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
-import { typedBytes } from '../../../lib/bytes.ts';
-import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
-import { toTypeScript } from '../../../lib/code/typescript.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatClockMs } from '../../../lib/format.ts';
+import type { ContractClient } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
+import type { Reach } from '#contract/clusters/summary.ts';
+import { typedBytes } from '#lib/bytes.ts';
+import { toEtcdctl } from '#lib/code/etcdctl.ts';
+import { toTypeScript } from '#lib/code/typescript.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatClockMs } from '#lib/format.ts';
 import CompareRows from './CompareRows.svelte';
 import { keysTxnMessages } from './messages.ts';
 import OpRows from './OpRows.svelte';

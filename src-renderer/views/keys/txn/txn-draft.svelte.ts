@@ -1,5 +1,5 @@
-import { typedBytes } from '../../../lib/bytes.ts';
-import type { Comparison, KeyOperation, Transaction } from '../../../lib/code/actions.ts';
+import { typedBytes } from '#lib/bytes.ts';
+import type { Comparison, KeyOperation, Transaction } from '#lib/code/actions.ts';
 
 export type Target = Comparison['target'];
 export type Operator = Comparison['operator'];

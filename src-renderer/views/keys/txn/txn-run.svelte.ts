@@ -1,6 +1,6 @@
-import type { TxnOutcome } from '../../../../src-main/contract/keys/txn.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import type { KeyOperation } from '../../../lib/code/actions.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { TxnOutcome } from '#contract/keys/txn.ts';
+import type { KeyOperation } from '#lib/code/actions.ts';
 import type { TxnDraft } from './txn-draft.svelte.ts';
 import type { RecentTxns } from './txn-recent.svelte.ts';
 

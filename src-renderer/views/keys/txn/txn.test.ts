@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { utf8Encode } from '../../../lib/bytes.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import type { TextStore } from '../detail/viewer-memory.ts';
 import { TxnDraft } from './txn-draft.svelte.ts';
 import { MAX_RECENT, RecentTxns } from './txn-recent.svelte.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
-import type { Contender } from '../../../../src-main/contract/leases/locks.ts';
-import Button from '../../../components/Button.svelte';
-import CopyButton from '../../../components/CopyButton.svelte';
-import ExactText from '../../../components/ExactText.svelte';
-import { useAccess } from '../../../lib/access.svelte.ts';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatDuration, formatTtl, joinSentences } from '../../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import CopyButton from '#components/CopyButton.svelte';
+import ExactText from '#components/ExactText.svelte';
+import type { Contender } from '#contract/leases/locks.ts';
+import { useAccess } from '#lib/access.svelte.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatDuration, formatTtl, joinSentences } from '#lib/format.ts';
 import { remainingShare, wholeSeconds } from '../countdown.ts';
 import { contenderName } from './contender-name.ts';
 import type { LockItem } from './locks-model.svelte.ts';

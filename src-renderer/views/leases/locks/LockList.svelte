@@ -1,10 +1,10 @@
 <script lang="ts">
-import ColumnHead from '../../../components/ColumnHead.svelte';
-import Icon from '../../../components/Icon.svelte';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import VirtualList from '../../../components/VirtualList.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatInteger, formatTtl } from '../../../lib/format.ts';
+import ColumnHead from '#components/ColumnHead.svelte';
+import Icon from '#components/Icon.svelte';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import VirtualList from '#components/VirtualList.svelte';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatInteger, formatTtl } from '#lib/format.ts';
 import { wholeSeconds } from '../countdown.ts';
 import { contenderName } from './contender-name.ts';
 import type { LockItem, LocksModel } from './locks-model.svelte.ts';

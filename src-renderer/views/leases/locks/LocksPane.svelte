@@ -1,14 +1,14 @@
 <script lang="ts">
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import CommandLine from '../../../components/CommandLine.svelte';
-import EmptyState from '../../../components/EmptyState.svelte';
-import Notice from '../../../components/Notice.svelte';
-import Skeleton from '../../../components/Skeleton.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { etcdctl } from '../../../lib/code/etcdctl.ts';
-import { useMessages, useT } from '../../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Notice from '#components/Notice.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import TextField from '#components/TextField.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { etcdctl } from '#lib/code/etcdctl.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import LockDetail from './LockDetail.svelte';
 import LockList from './LockList.svelte';
 import type { LocksModel } from './locks-model.svelte.ts';

@@ -1,6 +1,6 @@
-import type { Contender } from '../../../../src-main/contract/leases/locks.ts';
-import { displayBytes, displayText } from '../../../lib/bytes.ts';
-import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { Contender } from '#contract/leases/locks.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
+import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { locksMessages } from './messages.ts';
 
 export interface ContenderName {

@@ -1,7 +1,7 @@
-import type { Contender, Lock, LockList } from '../../../../src-main/contract/leases/locks.ts';
-import type { ContractClient, StreamHandle } from '../../../api/client.ts';
-import { followNewest } from '../../../api/follow.ts';
-import { displayBytes } from '../../../lib/bytes.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import { followNewest } from '#api/follow.ts';
+import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import { estimateEnd, remainingMs } from '../countdown.ts';
 
 export interface LockItem extends Lock {

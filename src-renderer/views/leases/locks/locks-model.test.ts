@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Contender, Lock } from '../../../../src-main/contract/leases/locks.ts';
-import { utf8Encode } from '../../../lib/bytes.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import type { Contender, Lock } from '#contract/leases/locks.ts';
+import { utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { LeaseTable } from '../lease-table.svelte.ts';
 import { LocksModel } from './locks-model.svelte.ts';
 

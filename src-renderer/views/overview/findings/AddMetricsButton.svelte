@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import Button from '../../../components/Button.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { findingsMessages } from './messages.ts';
 
 const { cluster }: { cluster: ClusterSummary } = $props();

@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { Check } from '../../../../src-main/contract/diagnosis/findings.ts';
-import Icon from '../../../components/Icon.svelte';
-import { useMessages } from '../../../lib/context.ts';
+import Icon from '#components/Icon.svelte';
+import type { Check } from '#contract/diagnosis/findings.ts';
+import { useMessages } from '#lib/context.ts';
 import { checkName, OUTCOMES, outcomeOf } from './check-outcome.ts';
 import { phraseText, reasonsOf } from './groups.ts';
 import MembersLine from './MembersLine.svelte';

@@ -1,9 +1,9 @@
 <script lang="ts">
-import Button from '../../../components/Button.svelte';
-import CommandLine from '../../../components/CommandLine.svelte';
-import Icon from '../../../components/Icon.svelte';
-import { useMessages } from '../../../lib/context.ts';
-import { joinSentences } from '../../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import Icon from '#components/Icon.svelte';
+import { useMessages } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
 import { evidenceOf, type FindingGroup, phraseText } from './groups.ts';
 import MembersLine from './MembersLine.svelte';
 import { findingsMessages } from './messages.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
-import type { Diagnosis } from '../../../../src-main/contract/diagnosis/findings.ts';
-import Button from '../../../components/Button.svelte';
-import Notice from '../../../components/Notice.svelte';
-import { useMessages } from '../../../lib/context.ts';
-import { formatClock } from '../../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import type { Diagnosis } from '#contract/diagnosis/findings.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
 import AddMetricsButton from './AddMetricsButton.svelte';
 import CheckList from './CheckList.svelte';
 import FindingItem from './FindingItem.svelte';

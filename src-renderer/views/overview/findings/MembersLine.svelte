@@ -1,6 +1,6 @@
 <script lang="ts">
 // A sentence of the diagnosis, after the names of the members to which it applies.
-import { useMessages } from '../../../lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { type MembersPhrase, phraseText } from './groups.ts';
 import { findingsMessages } from './messages.ts';
 

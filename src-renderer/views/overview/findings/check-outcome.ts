@@ -1,6 +1,6 @@
-import type { Message } from '../../../../src-main/base/message.ts';
-import type { Check, CheckId } from '../../../../src-main/contract/diagnosis/findings.ts';
-import { diagnosisMessage } from '../../../../src-main/messages/diagnosis.ts';
+import type { Message } from '#base/message.ts';
+import type { Check, CheckId } from '#contract/diagnosis/findings.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
 
 /** In the order of the list of checks. A `partial` check passed wherever it could run, but has gaps. */
 export const OUTCOMES = ['failed', 'skipped', 'partial', 'passed'] as const;

@@ -1,5 +1,5 @@
-import type { CallInput } from '../../../../src-main/contract/calls.ts';
-import { type ContractClient, errorText } from '../../../api/client.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { CallInput } from '#contract/calls.ts';
 
 /** Hashing a database of several gigabytes takes longer than the default time limit. */
 const COMPARE_WITHIN_MS = 60_000;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Finding, NextStep } from '../../../../src-main/contract/diagnosis/findings.ts';
-import type { MemberTable } from '../../../../src-main/contract/members/members.ts';
-import { diagnosisMessage } from '../../../../src-main/messages/diagnosis.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { I18n } from '../../../lib/i18n/i18n.svelte.ts';
-import { FakeClient, summary } from '../../../testing/fake-client.ts';
-import { evidence, finding, phrase } from '../../../testing/findings.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { Finding, NextStep } from '#contract/diagnosis/findings.ts';
+import type { MemberTable } from '#contract/members/members.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
+import { evidence, finding, phrase } from '#testing/findings.ts';
 import { MembersModel } from '../members/members-model.svelte.ts';
 import { NodeActions } from '../node-actions.svelte.ts';
 import { outcomeOf } from './check-outcome.ts';

@@ -1,11 +1,7 @@
 /** Groups findings and gaps that differ only in their member, so that each text is shown once. */
-import type {
-  Check,
-  Finding,
-  Gap,
-  Phrase,
-} from '../../../../src-main/contract/diagnosis/findings.ts';
-import { localize } from '../../../api/client.ts';
+
+import { localize } from '#api/client.ts';
+import type { Check, Finding, Gap, Phrase } from '#contract/diagnosis/findings.ts';
 
 export interface FindingGroup extends Pick<Finding, 'id' | 'severity' | 'title'> {
   /** Unique among the groups of one list. */

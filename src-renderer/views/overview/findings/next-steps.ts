@@ -1,9 +1,9 @@
 /** Turns the next steps of findings into buttons where the app can take them, and into commands otherwise. */
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import type { Finding } from '../../../../src-main/contract/diagnosis/findings.ts';
-import { inShell, type ShellText } from '../../../lib/code/command.ts';
-import { etcdctl } from '../../../lib/code/etcdctl.ts';
-import type { AppContext } from '../../../lib/context.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { Finding } from '#contract/diagnosis/findings.ts';
+import { inShell, type ShellText } from '#lib/code/command.ts';
+import { etcdctl } from '#lib/code/etcdctl.ts';
+import type { AppContext } from '#lib/context.ts';
 import type { MembersModel } from '../members/members-model.svelte.ts';
 import { overviewMessages } from '../messages.ts';
 import type { NodeActions } from '../node-actions.svelte.ts';

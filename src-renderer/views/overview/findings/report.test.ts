@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import type { Check } from '../../../../src-main/contract/diagnosis/findings.ts';
-import type { ClusterEvent } from '../../../../src-main/contract/overview/overview.ts';
-import { diagnosisMessage } from '../../../../src-main/messages/diagnosis.ts';
-import { I18n } from '../../../lib/i18n/i18n.svelte.ts';
-import { downNode, node, overview, summary } from '../../../testing/fake-client.ts';
-import { diagnosis, evidence, finding, phrase } from '../../../testing/findings.ts';
+import type { Check } from '#contract/diagnosis/findings.ts';
+import type { ClusterEvent } from '#contract/overview/overview.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { downNode, node, overview, summary } from '#testing/fake-client.ts';
+import { diagnosis, evidence, finding, phrase } from '#testing/findings.ts';
 import { codeSpan, escaped } from './markdown.ts';
 import { reportOf } from './report.ts';
 

@@ -2,17 +2,14 @@
  * Writes the overview as Markdown for an incident ticket. It omits errors and exit reasons, because they can quote user
  * names, keys and the URLs of proxies and databases.
  */
-import { fillTemplate, type MessageRef } from '../../../../src-main/base/message.ts';
-import type { Check, Phrase } from '../../../../src-main/contract/diagnosis/findings.ts';
-import type {
-  ClusterEvent,
-  ClusterOverview,
-} from '../../../../src-main/contract/overview/overview.ts';
-import { commandFor } from '../../../../src-main/contract/shell/command.ts';
-import { TEMPLATES } from '../../../../src-main/messages/index.ts';
-import { clusterLabel } from '../../../lib/cluster-label.ts';
-import { formatBytes, joinSentences } from '../../../lib/format.ts';
-import type { I18n } from '../../../lib/i18n/i18n.svelte.ts';
+import { fillTemplate, type MessageRef } from '#base/message.ts';
+import type { Check, Phrase } from '#contract/diagnosis/findings.ts';
+import type { ClusterEvent, ClusterOverview } from '#contract/overview/overview.ts';
+import { commandFor } from '#contract/shell/command.ts';
+import { clusterLabel } from '#lib/cluster-label.ts';
+import { formatBytes, joinSentences } from '#lib/format.ts';
+import type { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { TEMPLATES } from '#messages/index.ts';
 import { membersMessages } from '../members/messages.ts';
 import { overviewMessages } from '../messages.ts';
 import { stateText } from '../node-state.ts';

@@ -1,11 +1,12 @@
 <script lang="ts">
 // The cells of one row in MembersTable, except for its actions.
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
-import CopyButton from '../../../components/CopyButton.svelte';
-import RoleMark from '../../../components/RoleMark.svelte';
-import { useApp, useMessages, useT } from '../../../lib/context.ts';
-import { formatBytes, formatInteger, formatLatency } from '../../../lib/format.ts';
+
+import CopyButton from '#components/CopyButton.svelte';
+import RoleMark from '#components/RoleMark.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
+import { formatBytes, formatInteger, formatLatency } from '#lib/format.ts';
 import { overviewMessages } from '../messages.ts';
 import { detailText, isBad, stateText } from '../node-state.ts';
 import { isLagging, isStuck, isUp, lagOf, shortAddress } from '../overview-model.ts';

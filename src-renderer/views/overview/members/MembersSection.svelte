@@ -1,11 +1,11 @@
 <script lang="ts">
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
-import { errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import Notice from '../../../components/Notice.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Notice from '#components/Notice.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import type { NodeActions } from '../node-actions.svelte.ts';
 import { poll } from '../poll.ts';
 import Topology from '../Topology.svelte';

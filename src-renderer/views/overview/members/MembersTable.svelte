@@ -1,10 +1,10 @@
 <script lang="ts">
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
-import Button from '../../../components/Button.svelte';
-import IconButton from '../../../components/IconButton.svelte';
-import Menu, { type MenuItem } from '../../../components/Menu.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
+import Button from '#components/Button.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/Menu.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { overviewMessages } from '../messages.ts';
 import type { NodeAction, NodeActions } from '../node-actions.svelte.ts';
 import { nodeMenu } from '../node-menu.ts';

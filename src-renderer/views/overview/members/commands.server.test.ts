@@ -5,11 +5,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { freePorts } from '../../../../src-main/base/testing/free-ports.ts';
-import type { MemberRow, MemberTable } from '../../../../src-main/contract/members/members.ts';
-import { EtcdConnection } from '../../../../src-main/remote/connection.ts';
-import { ETCD, hasEtcd } from '../../../../src-main/remote/testing/etcd.ts';
-import { TestCluster, type TestMember } from '../../../../test/support/cluster.ts';
+import { freePorts } from '#base/testing/free-ports.ts';
+import type { MemberRow, MemberTable } from '#contract/members/members.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
+import { TestCluster, type TestMember } from '#test/support/cluster.ts';
 import { startCommand } from './commands.ts';
 
 const idOf = (id: bigint) => id.toString(16).padStart(16, '0');

@@ -1,9 +1,9 @@
 /** The etcdctl and etcd commands that are equivalent to a membership change. */
-import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
-import type { MemberRow, MemberTable } from '../../../../src-main/contract/members/members.ts';
-import { TCP_PEER_URL, UNIX_PEER_URL } from '../../../../src-main/contract/members/peer-url.ts';
-import { inShell, type ShellText } from '../../../lib/code/command.ts';
-import { etcdctl, operands } from '../../../lib/code/etcdctl.ts';
+import type { Reach } from '#contract/clusters/summary.ts';
+import type { MemberRow, MemberTable } from '#contract/members/members.ts';
+import { TCP_PEER_URL, UNIX_PEER_URL } from '#contract/members/peer-url.ts';
+import { inShell, type ShellText } from '#lib/code/command.ts';
+import { etcdctl, operands } from '#lib/code/etcdctl.ts';
 import type { ChangeKind } from './members-model.svelte.ts';
 
 /** Parses comma-separated peer URLs. Returns null if etcd would reject any of them. */

@@ -1,7 +1,7 @@
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import type { MenuItem } from '../../../components/Menu.svelte';
-import type { I18n } from '../../../lib/i18n/i18n.svelte.ts';
+import type { MenuItem } from '#components/Menu.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { isUp } from '../overview-model.ts';
 import type { ChangeKind, MembersModel } from './members-model.svelte.ts';
 import { membersMessages } from './messages.ts';

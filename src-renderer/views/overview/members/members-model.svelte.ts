@@ -1,5 +1,5 @@
-import type { MemberRow, MemberTable } from '../../../../src-main/contract/members/members.ts';
-import { type ContractClient, errorText } from '../../../api/client.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 
 export type ChangeKind = 'add' | 'promote' | 'update' | 'remove' | 'move';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberRow, MemberTable } from '../../../../src-main/contract/members/members.ts';
-import { ContractCallError } from '../../../api/client.ts';
-import { I18n } from '../../../lib/i18n/i18n.svelte.ts';
-import { FakeClient, node, overview } from '../../../testing/fake-client.ts';
+import { ContractCallError } from '#api/client.ts';
+import type { MemberRow, MemberTable } from '#contract/members/members.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { FakeClient, node, overview } from '#testing/fake-client.ts';
 import { overviewMessages } from '../messages.ts';
 import { isBad, stateText } from '../node-state.ts';
 import { MembersModel } from './members-model.svelte.ts';

@@ -1,6 +1,6 @@
 /** Joins the nodes of the overview with the member list. */
-import type { MemberRow, MemberTable } from '../../../../src-main/contract/members/members.ts';
-import type { NodeView } from '../../../../src-main/contract/overview/overview.ts';
+import type { MemberRow, MemberTable } from '#contract/members/members.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
 
 export interface Row {
   node: NodeView;

@@ -1,7 +1,7 @@
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
-import { formatDuration, joinSentences } from '../../../lib/format.ts';
-import type { I18n } from '../../../lib/i18n/i18n.svelte.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { formatDuration, joinSentences } from '#lib/format.ts';
+import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { membersMessages } from './messages.ts';
 
 /** Returns the line above the table of members: the size of the quorum, and the leader. */

@@ -1,10 +1,11 @@
 <script lang="ts">
 // One metric, with a line for each member.
-import type { MemberSeries } from '../../../../src-main/contract/diagnosis/diagnosis.ts';
-import Plot from '../../../components/Plot.svelte';
-import { points } from '../../../components/samples.ts';
-import { useMessages, useT } from '../../../lib/context.ts';
-import { formatClock } from '../../../lib/format.ts';
+
+import Plot from '#components/Plot.svelte';
+import { points } from '#components/samples.ts';
+import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
 import { plotsMessages } from './messages.ts';
 import { latestOf, type PlottedMetric } from './metrics.ts';
 import PlotFrame from './PlotFrame.svelte';

@@ -1,10 +1,10 @@
 <script lang="ts">
-import type { MemberSeries } from '../../../../src-main/contract/diagnosis/diagnosis.ts';
-import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
-import { type ContractClient, errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import { useMessages, useT } from '../../../lib/context.ts';
-import { formatClock } from '../../../lib/format.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import { formatClock } from '#lib/format.ts';
 import AddMetricsButton from '../findings/AddMetricsButton.svelte';
 import { byPhrase, gapsNeeding } from '../findings/groups.ts';
 import MembersLine from '../findings/MembersLine.svelte';

@@ -1,12 +1,12 @@
 <script lang="ts">
 // The plots that need only the members' status, for a cluster without metrics.
 import { untrack } from 'svelte';
-import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
-import type { ContractClient } from '../../../api/client.ts';
-import SamplePlot from '../../../components/SamplePlot.svelte';
-import { formatRate, type Metric, revisionsPerSecond } from '../../../components/samples.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatLatency } from '../../../lib/format.ts';
+import type { ContractClient } from '#api/client.ts';
+import SamplePlot from '#components/SamplePlot.svelte';
+import { formatRate, type Metric, revisionsPerSecond } from '#components/samples.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatLatency } from '#lib/format.ts';
 import { Activity } from './activity.svelte.ts';
 import { plotsMessages } from './messages.ts';
 import { formatMs } from './metrics.ts';

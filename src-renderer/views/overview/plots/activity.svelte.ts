@@ -1,6 +1,6 @@
 import { untrack } from 'svelte';
-import type { ClusterSample } from '../../../../src-main/contract/storage/view.ts';
-import type { ContractClient } from '../../../api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import type { ClusterSample } from '#contract/storage/view.ts';
 
 /** Matches the number of samples that the main process keeps. */
 const MAX_SAMPLES = 600;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { MetricsPoint } from '../../../../src-main/contract/diagnosis/diagnosis.ts';
-import { node, overview } from '../../../testing/fake-client.ts';
-import { diagnosis, finding } from '../../../testing/findings.ts';
+import type { MetricsPoint } from '#contract/diagnosis/diagnosis.ts';
+import { node, overview } from '#testing/fake-client.ts';
+import { diagnosis, finding } from '#testing/findings.ts';
 import { latestOf, memberToHighlight } from './metrics.ts';
 
 it('has no latest value if nothing was measured recently', () => {

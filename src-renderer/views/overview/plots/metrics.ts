@@ -1,12 +1,10 @@
 /** The metrics that are plotted per member. */
-import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
-import type {
-  MemberSeries,
-  MetricsPoint,
-} from '../../../../src-main/contract/diagnosis/diagnosis.ts';
-import type { ClusterOverview } from '../../../../src-main/contract/overview/overview.ts';
-import { formatRate } from '../../../components/samples.ts';
-import { formatBytes, formatLatency } from '../../../lib/format.ts';
+
+import { formatRate } from '#components/samples.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { MemberSeries, MetricsPoint } from '#contract/diagnosis/diagnosis.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { formatBytes, formatLatency } from '#lib/format.ts';
 
 /** Covers two of etcd's measurements of the peer round trip. */
 const RECENT_MS = 60_000;

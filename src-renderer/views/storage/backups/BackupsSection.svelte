@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import type { BackupStatus } from '../../../../src-main/contract/backups/backups.ts';
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import { type ContractClient, errorText } from '../../../api/client.ts';
-import CommandLine from '../../../components/CommandLine.svelte';
-import Segments from '../../../components/Segments.svelte';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatDuration } from '../../../lib/format.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import CommandLine from '#components/CommandLine.svelte';
+import Segments from '#components/Segments.svelte';
+import type { BackupStatus } from '#contract/backups/backups.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatDuration } from '#lib/format.ts';
 import { backupMessages } from './messages.ts';
 import RestoreCommands from './RestoreCommands.svelte';
 import ScheduleCommands from './ScheduleCommands.svelte';

@@ -1,11 +1,11 @@
 <script lang="ts">
-import { type ContractClient, errorText } from '../../../api/client.ts';
-import Button from '../../../components/Button.svelte';
-import Checkbox from '../../../components/Checkbox.svelte';
-import CommandLine from '../../../components/CommandLine.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { inShell } from '../../../lib/code/command.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import CommandLine from '#components/CommandLine.svelte';
+import TextField from '#components/TextField.svelte';
+import { inShell } from '#lib/code/command.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { needsEtcdctl, restoreCommands } from './commands.ts';
 import { backupMessages } from './messages.ts';
 

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { BackupStatus } from '../../../../src-main/contract/backups/backups.ts';
-import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
-import { isWindowsShell } from '../../../../src-main/contract/shell/command.ts';
-import CommandLine from '../../../components/CommandLine.svelte';
-import TextField from '../../../components/TextField.svelte';
-import { inShell } from '../../../lib/code/command.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
+import CommandLine from '#components/CommandLine.svelte';
+import TextField from '#components/TextField.svelte';
+import type { BackupStatus } from '#contract/backups/backups.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { isWindowsShell } from '#contract/shell/command.ts';
+import { inShell } from '#lib/code/command.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { backupWords, scheduleCommand } from './commands.ts';
 import { backupMessages } from './messages.ts';
 

@@ -1,6 +1,6 @@
-import type { BackupContents } from '../../../../src-main/contract/backups/backups.ts';
-import { commandFor, isWindowsShell } from '../../../../src-main/contract/shell/command.ts';
-import { inShell, type ShellText } from '../../../lib/code/command.ts';
+import type { BackupContents } from '#contract/backups/backups.ts';
+import { commandFor, isWindowsShell } from '#contract/shell/command.ts';
+import { inShell, type ShellText } from '#lib/code/command.ts';
 
 /** The limit of schtasks for the command of a task. */
 const MAX_TASK_CHARS = 261;

@@ -1,9 +1,9 @@
 <script lang="ts">
-import { retainedBytes, type UsageReport } from '../../../../src-main/contract/storage/usage.ts';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatPercent } from '../../../lib/format.ts';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import { retainedBytes, type UsageReport } from '#contract/storage/usage.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatPercent } from '#lib/format.ts';
 import { culpritsOf } from './culprits.ts';
 import { usageMessages } from './messages.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
-import type { UsageScan } from '../../../../src-main/contract/storage/usage.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatInteger, formatPercent } from '../../../lib/format.ts';
+import type { UsageScan } from '#contract/storage/usage.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatInteger, formatPercent } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
 
 const { scan }: { scan: UsageScan } = $props();

@@ -1,6 +1,6 @@
 <script lang="ts">
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatPercent } from '../../../lib/format.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatPercent } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
 import type { Outlook } from './outlook.ts';
 import Remedies from './Remedies.svelte';

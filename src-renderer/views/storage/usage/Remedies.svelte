@@ -1,8 +1,8 @@
 <script lang="ts">
-import Button from '../../../components/Button.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes } from '../../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
 import type { UsageModel } from './usage-model.svelte.ts';
 

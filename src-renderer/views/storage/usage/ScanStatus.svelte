@@ -1,8 +1,8 @@
 <script lang="ts">
-import { errorText } from '../../../api/client.ts';
-import Meter from '../../../components/Meter.svelte';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, joinSentences } from '../../../lib/format.ts';
+import { errorText } from '#api/client.ts';
+import Meter from '#components/Meter.svelte';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, joinSentences } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
 import type { UsageModel } from './usage-model.svelte.ts';
 

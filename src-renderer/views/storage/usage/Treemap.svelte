@@ -1,14 +1,14 @@
 <script lang="ts">
+import ExactText from '#components/ExactText.svelte';
 import {
   retainedBytes,
   type UsageEntry,
   type UsageOrder,
   type UsageReport,
-} from '../../../../src-main/contract/storage/usage.ts';
-import ExactText from '../../../components/ExactText.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatPercent } from '../../../lib/format.ts';
+} from '#contract/storage/usage.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatPercent } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
 import { layoutTiles, type Tile } from './treemap.ts';
 

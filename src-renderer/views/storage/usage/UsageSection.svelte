@@ -1,14 +1,14 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import type { UsageEntry, UsageOrder } from '../../../../src-main/contract/storage/usage.ts';
-import Button from '../../../components/Button.svelte';
-import ExactText from '../../../components/ExactText.svelte';
-import Segments from '../../../components/Segments.svelte';
-import Select from '../../../components/Select.svelte';
-import { useAccess } from '../../../lib/access.svelte.ts';
-import { displayBytes, equalBytes, typedBytes } from '../../../lib/bytes.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatDuration, formatWhen, joinSentences } from '../../../lib/format.ts';
+import Button from '#components/Button.svelte';
+import ExactText from '#components/ExactText.svelte';
+import Segments from '#components/Segments.svelte';
+import Select from '#components/Select.svelte';
+import type { UsageEntry, UsageOrder } from '#contract/storage/usage.ts';
+import { useAccess } from '#lib/access.svelte.ts';
+import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatDuration, formatWhen, joinSentences } from '#lib/format.ts';
 import FileBar from './FileBar.svelte';
 import { usageMessages } from './messages.ts';
 import ScanStatus from './ScanStatus.svelte';

@@ -1,4 +1,7 @@
 <script lang="ts">
+import Button from '#components/Button.svelte';
+import { formatRate } from '#components/samples.ts';
+import TruncatedKey from '#components/TruncatedKey.svelte';
 import {
   retainedBytes,
   type UsageEntry,
@@ -6,13 +9,10 @@ import {
   type UsageReport,
   type UsageTotals,
   writesPerMinute,
-} from '../../../../src-main/contract/storage/usage.ts';
-import Button from '../../../components/Button.svelte';
-import { formatRate } from '../../../components/samples.ts';
-import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
-import { useApp, useMessages } from '../../../lib/context.ts';
-import { formatBytes, formatDuration, formatInteger } from '../../../lib/format.ts';
+} from '#contract/storage/usage.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
 
 interface Props {

@@ -1,9 +1,5 @@
-import {
-  retainedBytes,
-  type UsageEntry,
-  type UsageLevel,
-} from '../../../../src-main/contract/storage/usage.ts';
-import { equalBytes } from '../../../lib/bytes.ts';
+import { retainedBytes, type UsageEntry, type UsageLevel } from '#contract/storage/usage.ts';
+import { equalBytes } from '#lib/bytes.ts';
 
 const MAX_CULPRITS = 3;
 /** An entry that holds this fraction of its folder explains the folder's size, and is named instead. */

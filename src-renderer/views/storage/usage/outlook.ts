@@ -1,6 +1,6 @@
-import { WARN_SHARE } from '../../../../src-main/contract/storage/quota-warning.ts';
-import { retainedBytes, type UsageScan } from '../../../../src-main/contract/storage/usage.ts';
-import type { StorageView } from '../../../../src-main/contract/storage/view.ts';
+import { WARN_SHARE } from '#contract/storage/quota-warning.ts';
+import { retainedBytes, type UsageScan } from '#contract/storage/usage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
 
 /** A file that has changed by more than this fraction since a scan needs a new scan. */
 const DRIFT_SHARE = 0.05;

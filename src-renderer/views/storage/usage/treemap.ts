@@ -4,7 +4,7 @@ import {
   type UsageEntry,
   type UsageLevel,
   type UsageOrder,
-} from '../../../../src-main/contract/storage/usage.ts';
+} from '#contract/storage/usage.ts';
 
 /** The height of a folder's title, above its own tiles. */
 const TITLE_PX = 24;

@@ -1,11 +1,6 @@
-import type {
-  ScanProgress,
-  UsageOrder,
-  UsagePlan,
-  UsageReport,
-} from '../../../../src-main/contract/storage/usage.ts';
-import type { ContractClient, StreamHandle } from '../../../api/client.ts';
-import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
+import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ScanProgress, UsageOrder, UsagePlan, UsageReport } from '#contract/storage/usage.ts';
+import { displayBytes, equalBytes } from '#lib/bytes.ts';
 
 export type ScanState = 'idle' | 'running' | 'done' | 'cancelled' | 'failed';
 

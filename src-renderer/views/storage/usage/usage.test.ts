@@ -1,12 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type {
-  UsageEntry,
-  UsageReport,
-  UsageScan,
-} from '../../../../src-main/contract/storage/usage.ts';
-import type { StorageView } from '../../../../src-main/contract/storage/view.ts';
-import { displayBytes, utf8Encode } from '../../../lib/bytes.ts';
-import { FakeClient } from '../../../testing/fake-client.ts';
+import type { UsageEntry, UsageReport, UsageScan } from '#contract/storage/usage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
+import { displayBytes, utf8Encode } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
 import { culpritsOf } from './culprits.ts';
 import { outlookOf } from './outlook.ts';
 import { layoutTiles } from './treemap.ts';

@@ -1,9 +1,9 @@
 /** Test fixtures for watches, with manually fed streams and manually drawn frames. */
 
-import type { StreamInput } from '../../../../src-main/contract/streams.ts';
-import { EventBatch, packEvents } from '../../../../src-main/contract/watch/batch.ts';
-import type { WatchEventView, WatchItem } from '../../../../src-main/contract/watch/watch.ts';
-import { FakeClient, type OpenedStream } from '../../../testing/fake-client.ts';
+import type { StreamInput } from '#contract/streams.ts';
+import { EventBatch, packEvents } from '#contract/watch/batch.ts';
+import type { WatchEventView, WatchItem } from '#contract/watch/watch.ts';
+import { FakeClient, type OpenedStream } from '#testing/fake-client.ts';
 import type { EventLog } from '../event-log.ts';
 import type { Notifier } from '../notice-rules.svelte.ts';
 import { WatchBoard } from '../watch-board.svelte.ts';

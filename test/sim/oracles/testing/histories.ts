@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../../../src-main/base/prng.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
 import type {
   AppliedWrite,
   History,

@@ -1,4 +1,4 @@
-import type { Random } from '../../../../src-main/base/prng.ts';
+import type { Random } from '#base/prng.ts';
 import type { KvOperation } from '../../history.ts';
 import { isSerializable } from '../effects.ts';
 

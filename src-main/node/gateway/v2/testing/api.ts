@@ -1,8 +1,8 @@
-import type { Logger } from '../../../../base/logger.ts';
-import { RaftResponse } from '../../../../proto/raftdeck/inspect.ts';
-import type { LiveBackend } from '../../../api/testing/live-backend.ts';
-import { TEST_SECRETS } from '../../../api/testing/secrets.ts';
-import { PeerTraffic } from '../../../peer/traffic.ts';
+import type { Logger } from '#base/logger.ts';
+import type { LiveBackend } from '#node/api/testing/live-backend.ts';
+import { TEST_SECRETS } from '#node/api/testing/secrets.ts';
+import { PeerTraffic } from '#node/peer/traffic.ts';
+import { RaftResponse } from '#proto/raftdeck/inspect.ts';
 import { V2Api } from '../api.ts';
 import type { RaftStats } from '../stats.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../../../base/prng.ts';
+import { seededRandom } from '#base/prng.ts';
 import { ConnectionError, ErrorCode } from '../frames.ts';
 import { HpackDecoder } from './decoder.ts';
 import { HpackEncoder } from './encoder.ts';

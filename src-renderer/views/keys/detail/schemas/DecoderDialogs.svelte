@@ -1,6 +1,6 @@
 <script lang="ts">
-import type { DecoderClient } from '../../../../components/values/decoder-client.svelte.ts';
-import { useApp, useMessages } from '../../../../lib/context.ts';
+import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import EncryptionDialog from './EncryptionDialog.svelte';
 import { decoderMessages } from './messages.ts';
 import SchemasDialog from './SchemasDialog.svelte';

@@ -1,14 +1,14 @@
 <script lang="ts">
-import { MAX_ENCRYPTION_CONFIG_CHARS } from '../../../../../src-main/contract/values/decoded.ts';
-import { errorText } from '../../../../api/client.ts';
-import Button from '../../../../components/Button.svelte';
-import CancelButton from '../../../../components/CancelButton.svelte';
-import Dialog from '../../../../components/Dialog.svelte';
-import Notice from '../../../../components/Notice.svelte';
-import TextArea from '../../../../components/TextArea.svelte';
-import type { DecoderClient } from '../../../../components/values/decoder-client.svelte.ts';
-import { useApp, useMessages } from '../../../../lib/context.ts';
-import { formatBytes } from '../../../../lib/format.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import Dialog from '#components/Dialog.svelte';
+import Notice from '#components/Notice.svelte';
+import TextArea from '#components/TextArea.svelte';
+import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import { MAX_ENCRYPTION_CONFIG_CHARS } from '#contract/values/decoded.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
 import { decoderMessages } from './messages.ts';
 
 const { decoder, onclose }: { decoder: DecoderClient; onclose: () => void } = $props();

@@ -1,21 +1,18 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import {
-  MAX_ASSIGNMENTS,
-  MAX_SCHEMA_BYTES,
-} from '../../../../../src-main/contract/values/decoded.ts';
-import { errorText } from '../../../../api/client.ts';
-import Button from '../../../../components/Button.svelte';
-import CancelButton from '../../../../components/CancelButton.svelte';
-import Dialog from '../../../../components/Dialog.svelte';
-import IconButton from '../../../../components/IconButton.svelte';
-import Notice from '../../../../components/Notice.svelte';
-import Select from '../../../../components/Select.svelte';
-import TextField from '../../../../components/TextField.svelte';
-import type { DecoderClient } from '../../../../components/values/decoder-client.svelte.ts';
-import { useApp, useMessages } from '../../../../lib/context.ts';
-import { acceptFiles } from '../../../../lib/file-drop.ts';
-import { formatBytes } from '../../../../lib/format.ts';
+import { errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CancelButton from '#components/CancelButton.svelte';
+import Dialog from '#components/Dialog.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Notice from '#components/Notice.svelte';
+import Select from '#components/Select.svelte';
+import TextField from '#components/TextField.svelte';
+import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import { MAX_ASSIGNMENTS, MAX_SCHEMA_BYTES } from '#contract/values/decoded.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { acceptFiles } from '#lib/file-drop.ts';
+import { formatBytes } from '#lib/format.ts';
 import { decoderMessages } from './messages.ts';
 import { SchemaForm } from './schema-form.svelte.ts';
 

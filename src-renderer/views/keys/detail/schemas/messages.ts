@@ -1,4 +1,4 @@
-import type { Catalogue, Messages, Translation } from '../../../../lib/i18n/catalogue.ts';
+import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages for decoded values, and for the dialogs that set up protobuf schemas and decryption keys. */
 const en = {

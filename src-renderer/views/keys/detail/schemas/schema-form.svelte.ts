@@ -1,6 +1,6 @@
-import { assignmentOf, type SchemaFile } from '../../../../../src-main/contract/values/decoded.ts';
-import type { DecoderClient } from '../../../../components/values/decoder-client.svelte.ts';
-import { displayBytes, typedBytes } from '../../../../lib/bytes.ts';
+import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import { assignmentOf, type SchemaFile } from '#contract/values/decoded.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { folderOf } from '../viewer-memory.ts';
 
 export interface AssignmentRow {

@@ -1,0 +1,60 @@
+/** Implements `raftdeck clusters recover`. */
+import { can } from '#contract/clusters/capabilities.ts';
+import {
+  areSurvivorsKnown,
+  hasLostQuorum,
+  SURVIVORS_TIMEOUT_MS,
+  survivors,
+} from '#contract/members/survivors.ts';
+import { findLocal, overviewWhere, waitForLeader } from '../clusters/cluster-state.ts';
+import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
+import { requireOwner } from '../clusters/security.ts';
+import { withDataFolder } from '../data-folder.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+
+export interface RecoverOptions extends CommonOptions {
+  node?: string;
+  yes?: true;
+}
+
+/** Without --yes, only reports what would happen. */
+export async function recoverCluster(
+  wanted: string,
+  options: RecoverOptions,
+  output: Output,
+): Promise<number> {
+  const recovered = await withDataFolder(options, async (client) => {
+    const cluster = await findLocal(client, wanted);
+    const { id } = cluster;
+    await requireOwner(client, cluster);
+    const overview = await overviewWhere(client, id, SURVIVORS_TIMEOUT_MS, areSurvivorsKnown);
+    const { nodes } = overview;
+    const running = survivors(nodes).map(({ name }) => name);
+    if (!can(cluster, 'raft') || !hasLostQuorum(overview)) {
+      const hint = `see raftdeck clusters status ${id}; a node that hangs counts as running until you kill it`;
+      throw new UsageError(`${id} has not lost its quorum`, hint);
+    }
+    const node = options.node ?? running[0];
+    if (node === undefined || !running.includes(node)) {
+      const hint = `start the node whose data you want to keep: raftdeck nodes start ${id} NODE`;
+      const message =
+        node === undefined
+          ? `no node of ${id} is running`
+          : `${node} is not a running voter of ${id}`;
+      throw new UsageError(message, hint);
+    }
+    if (options.yes !== true) {
+      const others = nodes.flatMap(({ name }) => (name === node ? [] : [name])).join(', ');
+      throw new UsageError(
+        `${node} will become the only member of ${id}; ${others} will be removed, and writes that never reached ${node} will be lost`,
+        'add --yes to confirm, or start the other nodes if they still have their data',
+      );
+    }
+    await client.call('members.forceNewCluster', { clusterId: id, node });
+    await waitForLeader(client, id, wanted);
+    // The member list is read later than the leader, and still has the removed members until then.
+    return overviewWhere(client, id, SURVIVORS_TIMEOUT_MS, (now) => now.nodes.length === 1);
+  });
+  printStatus(recovered, options, output);
+  return EXIT_OK;
+}

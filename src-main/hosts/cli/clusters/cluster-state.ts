@@ -1,0 +1,274 @@
+/** Finds clusters and formats their state as tables and as JSON. */
+
+import { CodedError } from '#base/errors.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import { shownName } from '#contract/escapes.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { isServed } from '#contract/overview/served.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { checksText, diagnosisJson, findingsText } from '../doctor/diagnosis-report.ts';
+import { environmentLines, shellQuote } from '../environment.ts';
+import { table } from '../output/table.ts';
+
+/** A node that has not responded within this time is shown in its last known state. */
+const RESPONSE_TIMEOUT_MS = 3_000;
+/** Three nodes elect a leader within a second or two, but replaying a large log takes longer. */
+const LEADER_WAIT_MS = 60_000;
+
+/** Throws NotFound, InvalidArgument, Unsupported. */
+export async function findLocal(client: ContractClient, wanted: string): Promise<ClusterSummary> {
+  return requireLocal(findCluster(await client.call('clusters.list', {}), wanted));
+}
+
+/** Throws Unsupported for a remote cluster. */
+export function requireLocal(found: ClusterSummary): ClusterSummary {
+  if (can(found, 'processes')) return found;
+  const message = `${found.name} is a ${found.kind} cluster${tlsNote(found)}`;
+  // Behind a tunnel or a proxy, the same addresses lead to a different server from this machine.
+  const direct = `, or etcdctl --endpoints ${found.endpoints.join(',')}`;
+  const command = `raftdeck keys list --cluster ${found.id}${found.via === undefined ? direct : ''}`;
+  const hint = `Raftdeck does not run its nodes; use ${command}`;
+  throw new CodedError<ContractErrorCode>('Unsupported', message, { hint });
+}
+
+/** Finds a cluster by its id or its name. Throws NotFound, or InvalidArgument if that is ambiguous. */
+export function findCluster(clusters: readonly ClusterSummary[], wanted: string): ClusterSummary {
+  const named = clusters.filter((cluster) => cluster.name === wanted);
+  const found = clusters.find((cluster) => cluster.id === wanted) ?? named[0];
+  if (found === undefined) {
+    const remote = clusters.filter(({ kind }) => kind === 'remote').map(({ name }) => name);
+    const others = remote.length === 0 ? '' : `; the remote clusters are ${remote.join(', ')}`;
+    const hint = `raftdeck clusters lists the local clusters${others}`;
+    throw new CodedError<ContractErrorCode>('NotFound', `there is no cluster ${wanted}`, { hint });
+  }
+  if (found.name !== wanted && named.length > 0) {
+    const message = `${wanted} is the id of ${found.name} and the name of another cluster`;
+    const ids = named.map((cluster) => cluster.id).join(' or ');
+    const hint = `use ${shellQuote(found.name)} for the first, or ${ids} for the other`;
+    throw new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
+  }
+  if (found.id !== wanted && named.length > 1) {
+    const ids = named.map((cluster) => cluster.id).join(', ');
+    const message = `${named.length} clusters are called ${wanted}`;
+    throw new CodedError<ContractErrorCode>('InvalidArgument', message, {
+      hint: `select one by its id: ${ids}`,
+    });
+  }
+  return found;
+}
+
+/** Returns the overview once every running node has responded, or after a few seconds. */
+export function overviewOf(client: ContractClient, clusterId: string): Promise<ClusterOverview> {
+  return overviewWhere(client, clusterId, RESPONSE_TIMEOUT_MS, hasResponded);
+}
+
+/** Returns the overview after a short examination, so that its health is a verdict and not a passing state. */
+export function examined(
+  client: ContractClient,
+  cluster: ClusterSummary,
+): Promise<ClusterOverview> {
+  const { id: clusterId, health } = cluster;
+  const isLiveEtcd = can(cluster, 'etcd') && can(cluster, 'live');
+  if (!isLiveEtcd || health === 'stopped') return overviewOf(client, clusterId);
+  return client.call('diagnosis.run', { clusterId, depth: 'status' });
+}
+
+/** Returns what the app knows now, without waiting for the nodes. */
+export function currentOverview(client: ContractClient, id: string): Promise<ClusterOverview> {
+  return overviewWhere(client, id, 0, () => true);
+}
+
+/** Returns the addresses of a local cluster's running nodes. Another server may be listening on the others. */
+export function runningEndpoints({ cluster, nodes }: ClusterOverview): string[] {
+  const running = nodes.flatMap(({ process, clientUrl }) => (process?.pid ? clientUrl : []));
+  return cluster.endpoints.filter((url) => running.includes(url));
+}
+
+/** `name` is how a hint refers to the cluster. */
+export async function waitForLeader(
+  client: ContractClient,
+  clusterId: string,
+  name: string,
+): Promise<ClusterOverview> {
+  const waitFor: WaitForOverview = (holds, withinMs) =>
+    overviewWhere(client, clusterId, withinMs, holds);
+  const led = await leaderBy(
+    waitFor,
+    `raftdeck clusters status ${shellQuote(name)} shows its nodes`,
+  );
+  return hasVerdict(led) ? led : waitFor(hasVerdict, RESPONSE_TIMEOUT_MS);
+}
+
+/** Resolves with the first overview that satisfies `holds`, or with the latest one after the timeout. */
+type WaitForOverview = (
+  holds: (overview: ClusterOverview) => boolean,
+  withinMs: number,
+) => Promise<ClusterOverview>;
+
+/**
+ * Waits until the cluster serves requests, and a few seconds more for nodes that start late. Throws NoLeader after a
+ * timeout (also if the database does not respond), or immediately if too many nodes have crashed for an election.
+ */
+export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<ClusterOverview> {
+  let ledSinceMs: number | undefined;
+  const overview = await waitFor((now) => {
+    const crashed = now.nodes.filter((node) => node.process?.state === 'crashed');
+    if (now.nodes.length - crashed.length < now.quorum) return true;
+    if (!isServed(now)) return false;
+    ledSinceMs ??= performance.now();
+    return isUp(now) || performance.now() - ledSinceMs > RESPONSE_TIMEOUT_MS;
+  }, LEADER_WAIT_MS);
+  if (isServed(overview)) return overview;
+  const ends = overview.nodes.flatMap(({ name, process }) =>
+    process?.lastExit ? [`${name} ${process.lastExit.replaceAll('\n', ' ')}`] : [],
+  );
+  const why = ends.length === 0 ? '' : `; ${ends.join('; ')}`;
+  const { name } = overview.cluster;
+  const lack = can(overview.cluster, 'database')
+    ? 'gets no response from its database'
+    : 'has no leader';
+  const message = `${name} ${lack}${why}`;
+  throw new CodedError<ContractErrorCode>('NoLeader', message, { hint });
+}
+
+/** Returns the first overview that satisfies `holds`, or the latest one after the timeout. */
+export async function overviewWhere(
+  client: ContractClient,
+  clusterId: string,
+  withinMs: number,
+  holds: (overview: ClusterOverview) => boolean,
+): Promise<ClusterOverview> {
+  const deadlineMs = performance.now() + withinMs;
+  let last: ClusterOverview | undefined;
+  // An overview arrives at least once a second, so the deadline is noticed.
+  await client.follow('cluster.overview', { clusterId }, (overview) => {
+    last = overview;
+    return holds(overview) || performance.now() > deadlineMs;
+  });
+  if (last !== undefined) return last;
+  throw new CodedError<ContractErrorCode>(
+    'Unavailable',
+    'the app did not report the state of the cluster',
+  );
+}
+
+/** Returns whether every running node serves requests. */
+function isUp({ nodes }: ClusterOverview): boolean {
+  return nodes.every(({ process, term }) => !process?.pid || term !== null);
+}
+
+function hasVerdict({ cluster }: ClusterOverview): boolean {
+  return cluster.health === 'healthy' || cluster.findings !== undefined;
+}
+
+function hasResponded({ cluster, nodes }: ClusterOverview): boolean {
+  if (cluster.health === 'starting') return false;
+  return nodes.every(
+    ({ process, term, error }) => !process?.pid || term !== null || error !== null,
+  );
+}
+
+export function listJson(overviews: readonly ClusterOverview[]) {
+  return overviews.map(({ cluster, leader }) => {
+    const { id, name, health, nodeCount, upCount, endpoints, readOnly } = cluster;
+    const { kind, via = null, skipsTlsVerification } = cluster;
+    const { test, isLeaseExpiryPaused } = cluster;
+    const connection = { kind, via, skipsTlsVerification, test, isLeaseExpiryPaused };
+    return { id, name, health, leader, nodeCount, upCount, endpoints, readOnly, ...connection };
+  });
+}
+
+export function listTable(overviews: readonly ClusterOverview[]): string {
+  return table([
+    ['CLUSTER', 'HEALTH', 'NODES', 'LEADER', 'CLIENTS'],
+    ...overviews.map(({ cluster, leader }) => [
+      title(cluster),
+      healthText(cluster) + pauseNote(cluster),
+      upText(cluster),
+      leader ?? '-',
+      cluster.endpoints.join(',') + (cluster.via ? ` via ${cluster.via}` : '') + tlsNote(cluster),
+    ]),
+  ]);
+}
+
+export function statusJson(overview: ClusterOverview, again: string) {
+  const { term, revision, nodes } = overview;
+  const { certificates } = overview.cluster;
+  const status = {
+    ...listJson([overview])[0],
+    certificates,
+    term,
+    revision,
+    nodes: nodes.map(nodeJson),
+  };
+  return { ...status, ...diagnosisJson(overview, again) };
+}
+
+function nodeJson({ name, role, process, clientUrl, peerUrl, version, error }: NodeView) {
+  const { state = null, pid = null, lastExit = null } = process ?? {};
+  return { name, role, state, pid, clientUrl, peerUrl, version, error, lastExit };
+}
+
+export function statusTable(overview: ClusterOverview, again: string): string {
+  const { cluster, nodes, leader, term } = overview;
+  const environment = environmentLines(runningEndpoints(overview), cluster.certificates);
+  const isUnknown = cluster.isLeaderUnknown || ['healthy', 'unreachable'].includes(cluster.health);
+  const absence = isUnknown ? 'leader unknown' : 'no leader';
+  const lead = leader === null ? absence : `leader ${leader}, term ${term}`;
+  const withoutRaft = cluster.server === 'kine' ? 'kine (read-only)' : 'on one database';
+  const rule = cluster.store === 'database' || can(cluster, 'database') ? withoutRaft : lead;
+  const rows = nodes.map((node) => [
+    node.name,
+    node.role,
+    node.process?.state ?? '-',
+    String(node.process?.pid ?? '-'),
+    node.clientUrl,
+    noteOf(node),
+  ]);
+  const checks = overview.diagnosis.checks.length === 0 ? '' : `; ${checksText(overview)}`;
+  return [
+    `${title(cluster)}${tlsNote(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}${pauseNote(cluster)}${checks}\n\n`,
+    table([['NODE', 'ROLE', 'PROCESS', 'PID', 'CLIENTS', ''], ...rows], '  '),
+    findingsText(overview, again),
+    cluster.upCount === 0 || !can(cluster, 'processes') ? '' : `\n${environment.join('\n')}\n`,
+  ].join('');
+}
+
+function noteOf({ process, reach, isWorking }: NodeView): string {
+  if (process !== null && !process.pid) return (process.lastExit ?? '').split('\n', 1).join('');
+  return reach === 'answers' && isWorking === false ? 'makes no progress' : '';
+}
+
+function healthText({ health, isLeaderUnknown }: ClusterSummary): string {
+  return health === 'noQuorum' && isLeaderUnknown ? 'not responding' : HEALTH_LABELS[health];
+}
+
+/** A member that cannot be reached from here is not reported as down. */
+function upText({ upCount, nodeCount, unseenCount }: ClusterSummary, what = ''): string {
+  const some = `${upCount} of ${nodeCount} ${what}`;
+  return unseenCount === 0 ? `${some}up` : `${some}seen`;
+}
+
+function pauseNote({ isLeaseExpiryPaused }: ClusterSummary): string {
+  return isLeaseExpiryPaused ? ', lease expiry paused' : '';
+}
+
+function tlsNote({ skipsTlsVerification }: ClusterSummary): string {
+  return skipsTlsVerification ? ' (TLS not verified)' : '';
+}
+
+export function title({ id, name }: ClusterSummary): string {
+  return name === id ? id : `${id} (${shownName(name)})`;
+}
+
+const HEALTH_LABELS: Record<ClusterSummary['health'], string> = {
+  healthy: 'healthy',
+  degraded: 'degraded',
+  noQuorum: 'no quorum',
+  noDatabase: 'no database',
+  stopped: 'stopped',
+  unreachable: 'unreachable',
+  starting: 'starting',
+};

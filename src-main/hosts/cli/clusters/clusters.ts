@@ -1,0 +1,307 @@
+/** Implements `raftdeck clusters` and `raftdeck nodes`, which manage local clusters. */
+
+import { resolve } from 'node:path';
+import { CodedError } from '#base/errors.ts';
+import { expandHome } from '#base/fs/home.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { flawOf, writeSnapshot } from '../backup/write-snapshot.ts';
+import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
+import { shellQuote } from '../environment.ts';
+import type { CredentialFlags } from '../keys/target/credentials.ts';
+import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
+import {
+  examined,
+  findCluster,
+  findLocal,
+  listJson,
+  listTable,
+  overviewOf,
+  statusJson,
+  statusTable,
+  waitForLeader,
+} from './cluster-state.ts';
+
+export interface CommonOptions extends DataFolderOptions {
+  json?: true;
+}
+
+export interface ListOptions extends CommonOptions {
+  /** Include saved remote connections. */
+  all?: true;
+}
+
+export async function listClusters(options: ListOptions, output: Output): Promise<number> {
+  const overviews = await withDataFolder(options, async (client) => {
+    const clusters = await client.call('clusters.list', {});
+    const shown = clusters.filter(({ kind }) => options.all || kind !== 'remote');
+    return Promise.all(shown.map((cluster) => examined(client, cluster)));
+  });
+  if (options.json) output.out(jsonLine(listJson(overviews)));
+  else if (overviews.length > 0) output.out(listTable(overviews));
+  else output.err('No local clusters. To create one, run: raftdeck clusters create dev\n');
+  return EXIT_OK;
+}
+
+/** Runs `act` on a cluster and prints the resulting status. */
+async function onCluster(
+  wanted: string,
+  options: CommonOptions,
+  output: Output,
+  act: (client: ContractClient, clusterId: string) => Promise<ClusterOverview>,
+): Promise<number> {
+  const overview = await withDataFolder(options, async (client) =>
+    act(client, (await findLocal(client, wanted)).id),
+  );
+  printStatus(overview, options, output);
+  return EXIT_OK;
+}
+
+export function printStatus(
+  overview: ClusterOverview,
+  options: CommonOptions,
+  output: Output,
+  again = ` --cluster ${shellQuote(overview.cluster.id)}`,
+): void {
+  output.out(options.json ? jsonLine(statusJson(overview, again)) : statusTable(overview, again));
+}
+
+export interface StatusOptions extends CommonOptions, CredentialFlags {
+  endpoints?: string;
+}
+
+export async function showStatus(
+  cluster: string | undefined,
+  options: StatusOptions,
+  output: Output,
+): Promise<number> {
+  if ((cluster === undefined) === (options.endpoints === undefined)) {
+    const hint = 'for example: raftdeck clusters status dev';
+    throw new UsageError('give either the name of a cluster or --endpoints', hint);
+  }
+  const statusOf = async (client: ContractClient, wanted: string) =>
+    examined(client, findCluster(await client.call('clusters.list', {}), wanted));
+  const hasOwnAccess = [
+    options.user,
+    options.cert,
+    options.cacert,
+    options.insecureSkipTlsVerify,
+  ].some(Boolean);
+  if (cluster !== undefined && !hasOwnAccess) {
+    printStatus(
+      await withDataFolder(options, (client) => statusOf(client, cluster)),
+      options,
+      output,
+    );
+    return EXIT_OK;
+  }
+  const { withCluster } = await import('../keys/target/cluster.ts');
+  const flags = cluster === undefined ? options : { ...options, cluster };
+  await withCluster(flags, output, async ({ client, clusterId, again }) =>
+    printStatus(await statusOf(client, clusterId), options, output, again),
+  );
+  return EXIT_OK;
+}
+
+export async function pauseLeases(
+  cluster: string,
+  isPaused: boolean,
+  options: CommonOptions,
+  output: Output,
+): Promise<number> {
+  const { id } = await withDataFolder(options, async (client) => {
+    const { id: clusterId } = findCluster(await client.call('clusters.list', {}), cluster);
+    return client.call('clusters.pauseLeaseExpiry', { clusterId, isPaused });
+  });
+  const text = isPaused
+    ? `Paused lease expiry in ${id}. To resume it, run: raftdeck clusters resume-leases ${id}
+`
+    : `Resumed lease expiry in ${id}
+`;
+  output.out(options.json ? jsonLine({ id, isLeaseExpiryPaused: isPaused }) : text);
+  return EXIT_OK;
+}
+
+export interface StartOptions extends CommonOptions {
+  otherPorts?: true;
+}
+
+export function startCluster(
+  cluster: string,
+  options: StartOptions,
+  output: Output,
+): Promise<number> {
+  return onCluster(cluster, options, output, async (client, clusterId) => {
+    await client.call('clusters.start', { clusterId, otherPorts: options.otherPorts });
+    return waitForLeader(client, clusterId, cluster);
+  });
+}
+
+export function stopCluster(
+  cluster: string,
+  options: CommonOptions,
+  output: Output,
+): Promise<number> {
+  return onCluster(cluster, options, output, async (client, clusterId) => {
+    const { throwAway } = await findLocal(client, cluster);
+    if (throwAway) {
+      const message = `${clusterId} is a temporary cluster, so stopping it would delete its data`;
+      const hint = `to stop and delete it, run: raftdeck clusters remove ${shellQuote(cluster)} --yes`;
+      throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+    }
+    await client.call('clusters.stop', { clusterId });
+    return overviewOf(client, clusterId);
+  });
+}
+
+export interface CreateOptions extends CommonOptions {
+  nodes: number;
+  basePort?: number;
+  start: boolean;
+  tls?: true;
+  /** The absolute path of a snapshot to restore. */
+  restoreFrom?: string;
+  entry?: string;
+}
+
+export async function createCluster(
+  name: string,
+  options: CreateOptions,
+  output: Output,
+): Promise<number> {
+  const { nodes, basePort, start, restoreFrom, entry, tls } = options;
+  const overview = await withDataFolder(options, async (client) => {
+    const input = {
+      name,
+      nodes: nodes as CallInput<'clusters.createLocal'>['nodes'],
+      start,
+      ...(basePort === undefined ? {} : { basePort }),
+      ...(restoreFrom === undefined ? {} : { restoreFrom, ...(entry && { restoreEntry: entry }) }),
+      ...(tls === true ? { secure: true } : {}),
+    };
+    const { id } = await client
+      .call(
+        'clusters.createLocal',
+        restoreFrom === undefined ? input : { ...input, checkedOnly: true },
+      )
+      .catch((error: unknown) => {
+        const hasNoChecksum = error instanceof CodedError && error.code === 'Conflict';
+        if (restoreFrom === undefined || !hasNoChecksum) throw error;
+        output.err(`Warning: ${error.message}.\n`);
+        return client.call('clusters.createLocal', input);
+      });
+    const made = await (start ? waitForLeader(client, id, id) : overviewOf(client, id));
+    if (start && restoreFrom !== undefined) await warnAboutLogin(client, id, output);
+    return made;
+  });
+  printStatus(overview, options, output);
+  return EXIT_OK;
+}
+
+/** Warns that the restored cluster requires a login. A snapshot includes users, whose passwords may be forgotten. */
+async function warnAboutLogin(client: ContractClient, id: string, output: Output): Promise<void> {
+  try {
+    await client.call('users.table', { clusterId: id });
+  } catch (error) {
+    // Other errors are reported by the commands that they affect.
+    if (!(error instanceof CodedError) || error.code !== 'Unauthenticated') return;
+    output.err(`${id} has the users of the snapshot and requires a login.\n`);
+    const command = `raftdeck clusters secure ${shellQuote(id)} --yes`;
+    output.err(`hint: if you do not have a password, "${command}" gives you access as root\n`);
+  }
+}
+
+export interface RemoveOptions extends CommonOptions {
+  yes?: true;
+  keepData?: true;
+}
+
+/** Without --yes, only reports what would be deleted. */
+export async function removeCluster(
+  wanted: string,
+  options: RemoveOptions,
+  output: Output,
+): Promise<number> {
+  return withDataFolder(options, async (client) => {
+    const { id, engine } = await findLocal(client, wanted);
+    const isOnDatabase = engine === 'database';
+    const deleteData = options.keepData !== true && !isOnDatabase;
+    if (options.yes !== true) {
+      const { nodes } = await overviewOf(client, id);
+      const running = nodes.filter(({ process }) => process?.pid != null).length;
+      const stops = running === 0 ? '' : `stops ${countNodes(running)}, `;
+      const what = deleteData
+        ? `deletes the data of ${countNodes(nodes.length)}`
+        : `keeps its data${isOnDatabase ? ' in the database' : ''}`;
+      const message = `removing ${id} ${stops}removes it from the list and ${what}`;
+      const hint = deleteData
+        ? 'add --yes to confirm, and --keep-data to keep the files'
+        : 'add --yes to confirm';
+      throw new UsageError(message, hint);
+    }
+    // The local files of a cluster on a database are only logs.
+    const input = { clusterId: id, deleteData: deleteData || isOnDatabase };
+    const { leftover } = await client.call('clusters.remove', input);
+    let outcome = deleteData ? ' and its data' : ' and kept its data';
+    if (leftover !== undefined) {
+      outcome = ', but not all of its files';
+      output.err(`Warning: files remain in ${leftover}. Raftdeck retries at its next start.\n`);
+    }
+    const result = { removed: id, dataDeleted: deleteData && leftover === undefined, leftover };
+    output.out(options.json ? jsonLine(result) : `Removed ${id}${outcome}\n`);
+    return EXIT_OK;
+  });
+}
+
+export interface SnapshotOptions extends CommonOptions, CredentialFlags {
+  node?: string;
+}
+
+export async function saveSnapshot(
+  wanted: string,
+  file: string,
+  options: SnapshotOptions,
+  output: Output,
+): Promise<number> {
+  const path = resolve(expandHome(file));
+  const { node } = options;
+  const { withCluster } = await import('../keys/target/cluster.ts');
+  const flags = { ...options, cluster: wanted, isLocalOnly: true };
+  const download = await withCluster(flags, output, async ({ client, clusterId }) => {
+    // A member can only be chosen once the members have responded.
+    await overviewOf(client, clusterId);
+    return writeSnapshot(client, { clusterId, ...(node === undefined ? {} : { node }) }, path);
+  });
+  const { saved } = download;
+  const warning = flawOf(download) ?? undefined;
+  if (warning !== undefined) output.err(`Warning: ${warning}.\n`);
+  const summary = `Saved ${saved.bytes} bytes from ${saved.node} to ${path}\nSHA-256 ${saved.sha256}\n`;
+  output.out(options.json ? jsonLine({ file: path, ...saved, warning }) : summary);
+  // Saving a member without a quorum is a usual step of a recovery, so it only prints the warning.
+  return download.contents === null ? EXIT_WARNING : EXIT_OK;
+}
+
+export type NodeVerb = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'restart';
+
+export function actOnNode(
+  verb: NodeVerb,
+  cluster: string,
+  node: string,
+  options: CommonOptions,
+  output: Output,
+): Promise<number> {
+  return onCluster(cluster, options, output, async (client, clusterId) => {
+    await client.call(`nodes.${verb}`, { clusterId, node });
+    return overviewOf(client, clusterId);
+  });
+}
+
+function countNodes(count: number): string {
+  return count === 1 ? '1 node' : `${count} nodes`;
+}
+
+function jsonLine(value: unknown): string {
+  return `${JSON.stringify(value)}\n`;
+}

@@ -1,0 +1,100 @@
+/** Implements `raftdeck fault`, for a saved local cluster or for the cluster of the enclosing `raftdeck run`. */
+import { once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { CodedError } from '#base/errors.ts';
+import {
+  type Failure,
+  type FailureResult,
+  NODE_ACTIONS,
+  takesPrefix,
+} from '#contract/raft/failures.ts';
+import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { CONTROL_VARIABLE } from '../run/run-control.ts';
+import type { CommonOptions } from './clusters.ts';
+
+type NodeAction = (typeof NODE_ACTIONS)[number];
+export type FaultName = Failure | NodeAction | 'happened' | 'heal';
+type Result = Partial<FailureResult> & { node?: string };
+
+export interface FaultOptions extends CommonOptions {
+  prefix?: string;
+  lease?: string;
+  node?: string;
+}
+
+const SUMMARIES: Record<FaultName, (result: Result) => string> = {
+  'leader-dies': ({ leader }) => `Killed the leader, ${leader}`,
+  'lost-response': () => 'The next write will be applied, but its response will be lost',
+  'connections-cut': ({ count }) => `Connections cut: ${count}`,
+  'lease-expires': ({ count }) => `Leases expired: ${count}`,
+  'watch-compacted': ({ count }) => `Watches left behind a compaction: ${count}`,
+  stop: ({ node }) => `Stopped ${node}`,
+  kill: ({ node }) => `Killed ${node}`,
+  pause: ({ node }) => `Paused ${node}`,
+  isolate: ({ node }) => `Isolated ${node}`,
+  happened: ({ count }) => `Failures that have happened: ${count}`,
+  heal: ({ node }) => `Healed ${node ?? 'the cluster'}`,
+};
+
+export async function runFault(
+  name: FaultName,
+  cluster: string | undefined,
+  options: FaultOptions,
+  output: Output,
+): Promise<number> {
+  const { prefix, lease, node } = options;
+  const selection = { ...(prefix && { prefix }), ...(lease && { lease }), ...(node && { node }) };
+  if (prefix !== undefined && !takesPrefix(name)) throw notFor('--prefix', name);
+  if (lease !== undefined && name !== 'lease-expires') throw notFor('--lease', name);
+  const isOnNode = NODE_ACTIONS.some((action) => action === name);
+  if (node !== undefined && !isOnNode && name !== 'heal') throw notFor('--node', name);
+  if (cluster !== undefined && (isOnNode || node !== undefined || name === 'happened')) {
+    const hint = 'omit the cluster; for the nodes of a saved cluster, see raftdeck nodes --help';
+    throw new UsageError(`this works only inside "raftdeck run"`, hint);
+  }
+  if (isOnNode && node === undefined) {
+    throw new UsageError(`${name} needs a node`, 'add --node n2, or --node leader');
+  }
+  const result = await (cluster === undefined
+    ? inRun(name, selection)
+    : inSaved(name as Failure | 'heal', cluster, selection, options));
+  output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result)}\n`);
+  return EXIT_OK;
+}
+
+function notFor(flag: string, name: FaultName): UsageError {
+  return new UsageError(`${flag} does not apply to ${name}`, 'see raftdeck fault --help');
+}
+
+async function inSaved(
+  failure: Failure | 'heal',
+  cluster: string,
+  selection: Record<string, string>,
+  options: FaultOptions,
+): Promise<Partial<FailureResult>> {
+  const { withDataFolder } = await import('../data-folder.ts');
+  const { findLocal } = await import('./cluster-state.ts');
+  return withDataFolder(options, async (client) => {
+    const { id: clusterId } = await findLocal(client, cluster);
+    return failure === 'heal'
+      ? client.call('faults.heal', { clusterId })
+      : client.call('faults.trigger', { clusterId, failure, ...selection });
+  });
+}
+
+async function inRun(name: FaultName, selection: Record<string, string>): Promise<Result> {
+  const control = process.env[CONTROL_VARIABLE];
+  if (!control) {
+    const hint = `name a local cluster (raftdeck fault ${name} dev), or use this inside "raftdeck run"`;
+    throw new UsageError('no cluster was given', hint);
+  }
+  const call = request(`${control}/${name}?${new URLSearchParams(selection)}`, { method: 'POST' });
+  const [response] = (await once(call.end(), 'response').catch((cause: unknown) => {
+    const hint = `unset ${CONTROL_VARIABLE}, and name a local cluster`;
+    throw new CodedError('Unavailable', 'the enclosing "raftdeck run" has exited', { hint, cause });
+  })) as [IncomingMessage];
+  const body = (await json(response)) as Result & { error?: string; hint?: string };
+  if (body.error !== undefined) throw new CodedError('Failed', body.error, { hint: body.hint });
+  return body;
+}

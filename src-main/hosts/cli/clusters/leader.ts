@@ -1,0 +1,54 @@
+/** Finds the leader of a `raftdeck up` cluster with the same monitor that the app uses. */
+import { systemClock } from '#base/clock.ts';
+import type { ClusterTraits } from '#contract/clusters/summary.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { Access } from '#remote/access.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { ClusterMonitor } from '#services/overview/cluster-monitor.ts';
+import { LocalMembers } from '#services/overview/member-list.ts';
+import { localAccess } from '#services/shared/local-access.ts';
+import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { clientUrl } from '#supervisor/layout.ts';
+import { leaderBy } from './cluster-state.ts';
+
+/** Throws NoLeader, also if `signal` aborts the wait. */
+export async function waitForLeader(
+  supervisor: ClusterSupervisor,
+  signal: AbortSignal,
+): Promise<ClusterOverview> {
+  const { id, nodes } = supervisor.definition;
+  const endpoints = nodes.map(clientUrl);
+  const access = new Access(localAccess(supervisor));
+  const etcd = new EtcdConnection(endpoints, { access });
+  const traits: ClusterTraits = {
+    name: id,
+    engine: 'bundled',
+    throwAway: false,
+    readOnly: false,
+    guarded: false,
+    color: null,
+    group: null,
+  };
+  const monitor = new ClusterMonitor({
+    id,
+    access,
+    kind: 'local',
+    traits: () => traits,
+    endpoints: () => endpoints,
+    members: new LocalMembers(supervisor, etcd),
+    clock: systemClock,
+    wallClockMs: Date.now,
+  });
+  const changes = supervisor.onChange(() => monitor.poke());
+  try {
+    const hint = `the nodes' logs are in ${supervisor.clusterDir}/logs`;
+    return await leaderBy(
+      (holds, withinMs) => monitor.until((now) => signal.aborted || holds(now), withinMs),
+      hint,
+    );
+  } finally {
+    changes.dispose();
+    monitor.dispose();
+    etcd.dispose();
+  }
+}

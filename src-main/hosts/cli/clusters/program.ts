@@ -1,0 +1,224 @@
+/** Defines the subcommands and flags of `raftdeck clusters` and `raftdeck nodes`. */
+
+import { resolve } from 'node:path';
+import { type Command, InvalidArgumentError } from 'commander';
+import { expandHome } from '#base/fs/home.ts';
+import { DEFAULT_NODES } from '#supervisor/limits.ts';
+import type { RecoverOptions } from '../backup/recover.ts';
+import {
+  addCredentials,
+  addTimeouts,
+  CONFIRM_HELP,
+  DATA_DIR_HELP,
+  folder,
+  integer,
+  nonEmpty,
+  TLS_HELP,
+} from '../options.ts';
+import type { Output } from '../output/output.ts';
+import { entryOption } from '../program-open.ts';
+import type {
+  CommonOptions,
+  CreateOptions,
+  ListOptions,
+  NodeVerb,
+  RemoveOptions,
+  SnapshotOptions,
+  StartOptions,
+  StatusOptions,
+} from './clusters.ts';
+import type { SecureOptions } from './security.ts';
+
+const CLUSTERS_HELP = `
+These commands manage the same clusters as the app. If the app is open, it runs the command and
+shows the result. Otherwise the nodes keep running in the background until the app adopts them,
+and a crashed node is not restarted until then.
+
+Examples:
+  raftdeck clusters                              list the clusters
+  raftdeck clusters create dev --nodes 3         create and start a cluster
+  raftdeck clusters stop dev
+  raftdeck clusters snapshot dev dev.db          save a snapshot that etcdutl can also read
+  raftdeck clusters restore dev.db copy          restore it as a new cluster
+  raftdeck clusters status dev --json | jq -r '.endpoints | join(",")'`;
+
+const NODES_HELP = `
+Examples:
+  raftdeck nodes kill dev n1         simulate a crash (kill -9)
+  raftdeck nodes start dev n1        start the node again
+  raftdeck nodes pause dev n2        simulate a machine that hangs`;
+
+const CLUSTER_HELP = 'id or name of a local cluster';
+const NODE_COUNTS = [1, 3, 5, 7];
+
+const NODE_VERBS: Record<NodeVerb, string> = {
+  start: 'start a node',
+  stop: 'stop a node gracefully and wait until it exits',
+  restart: 'stop a node and start it again',
+  kill: 'kill a node immediately; it is not restarted',
+  pause: 'freeze a node, so that it stops responding',
+  resume: 'resume a paused node',
+};
+
+type Report = (exitCode: number) => void;
+
+export function addClusters(
+  program: Command,
+  output: Output,
+  report: Report,
+  listsByDefault: boolean,
+): void {
+  const clusters = program
+    .command('clusters')
+    .description('list, create, start, stop and back up local clusters')
+    .addHelpText('after', CLUSTERS_HELP);
+  const load = () => import('./clusters.ts');
+  common(clusters.command('list', { isDefault: listsByDefault }))
+    .description('list the local clusters and running test clusters (default)')
+    .option('--all', 'also list saved remote connections')
+    .action(async (options: ListOptions) => {
+      report(await (await load()).listClusters(options, output));
+    });
+  addTimeouts(addCredentials(common(clusters.command('status'))))
+    .description('show the nodes and the findings of a cluster')
+    .argument('[cluster]', 'id or name of a local or remote cluster')
+    .option('--endpoints <list>', 'comma-separated addresses of any etcd', nonEmpty)
+    .action(async (cluster: string | undefined, options: StatusOptions) => {
+      report(await (await load()).showStatus(cluster, options, output));
+    });
+  common(clusters.command('start'))
+    .description('start the stopped nodes and wait for a leader')
+    .argument('<cluster>', CLUSTER_HELP)
+    .option('--other-ports', 'move nodes to free ports if theirs are in use')
+    .action(async (cluster: string, options: StartOptions) => {
+      report(await (await load()).startCluster(cluster, options, output));
+    });
+  common(clusters.command('stop'))
+    .description('stop all nodes and keep their data')
+    .argument('<cluster>', CLUSTER_HELP)
+    .action(async (cluster: string, options: CommonOptions) => {
+      report(await (await load()).stopCluster(cluster, options, output));
+    });
+  common(clusters.command('remove'))
+    .description('remove a cluster and delete its data')
+    .argument('<cluster>', CLUSTER_HELP)
+    .option('--yes', 'confirm; without it, only show what would be deleted')
+    .option('--keep-data', 'keep the data files of the nodes')
+    .action(async (cluster: string, options: RemoveOptions) => {
+      report(await (await load()).removeCluster(cluster, options, output));
+    });
+  common(clusters.command('recover'))
+    .description('keep one node after a permanent loss of the quorum')
+    .argument('<cluster>', CLUSTER_HELP)
+    .option('--node <name>', 'the node to keep (default: the running node with the newest data)')
+    .option('--yes', 'confirm; without it, only show what would happen')
+    .action(async (cluster: string, options: RecoverOptions) => {
+      report(await (await import('../backup/recover.ts')).recoverCluster(cluster, options, output));
+    });
+  addMakers(clusters, output, report);
+  addSecurity(clusters, output, report);
+  addLeasePause(clusters, output, report);
+}
+
+function addLeasePause(clusters: Command, output: Output, report: Report): void {
+  const verbs = {
+    'pause-leases': 'let no lease expire, for debugging with breakpoints',
+    'resume-leases': 'let leases expire again, each after its full TTL',
+  };
+  for (const [verb, description] of Object.entries(verbs)) {
+    common(clusters.command(verb))
+      .description(description)
+      .argument('<cluster>', CLUSTER_HELP)
+      .action(async (cluster: string, options: CommonOptions) => {
+        const { pauseLeases } = await import('./clusters.ts');
+        report(await pauseLeases(cluster, verb === 'pause-leases', options, output));
+      });
+  }
+}
+
+/** Adds the commands that enable and disable TLS and authentication on an existing cluster. */
+function addSecurity(clusters: Command, output: Output, report: Report): void {
+  const verbs = {
+    secure: 'enable TLS, and authentication with the user root',
+    unsecure: 'disable TLS and authentication',
+  };
+  for (const [verb, description] of Object.entries(verbs)) {
+    common(clusters.command(verb))
+      .description(description)
+      .argument('<cluster>', CLUSTER_HELP)
+      .option('--yes', 'confirm; without it, only show what would happen')
+      .action(async (cluster: string, options: SecureOptions) => {
+        const { setSecure } = await import('./security.ts');
+        report(await setSecure(cluster, verb === 'secure', options, output));
+      });
+  }
+}
+
+/** Adds the commands that create a cluster and save a snapshot. */
+function addMakers(clusters: Command, output: Output, report: Report): void {
+  const load = () => import('./clusters.ts');
+  maker(clusters.command('create'))
+    .description('create a cluster and start it')
+    .argument('<name>', 'name of the cluster')
+    .action(async (name: string, options: CreateOptions) => {
+      report(await (await load()).createCluster(name, options, output));
+    });
+  maker(clusters.command('restore'))
+    .description('create a cluster from a snapshot and start it')
+    .argument('<file>', 'a snapshot from etcd or Raftdeck, also in a .gz, .zip or .tar.gz file')
+    .argument('<name>', 'name of the new cluster')
+    .addOption(entryOption())
+    .action(async (file: string, name: string, options: CreateOptions) => {
+      const restoreFrom = resolve(expandHome(file));
+      report(await (await load()).createCluster(name, { ...options, restoreFrom }, output));
+    });
+  addCredentials(common(clusters.command('snapshot')))
+    .description('save a snapshot of a cluster to a new file')
+    .argument('<cluster>', CLUSTER_HELP)
+    .argument('<file>', 'the file to create; it must not exist')
+    .option('--node <name>', 'member to take the snapshot from (default: a follower)')
+    .action(async (cluster: string, file: string, options: SnapshotOptions) => {
+      report(await (await load()).saveSnapshot(cluster, file, options, output));
+    });
+}
+
+export function addNodes(program: Command, output: Output, report: Report): void {
+  const nodes = program
+    .command('nodes')
+    .description('start, stop, kill, pause and resume individual nodes of a local cluster')
+    .addHelpText('after', NODES_HELP);
+  for (const [verb, description] of Object.entries(NODE_VERBS)) {
+    common(nodes.command(verb))
+      .description(description)
+      .argument('<cluster>', CLUSTER_HELP)
+      .argument('<node>', 'name of the node, e.g. n1')
+      .action(async (cluster: string, node: string, options: CommonOptions) => {
+        const { actOnNode } = await import('./clusters.ts');
+        report(await actOnNode(verb as NodeVerb, cluster, node, options, output));
+      });
+  }
+}
+
+function common(command: Command): Command {
+  return command
+    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
+    .option('--confirm <name>', CONFIRM_HELP)
+    .option('--json', 'print one line of JSON instead of a table')
+    .allowExcessArguments(false);
+}
+
+function maker(command: Command): Command {
+  return common(command)
+    .option('--nodes <n>', 'number of nodes: 1, 3, 5 or 7', nodeCount, DEFAULT_NODES)
+    .option('--base-port <port>', 'first port (default: the first free range)', basePort)
+    .option('--tls', TLS_HELP)
+    .option('--no-start', 'create the cluster without starting it');
+}
+
+const basePort = integer(1_024, 65_000);
+
+function nodeCount(value: string): number {
+  const count = Number(value);
+  if (NODE_COUNTS.includes(count)) return count;
+  throw new InvalidArgumentError(`It must be one of ${NODE_COUNTS.join(', ')}.`);
+}

@@ -1,0 +1,171 @@
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { CodedError } from '#base/errors.ts';
+import { cleanUp } from '#base/fs/clean-up.ts';
+import { parseDatabaseUrl } from '#contract/clusters/database-url.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { localCertificates } from '#services/shared/local-access.ts';
+import { type ClusterProcesses, ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { defaultDataDir, prepareDataDir } from '#supervisor/data-dir.ts';
+import { describeExit, type NodeSnapshot } from '#supervisor/node-state.ts';
+import { openStandalone, type StandaloneSettings } from '#supervisor/standalone.ts';
+import { environmentLines } from '../environment.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, printError } from '../output/output.ts';
+import { table } from '../output/table.ts';
+import { Shutdown } from '../shutdown.ts';
+
+export interface UpOptions {
+  /** An absolute path. */
+  dataDir?: string;
+  nodes?: number;
+  basePort?: number;
+  json: boolean;
+  settings?: StandaloneSettings;
+  /** The URL with its password, which `settings` omits. */
+  databaseUrl?: string;
+  /** Use a temporary folder, and delete it on exit. */
+  throwAway?: boolean;
+}
+
+/** Runs `raftdeck up`, a cluster in the foreground, until a signal stops it. Resolves with the exit code. */
+export async function runUp(options: UpOptions, output: Output): Promise<number> {
+  const shutdown = new Shutdown();
+  const temporary =
+    options.throwAway === true ? await mkdtemp(join(tmpdir(), 'raftdeck-up-')) : null;
+  try {
+    const dataDir = temporary ?? options.dataDir ?? (await defaultUpDir());
+    const { definition, lock } = await openStandalone({ ...options, dataDir });
+    try {
+      const supervisor = await ClusterSupervisor.open({
+        definition,
+        clusterDir: dataDir,
+        followLogs: false,
+        databasePassword: () => parseDatabaseUrl(options.databaseUrl ?? '')?.password,
+      });
+      return await superviseUntilStopped(supervisor, options, output, shutdown);
+    } finally {
+      await lock.release();
+    }
+  } finally {
+    shutdown.dispose();
+    if (temporary !== null) await cleanUp(temporary);
+  }
+}
+
+/** Returns a folder inside the app's data folder, and marks that folder so that the app accepts it later. */
+async function defaultUpDir(): Promise<string> {
+  const parent = defaultDataDir();
+  await prepareDataDir(parent, 'app');
+  return join(parent, 'up');
+}
+
+async function superviseUntilStopped(
+  supervisor: ClusterSupervisor,
+  options: UpOptions,
+  output: Output,
+  shutdown: Shutdown,
+): Promise<number> {
+  const startedAtMs = performance.now();
+  const notices = supervisor.onChange(crashNotices(output));
+  const stopping = new AbortController();
+  let failure: unknown;
+  try {
+    const [{ waitForLeader }] = await Promise.all([import('./leader.ts'), supervisor.start()]);
+    const isRequested = shutdown.requested.then(() => {
+      stopping.abort();
+      return null;
+    });
+    const overview = await Promise.race([isRequested, waitForLeader(supervisor, stopping.signal)]);
+    if (overview !== null) {
+      const tookMs = performance.now() - startedAtMs;
+      const certificates = localCertificates(supervisor);
+      output.out(
+        options.json
+          ? `${JSON.stringify({ ...summary(supervisor.snapshot().nodes), certificates })}\n`
+          : readyText(supervisor, overview, tookMs, options.throwAway === true),
+      );
+      await Promise.race([shutdown.requested, supervisor.waitFor(failIfAllCrashed)]);
+    }
+  } catch (error) {
+    failure = error;
+  }
+  notices.dispose();
+  try {
+    await Promise.race([supervisor.stop(), shutdown.forced.then(() => supervisor.kill())]);
+  } catch (error) {
+    failure ??= error;
+  }
+  supervisor.dispose();
+  if (failure !== undefined) {
+    printError(output, failure);
+    return EXIT_FAILURE;
+  }
+  if (!shutdown.isForced) return EXIT_OK;
+  output.err('raftdeck: the nodes were killed before they could shut down\n');
+  return EXIT_FAILURE;
+}
+
+function failIfAllCrashed({ nodes }: ClusterProcesses): boolean {
+  const last = nodes[0]?.lastExit;
+  if (!nodes.every((node) => node.state === 'crashed')) return false;
+  const why = last ? `; ${nodes[0]?.name} ${describeExit(last)}` : '';
+  throw new CodedError('AllNodesCrashed', `all nodes have crashed and will not be restarted${why}`);
+}
+
+/** Returns a listener that reports each crash once, and whether the node will be restarted. */
+function crashNotices(output: Output): (processes: ClusterProcesses) => void {
+  const reported = new Map<string, number>();
+  return ({ nodes }) => {
+    for (const node of nodes) {
+      const exit = node.lastExit;
+      if (exit?.cause !== 'crash' || reported.get(node.name) === exit.atMs) continue;
+      if (node.state !== 'backoff' && node.state !== 'crashed') continue;
+      reported.set(node.name, exit.atMs);
+      const next = node.state === 'backoff' ? 'restarting it' : 'it will not be restarted';
+      const why = describeExit(exit).replaceAll('\n', ' ');
+      output.err(`raftdeck: node ${node.name} ${why}; ${next}\n`);
+    }
+  };
+}
+
+function summary(nodes: NodeSnapshot[]) {
+  return {
+    endpoints: nodes.map((node) => node.clientUrl),
+    nodes: nodes.map(({ name, pid, clientUrl, peerUrl, dataDir }) => ({
+      name,
+      pid,
+      clientUrl,
+      peerUrl,
+      dataDir,
+    })),
+  };
+}
+
+function readyText(
+  supervisor: ClusterSupervisor,
+  { leader, term }: ClusterOverview,
+  tookMs: number,
+  isThrownAway: boolean,
+): string {
+  const { engine } = supervisor.definition;
+  const { nodes } = supervisor.snapshot();
+  const isOnDatabase = engine.kind === 'database';
+  const rows = nodes.map(({ name, clientUrl, peerUrl, pid }) => [
+    ...[name, clientUrl, ...(isOnDatabase ? [] : [peerUrl]), String(pid ?? '-')],
+    name === leader && !isOnDatabase ? `leader, term ${term}` : '',
+  ]);
+  const head = ['NODE', 'CLIENTS', ...(isOnDatabase ? [] : ['PEERS']), 'PID', ''];
+  const place = isOnDatabase ? `Keys: ${engine.url}` : `Data: ${supervisor.clusterDir}`;
+  const data = isOnDatabase ? 'the keys' : 'their data';
+  const endpoints = nodes.map((node) => node.clientUrl);
+  return [
+    `Ready after ${(tookMs / 1_000).toFixed(1)} s. ${place}`,
+    '',
+    table([head, ...rows], '  '),
+    ...environmentLines(endpoints, localCertificates(supervisor)),
+    '',
+    `Ctrl-C stops the nodes and ${isThrownAway ? 'deletes' : 'keeps'} ${data}.`,
+    '',
+  ].join('\n');
+}

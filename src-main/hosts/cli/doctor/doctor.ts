@@ -1,0 +1,111 @@
+/** Implements `raftdeck doctor`. */
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { countChecksRun, isProblem } from '#contract/diagnosis/findings.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { listJson } from '../clusters/cluster-state.ts';
+import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
+import { EXIT_OK, type Output, printError } from '../output/output.ts';
+import { diagnosisJson, findingsText, skippedText, verdictText } from './diagnosis-report.ts';
+
+const EXIT_FINDINGS = 1;
+const EXIT_NOT_EXAMINED = 2;
+/** Leaves time for the start and the exit of the process within the promised 20 s. */
+const WITHIN_MS = 17_000;
+const PROGRESS_EVERY_MS = 3_000;
+
+export interface DoctorFlags extends ClusterFlags {
+  metricsEndpoints?: string[];
+  hash?: boolean;
+  json?: true;
+}
+
+export async function runDoctor(flags: DoctorFlags, output: Output): Promise<number> {
+  const startedAtMs = performance.now();
+  try {
+    // The client of a dry run cannot write.
+    const connection = { ...flags, isLong: true, dryRun: true } as const;
+    return await withCluster(connection, output, async (target) => {
+      const overview = await examine(target, flags, startedAtMs, output);
+      requireVerdict(overview);
+      const { again } = target;
+      if (flags.json) {
+        const result = { ...listJson([overview])[0], ...diagnosisJson(overview, again) };
+        output.out(`${JSON.stringify(result)}\n`);
+      } else {
+        output.out(verdictText(overview) + findingsText(overview, again) + skippedText(overview));
+      }
+      return overview.diagnosis.findings.some(isProblem) ? EXIT_FINDINGS : EXIT_OK;
+    });
+  } catch (error) {
+    const code = error instanceof CodedError ? error.code : 'Internal';
+    const result = { findings: [], skipped: [], error: { code, message: errorMessage(error) } };
+    if (flags.json) output.out(`${JSON.stringify(result)}\n`);
+    printError(output, error);
+    return EXIT_NOT_EXAMINED;
+  }
+}
+
+async function examine(
+  { client, clusterId }: Target,
+  { hash, metricsEndpoints }: DoctorFlags,
+  startedAtMs: number,
+  output: Output,
+): Promise<ClusterOverview> {
+  const elapsedMs = () => performance.now() - startedAtMs;
+  let isDone = false;
+  let reportAtMs = PROGRESS_EVERY_MS;
+  output.err('Examining the cluster for about 10 s…\n');
+  const reportProgress = ({ diagnosis }: ClusterOverview): boolean => {
+    if (isDone || elapsedMs() < reportAtMs) return isDone;
+    reportAtMs = elapsedMs() + PROGRESS_EVERY_MS;
+    const checks = `${countChecksRun(diagnosis)} of ${diagnosis.checks.length} checks`;
+    output.err(`  ${Math.round(elapsedMs() / 1_000)} s: ${checks} have a result\n`);
+    return false;
+  };
+  // The call reports any error that also ends this stream.
+  client.follow('cluster.overview', { clusterId }, reportProgress).catch(() => {});
+  const withinMs = Math.max(1, Math.round(WITHIN_MS - elapsedMs()));
+  try {
+    const input = { clusterId, depth: 'full', hash, metricsEndpoints, withinMs } as const;
+    return await client.call('diagnosis.run', input);
+  } finally {
+    isDone = true;
+  }
+}
+
+/** Throws unless the cluster is healthy or a finding explains why it is not. */
+function requireVerdict({ cluster, nodes, diagnosis }: ClusterOverview): void {
+  if (cluster.server === 'kine' && cluster.health === 'healthy') {
+    const message = `${cluster.name} is kine, which serves reads but reports nothing that doctor can examine`;
+    throw new CodedError<ContractErrorCode>('Unsupported', message, {
+      hint: "check its SQL database with that database's own tools",
+    });
+  }
+  const problems = diagnosis.findings.filter(isProblem);
+  const isExplained =
+    cluster.health === 'unreachable'
+      ? problems.some(({ severity }) => severity === 'critical')
+      : problems.length > 0;
+  if (cluster.health === 'healthy' || isExplained) return;
+  const failed = nodes.find(({ error, reach }) => error !== null && reach === 'refuses');
+  if (failed?.error) throw new CodedError<ContractErrorCode>('Unauthenticated', failed.error);
+  if (cluster.wrongCluster !== undefined) {
+    const { code, message, hint = '' } = cluster.wrongCluster;
+    throw new CodedError(code, message, { hint });
+  }
+  const error = nodes.find((node) => node.error !== null)?.error;
+  if (cluster.health === 'unreachable' && error) {
+    throw new CodedError<ContractErrorCode>('Unavailable', error, {
+      hint: 'check the address, and that the cluster is running',
+    });
+  }
+  const isLearner = nodes.some((node) => node.isLearner && node.reach === 'answers');
+  if (cluster.health === 'unreachable' && isLearner) {
+    throw new CodedError<ContractErrorCode>('Unsupported', 'only a learner responds', {
+      hint: 'use the address of a voting member',
+    });
+  }
+  const message = `${cluster.name} is not healthy, but its state changed too often to name a cause`;
+  throw new CodedError<ContractErrorCode>('Timeout', message, { hint: 'run the command again' });
+}

@@ -1,0 +1,210 @@
+/**
+ * Implements `raftdeck keys copy` between clusters or from an earlier revision. The keys are staged in the target's app
+ * as an import, so nothing is written before the source has been read completely.
+ */
+
+import { compareBytes, equalBytes } from '#base/bytes.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
+import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
+import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
+import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '#contract/keys/transfer.ts';
+import { namedKeys } from '#services/keys/bulk/bulk-plan.ts';
+import { type CopyRules, destinationOf } from '#services/keys/bulk/copy-plan.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { nameOf } from '#services/keys/key-lookup.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
+import { jsonLine } from '../read.ts';
+import { noteParentData } from '../store-reads.ts';
+import type { Target } from '../target/cluster.ts';
+import { readRows, type SecondClusterFlags, withBothClusters } from '../target/two-clusters.ts';
+import { obstaclesJson, reportObstacles } from './obstacles.ts';
+import { countKeys, runOperation, StatusLine } from './operation.ts';
+import { notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
+
+export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
+  skipLeased?: true;
+  keepLeases?: true;
+  includeEphemeral?: true;
+  overwrite?: true;
+}
+
+/** In each key, `to` replaces the prefix `from`. */
+interface Copy {
+  scope: BulkScope;
+  from: Uint8Array;
+  to: Uint8Array;
+}
+
+interface Staged {
+  looked: number;
+  onLease: number;
+  missing: number;
+}
+
+type StagedFile = Staged & { id: string; name: string; details?: object };
+
+export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): Promise<number> {
+  return withBothClusters(given, { keeps: given.dryRun !== true }, output, async (from, to) => {
+    const { product } = from;
+    if (to.product !== undefined) {
+      const hint = 'name an etcd cluster in --to-cluster or --to-endpoints';
+      throw new UsageError(`${PRODUCT_NAMES[to.product]} connections are read-only`, hint);
+    }
+    const flags =
+      product && !given.includeEphemeral ? { ...given, skipLeased: true as const } : given;
+    const withFile = <T>(work: (file: StagedFile) => Promise<T>) =>
+      withStaged({ from, to }, copy, flags, output, work);
+    const isRevert = from === to && equalBytes(copy.from, copy.to);
+    const rules = {
+      overwrite: flags.overwrite === true,
+      keepsLeases: flags.keepLeases ?? isRevert,
+    };
+    const run = (file: StagedFile) => write(to, file, { ...copy, rules }, flags, output);
+    if (product === undefined) return withFile(run);
+    const found = await reportObstacles(from, product, copy.scope, flags, output);
+    if (product === 'zookeeper') await noteParentData(from, copy.scope, output);
+    if (copy.scope.kind === 'keys' && found.unreadable?.count === copy.scope.keys.length) {
+      return EXIT_FAILURE;
+    }
+    const isPartial = found.unreadable !== undefined;
+    const details = { obstacles: obstaclesJson(found), isPartial: isPartial || undefined };
+    const code = await withFile((file) => run({ ...file, details }));
+    if (flags.dryRun === true) return isPartial ? EXIT_FAILURE : code;
+    // The source is read again, so that the comparison also finds what changed during the copy.
+    const { adds, changes, same } = await withFile(({ id }) =>
+      compare(to, id, { overwrite: true, keepsLeases: true }, output),
+    );
+    output.err(`Compared with the source: ${same} equal, ${changes} different, ${adds} missing.\n`);
+    return adds + changes === 0 && !isPartial ? code : EXIT_FAILURE;
+  });
+}
+
+/** Reads the source into an import of the target, and runs `work` on it. */
+async function withStaged<T>(
+  { from, to }: Record<'from' | 'to', Target>,
+  copy: Copy,
+  flags: CopyAcrossFlags,
+  output: Output,
+  work: (file: StagedFile) => Promise<T>,
+): Promise<T> {
+  const { client, clusterId } = to;
+  const { id } = await client.call('keys.importOpen', { clusterId, format: 'jsonl' });
+  try {
+    const upload = (bytes: Uint8Array) => client.call('keys.importChunk', { clusterId, id, bytes });
+    const staged = await stage(from, copy, upload, flags, output);
+    const name = flags.snapshot ?? from.byAddress ?? flags.cluster ?? from.clusterId;
+    return await work({ id, name, ...staged });
+  } finally {
+    // The staged copy may contain secrets. A failure here must not hide the result of the copy.
+    await client.call('keys.importClose', { clusterId, id }).catch(() => {});
+  }
+}
+
+async function stage(
+  source: Target,
+  copy: Copy,
+  upload: (bytes: Uint8Array) => Promise<unknown>,
+  flags: CopyAcrossFlags,
+  output: Output,
+): Promise<Staged> {
+  const staged = { looked: 0, onLease: 0 };
+  const unseen = namedKeys(copy.scope);
+  const status = new StatusLine(output);
+  for await (const { rows, remaining } of readRows(source, copy.scope, flags.rev ?? 0)) {
+    status.show('Reading', staged.looked, staged.looked + remaining);
+    staged.looked += rows.length;
+    for (const { key } of rows) unseen.delete(nameOf(key));
+    staged.onLease += rows.filter((row) => row.isLeased).length;
+    const lines = rows
+      .filter((row) => !(row.isLeased && flags.skipLeased))
+      .map(({ key, value }) =>
+        jsonLine({ ...asText('key', renamed(key, copy)), ...asText('value', value) }),
+      );
+    const bytes = Buffer.from(lines.join(''));
+    for (let at = 0; at < bytes.length; at += MAX_IMPORT_CHUNK_BYTES) {
+      await upload(bytes.subarray(at, at + MAX_IMPORT_CHUNK_BYTES));
+    }
+  }
+  status.clear();
+  return { ...staged, missing: unseen.size };
+}
+
+/** Throws UsageError, because scripts rely on exit code 2 for a key that has no destination. */
+function renamed(key: Uint8Array, copy: Copy): Buffer {
+  try {
+    return destinationOf(key, copy);
+  } catch (error) {
+    throw new UsageError(errorMessage(error), 'nothing was written; check --from and --to');
+  }
+}
+
+async function compare(
+  { client, clusterId }: Target,
+  id: string,
+  rules: CopyRules,
+  output: Output,
+): Promise<ImportCheck> {
+  const status = new StatusLine(output);
+  let last: ImportCheck | undefined;
+  await client.follow('keys.importCheck', { clusterId, id, ...rules }, (item) => {
+    last = item;
+    status.show(`Comparing ${countKeys(item.total)}`, item.looked, item.total);
+    return false;
+  });
+  status.clear();
+  const check = last as ImportCheck;
+  const [fault] = check.faults;
+  if (fault !== undefined) throw new CodedError('InvalidArgument', fault.message);
+  return check;
+}
+
+async function write(
+  target: Target,
+  file: StagedFile,
+  { rules, ...copy }: Copy & { rules: CopyRules },
+  flags: CopyAcrossFlags,
+  output: Output,
+): Promise<number> {
+  const { id, name, details, onLease } = file;
+  const check = asBulkCheck(await compare(target, id, rules, output), file, copy);
+  // The obstacles of ZooKeeper and Consul already name the keys that can expire.
+  const leased = details ? undefined : { keys: onLease, areSkipped: flags.skipLeased === true };
+  const plan: Plan = { kind: 'copy', scope: copy.scope, check, leased, isAcross: true, details };
+  const run = reviewPlan(plan, flags, output);
+  if (run === null) return EXIT_OK;
+  output.err(notesOf(plan));
+  const input = {
+    clusterId: target.clusterId,
+    id,
+    ...rules,
+    revision: check.revision,
+    fileName: name,
+  };
+  return runOperation(target, 'keys.importRun', input, run, flags, output);
+}
+
+function asBulkCheck(
+  check: ImportCheck,
+  { looked, onLease, missing }: Staged,
+  { from, to }: Copy,
+): BulkCheck {
+  const { adds, changes: replaces, kept: occupied, same, revision } = check;
+  const sample = check.sample
+    .toSorted((a, b) => compareBytes(a.key, b.key))
+    .slice(0, MAX_BULK_SAMPLE)
+    .map(({ key, what }) => ({
+      key: destinationOf(key, { from: to, to: from }),
+      target: key,
+      exists: what !== 'add',
+    }));
+  const counts = { looked, changes: adds + replaces, replaces, occupied, same, onLease };
+  return {
+    ...counts,
+    total: looked,
+    revision,
+    detached: check.detached || undefined,
+    missing: missing || undefined,
+    sample,
+    isDone: true,
+  };
+}

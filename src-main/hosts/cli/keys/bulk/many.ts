@@ -1,0 +1,157 @@
+/** Implements the bulk commands `raftdeck keys copy`, `move`, `delete` and `lease`. */
+
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
+import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
+import { canPrompt, confirmOnTerminal } from '../../prompt.ts';
+import { jsonLine, noSuchKey } from '../read.ts';
+import { type ScopeFlags, scopeOf } from '../scope.ts';
+import { parseArgument } from '../spelling.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { hasSecondCluster } from '../target/two-clusters.ts';
+import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
+import { countKeys, runOperation, StatusLine } from './operation.ts';
+import { notesOf, type Plan, type PlanFlags, planText, reviewPlan } from './plan-report.ts';
+
+export interface ManyFlags extends ClusterFlags, ScopeFlags, PlanFlags {
+  yes?: true;
+}
+
+export interface RenameFlags extends ManyFlags, CopyAcrossFlags {
+  to?: string;
+  from?: string;
+  overwrite?: true;
+}
+
+export function renameKeys(
+  kind: 'copy' | 'move',
+  args: readonly string[],
+  flags: RenameFlags,
+  output: Output,
+): Promise<number> {
+  const named = scopeOf(args, flags);
+  const isAcross = hasSecondCluster(flags) || Boolean(flags.rev);
+  if (flags.snapshot !== undefined && !hasSecondCluster(flags)) {
+    throw new UsageError('a snapshot cannot be written to', 'add --to-cluster or --to-endpoints');
+  }
+  if (flags.to === undefined) {
+    if (!isAcross)
+      throw new UsageError('no destination was given', 'add --to, --to-cluster or --to-endpoints');
+    if (flags.from !== undefined) throw new UsageError('--from was given without --to', 'add --to');
+    if (named === null) throw nothingNamed();
+    return copyAcross(
+      { scope: named, from: new Uint8Array(), to: new Uint8Array() },
+      flags,
+      output,
+    );
+  }
+  const from = flags.from === undefined ? singleSource(named) : parseArgument(flags.from, flags);
+  if (from === null) {
+    const hint = 'pass their common prefix in --from; --to replaces it';
+    throw new UsageError('more than one prefix or key was given', hint);
+  }
+  const isCreateOnly = named === null && from.length === 0;
+  if (isCreateOnly && kind === 'move') throw nothingNamed();
+  const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
+  const to = parseArgument(flags.to, flags);
+  if (isAcross) return copyAcross({ scope, from, to }, { ...flags, isCreateOnly }, output);
+  const action: BulkAction = { kind, from, to, replace: flags.overwrite === true };
+  if (action.kind === 'copy' && flags.skipLeased) action.skipLeased = true;
+  if (action.kind === 'copy' && flags.keepLeases) action.keepsLeases = true;
+  return changeKeys(scope, action, { ...flags, isCreateOnly }, output);
+}
+
+/** Returns the single prefix or key of a scope, or null if it has several. */
+function singleSource(scope: BulkScope | null): Uint8Array | null {
+  if (scope === null) throw nothingNamed();
+  if (scope.kind === 'prefix') return scope.rangeEnd === undefined ? scope.prefix : null;
+  return scope.kind === 'keys' && scope.keys.length === 1 ? (scope.keys[0] ?? null) : null;
+}
+
+export function leaseKeys(
+  lease: string | null,
+  args: readonly string[],
+  flags: ManyFlags,
+  output: Output,
+): Promise<number> {
+  return changeKeys(named(args, flags), { kind: 'lease', lease }, flags, output);
+}
+
+export function deleteKeys(
+  args: readonly string[],
+  flags: ManyFlags,
+  output: Output,
+): Promise<number> {
+  const scope = named(args, flags);
+  const [key, second] = scope.kind === 'keys' ? scope.keys : [];
+  if (key === undefined || second !== undefined || flags.dryRun === true) {
+    return changeKeys(scope, { kind: 'delete' }, flags, output);
+  }
+  // A single key can be restored from the history, so no undo data is stored.
+  return withCluster(flags, output, async ({ client, clusterId }) => {
+    const { deleted, revision } = await client.call('keys.delete', { clusterId, keys: [key] });
+    if (deleted === 0) throw noSuchKey([key], flags);
+    output.out(flags.json === true ? jsonLine({ changed: 1, revision }) : '1 key deleted\n');
+    output.err('To undo, run raftdeck keys restore with this key.\n');
+    return EXIT_OK;
+  });
+}
+
+function named(args: readonly string[], flags: ScopeFlags): BulkScope {
+  const scope = scopeOf(args, flags);
+  if (scope === null) throw nothingNamed();
+  return scope;
+}
+
+function nothingNamed(): UsageError {
+  return new UsageError('no key was given', 'pass keys, --prefix or --all');
+}
+
+async function changeKeys(
+  scope: BulkScope,
+  action: BulkAction,
+  flags: ManyFlags,
+  output: Output,
+): Promise<number> {
+  const isDry = flags.dryRun === true;
+  return withCluster({ ...flags, isLong: true, keeps: !isDry }, output, async (place) => {
+    const check = await checked(place, scope, action, output);
+    const areSkipped = action.kind === 'copy' && action.skipLeased === true;
+    const leased = { keys: areSkipped ? check.onLease : (check.permanent ?? 0), areSkipped };
+    const plan: Plan = { kind: action.kind, scope, check, leased };
+    const run = reviewPlan(plan, flags, output);
+    if (run === null) return EXIT_OK;
+    if (check.changes > 1 && action.kind === 'delete') await confirmed(plan, flags, output);
+    output.err(notesOf(plan));
+    const input = { clusterId: place.clusterId, scope, action, revision: check.revision };
+    return runOperation(place, 'keys.bulkRun', input, run, flags, output);
+  });
+}
+
+async function checked(
+  { client, clusterId }: Target,
+  scope: BulkScope,
+  action: BulkAction,
+  output: Output,
+): Promise<BulkCheck> {
+  const status = new StatusLine(output);
+  let check: BulkCheck | undefined;
+  await client.follow('keys.bulkCheck', { clusterId, scope, action }, (item) => {
+    check = item;
+    status.show(`Checking ${countKeys(item.total)}`, item.looked, item.total);
+    return false;
+  });
+  status.clear();
+  return check as BulkCheck;
+}
+
+/** Prompts on a terminal, and otherwise requires --yes. Throws UsageError. */
+async function confirmed(plan: Plan, flags: ManyFlags, output: Output): Promise<void> {
+  if (flags.yes === true) return;
+  if (canPrompt()) {
+    if (await confirmOnTerminal(planText(plan, flags), output)) return;
+    throw new CodedError<ContractErrorCode>('Cancelled', 'nothing was deleted');
+  }
+  throw new UsageError(`${countKeys(plan.check.changes)} would be deleted`, 'add --yes to confirm');
+}

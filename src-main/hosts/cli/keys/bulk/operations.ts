@@ -1,0 +1,228 @@
+/** Implements `raftdeck keys operations`, `cancel`, `undo`, `resume` and `forget`. */
+import { CodedError } from '#base/errors.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { EXIT_OK, type Output } from '../../output/output.ts';
+import { table } from '../../output/table.ts';
+import { jsonLine } from '../read.ts';
+import { formatBytes, type Spelling } from '../spelling.ts';
+import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import {
+  countKeys,
+  nextSteps,
+  type OperationPlan,
+  outcomeJson,
+  outcomeText,
+  runOperation,
+} from './operation.ts';
+
+export interface OperationFlags extends ClusterFlags, Spelling {
+  json?: true;
+  /** Includes changes to single keys, which would otherwise displace the operation that a script has just run. */
+  edits?: true;
+}
+
+const WHY: Readonly<Record<LeftKey['why'], string>> = {
+  changed: 'modified by another client',
+  leaseEnded: 'its lease has expired or was revoked',
+  tooLarge: 'too large for the cluster',
+};
+
+/** Lists all operations or, given an id, the keys that this operation skipped. */
+export function listOperations(
+  id: string | undefined,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+    if (id !== undefined) return listSkipped(target, id, flags, output);
+    const all = (await operationsOf(target)).filter(({ edit }) => flags.edits || !edit);
+    if (flags.json === true) output.out(all.map((one) => operationLine(one)).join(''));
+    else if (all.length === 0) output.err(nothingDone(target));
+    else
+      output.out(
+        table([['ID', 'OPERATION', 'CHANGED', 'STARTED', 'STATE'], ...all.map(rowOf(flags))]),
+      );
+    return EXIT_OK;
+  });
+}
+
+function nothingDone({ byAddress }: Target): string {
+  if (byAddress === undefined) return 'This cluster has no bulk operations.\n';
+  return `There are no bulk operations for ${byAddress}. Each set of endpoints has its own list.\n`;
+}
+
+async function listSkipped(
+  { client, clusterId }: Target,
+  id: string,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  await client.follow('keys.leftAlone', { clusterId, id }, async (keys) => {
+    const lines = keys.map(({ key, why }) =>
+      flags.json === true
+        ? jsonLine({ ...asText('key', key), why })
+        : `${formatBytes(key, flags)}: ${WHY[why]}\n`,
+    );
+    return !(await output.write(lines.join('')));
+  });
+  return EXIT_OK;
+}
+
+/** Cancels the running operation between two transactions, and waits until it has stopped. */
+export function cancelOperation(
+  wanted: string | undefined,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+    const { client, clusterId, again } = target;
+    const running = (await operationsOf(target)).find(({ isRunning }) => isRunning);
+    if (running === undefined || running.id !== (wanted ?? running.id)) {
+      const message =
+        wanted === undefined ? 'no bulk operation is running' : `${wanted} is not running`;
+      const hint = `to list the operations, run: raftdeck keys operations${again}`;
+      throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+    }
+    const { id, writesPerKey } = running;
+    await client.call('keys.bulkCancel', { clusterId, id });
+    output.err(`${id} will stop after its current transaction.\n`);
+    let { progress } = running;
+    await client.follow('keys.operations', { clusterId }, (all) => {
+      const now = all.find((one) => one.id === id);
+      progress = now?.progress ?? progress;
+      return now?.isRunning !== true;
+    });
+    const keys = progress.changed / writesPerKey;
+    const summary = `${id} changed ${countKeys(keys)}\n`;
+    output.out(flags.json === true ? jsonLine(outcomeJson(progress, keys)) : summary);
+    output.err(nextSteps(progress, again));
+    return EXIT_OK;
+  });
+}
+
+export function undoOperation(id: string, flags: OperationFlags, output: Output): Promise<number> {
+  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
+    const { kind, isRedo, progress, writesPerKey: places } = await operation(target, id);
+    if (flags.dryRun) return previewUndo(target, id, flags, output);
+    // The app refuses an unreadable operation, which must not look like one that changed nothing.
+    const total = kind === 'unreadable' ? {} : { total: progress.changed };
+    const done = kind === 'undo' && !isRedo ? 'changed again' : 'restored';
+    const plan: OperationPlan = { ...total, places, done, kept: 0 };
+    const input = { clusterId: target.clusterId, id };
+    return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
+  });
+}
+
+async function previewUndo(
+  { client, clusterId }: Target,
+  id: string,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  const { sample, ...counts } = await client.call('keys.undoCheck', { clusterId, id });
+  const { restores, deletes, skipped, uncertain } = counts;
+  if (flags.json === true) {
+    const keys = sample.map(({ key, isDeleted }) => ({ ...asText('key', key), isDeleted }));
+    output.out(jsonLine({ dryRun: true, ...counts, sample: keys }));
+    return EXIT_OK;
+  }
+  const lines = [outcomeText(restores + deletes, 'restored', deletes, 'would be ')];
+  for (const { key, isDeleted } of sample)
+    lines.push(`  ${isDeleted ? 'delete ' : 'restore'} ${formatBytes(key, flags)}`);
+  if (restores + deletes > sample.length) lines.push('  …');
+  if (skipped > 0)
+    lines.push(
+      `${countKeys(skipped)} would be skipped because of a later change or an expired lease.`,
+    );
+  if (uncertain > 0)
+    lines.push(`A response was lost, so up to ${countKeys(uncertain)} more may change.`);
+  output.out(`${lines.join('\n')}\n`);
+  return EXIT_OK;
+}
+
+export function resumeOperation(
+  id: string,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
+    const { writesPerKey: places } = await operation(target, id);
+    const plan: OperationPlan = { places, done: 'changed', kept: 0 };
+    const input = { clusterId: target.clusterId, id };
+    return runOperation(target, 'keys.goOn', input, plan, flags, output);
+  });
+}
+
+export function forgetOperation(
+  id: string,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+    await operation(target, id);
+    await target.client.call('keys.putAway', { clusterId: target.clusterId, id });
+    output.out(
+      flags.json === true ? jsonLine({ putAway: id }) : `Deleted ${id} and its undo data\n`,
+    );
+    return EXIT_OK;
+  });
+}
+
+async function operationsOf({ client, clusterId }: Target): Promise<KeyOperation[]> {
+  let all: KeyOperation[] = [];
+  await client.follow('keys.operations', { clusterId }, (operations) => {
+    all = operations;
+    return true;
+  });
+  return all;
+}
+
+/** Throws NotFound. */
+async function operation(target: Target, id: string): Promise<KeyOperation> {
+  const all = await operationsOf(target);
+  const found = all.find((one) => one.id === id);
+  if (found !== undefined) return found;
+  const { again, byAddress } = target;
+  const hint =
+    byAddress === undefined
+      ? `to list the operations, run: raftdeck keys operations${again}`
+      : `pass the same --endpoints as when it was started; ${byAddress} has its own list`;
+  throw new CodedError<ContractErrorCode>('NotFound', `there is no operation ${id}`, { hint });
+}
+
+function rowOf(flags: Spelling): (operation: KeyOperation) => string[] {
+  return (one) => {
+    const { id, kind, undoes, places, placeCount, progress, startedAtMs } = one;
+    const [first] = places.map(
+      ({ key, isPrefix }) => `${formatBytes(key, flags)}${isPrefix ? '…' : ''}`,
+    );
+    const more = placeCount > 1 ? ` and ${placeCount - 1} more` : '';
+    const verb = one.isRedo ? 'redo' : undoes === null ? (one.edit?.verb ?? kind) : kind;
+    const what =
+      [verb, undoes ?? first ?? one.file].filter((part) => part !== undefined).join(' ') + more;
+    const begun = new Date(startedAtMs).toISOString().slice(0, 19).replace('T', ' ');
+    const changed = String(progress.changed / one.writesPerKey);
+    return [id, what, changed, begun, stateOf(one)];
+  };
+}
+
+function stateOf({ kind, error, isRunning, canGoOn, progress }: KeyOperation): string {
+  if (kind === 'unreadable') return error ?? kind;
+  if (isRunning) return 'running';
+  const state = canGoOn ? 'interrupted' : 'done';
+  return progress.canUndo ? `${state}, can be undone` : state;
+}
+
+function operationLine(one: KeyOperation): string {
+  const { id, kind, undoes, startedAtMs, looked, total, isRunning, canGoOn, error } = one;
+  const { conflicts, canUndo } = one.progress;
+  const changed = one.progress.changed / one.writesPerKey;
+  const startedAt = new Date(startedAtMs).toISOString();
+  const places = one.places.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
+  const figures = { looked, total, changed, conflicts };
+  const state = { isRunning, canGoOn, canUndo, error };
+  const names = { edit: one.edit?.verb, file: one.file };
+  return jsonLine({ id, kind, undoes, places, startedAt, ...figures, ...state, ...names });
+}

@@ -1,0 +1,93 @@
+/** Prints the plan of a bulk operation, in the same form wherever its keys come from. */
+import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
+import { asText } from '#services/keys/files/as-text.ts';
+import { type Output, UsageError } from '../../output/output.ts';
+import { jsonLine, noSuchKey } from '../read.ts';
+import { formatBytes, type Spelling } from '../spelling.ts';
+import { countKeys, type OperationPlan } from './operation.ts';
+
+const DONE: Readonly<Record<BulkAction['kind'], string>> = {
+  copy: 'copied',
+  move: 'moved',
+  delete: 'deleted',
+  lease: 'moved to another lease',
+};
+
+export interface PlanFlags extends Spelling {
+  json?: true;
+  dryRun?: true;
+  rev?: number;
+  /** Only an empty --from selected the keys, as an unset variable would. */
+  isCreateOnly?: boolean;
+}
+
+export interface Plan {
+  kind: BulkAction['kind'];
+  scope: BulkScope;
+  check: BulkCheck;
+  /** The source keys with a lease, which a copy either skips or makes permanent. */
+  leased?: { keys: number; areSkipped: boolean } | undefined;
+  /** The source is read separately, so the revision of the check is only that of the destination. */
+  isAcross?: true;
+  /** Additional fields for --json. */
+  details?: object | undefined;
+}
+
+/** Prints a dry run and returns null, or returns what to run. Throws if the plan must not run. */
+export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): OperationPlan | null {
+  const { kind, scope, check, details } = plan;
+  if (scope.kind === 'keys' && check.looked === 0) throw noSuchKey(scope.keys, flags);
+  if (flags.isCreateOnly && check.replaces > 0) {
+    const message = `an empty --from selects all keys, which would overwrite ${countKeys(check.replaces)}`;
+    throw new UsageError(message, 'add --all if that is what you want');
+  }
+  if (flags.dryRun === true) {
+    output.out(flags.json === true ? planJson(plan) : planText(plan, flags));
+    return null;
+  }
+  const places = kind === 'move' ? 2 : 1;
+  // Scripts delete a folder together with its optional parent key, as in `/app --prefix /app/`.
+  const mayBeMissing = kind === 'delete' && scope.kind === 'several';
+  const kept = check.occupied + (mayBeMissing ? 0 : (check.missing ?? 0));
+  return { total: check.changes * places, places, done: DONE[kind], kept, details };
+}
+
+export function planText(plan: Plan, spelling: Spelling): string {
+  const { changes, occupied, sample, revision } = plan.check;
+  const lines = sample.map(({ key, target }) => {
+    const names = new Set([key, target ?? key].map((name) => formatBytes(name, spelling)));
+    return `  ${[...names].join(' -> ')}\n`;
+  });
+  const more = changes + occupied > sample.length ? '  …\n' : '';
+  const when = plan.isAcross ? '' : `, as of revision ${revision}`;
+  return `${countKeys(changes)} would be ${DONE[plan.kind]}${when}\n${lines.join('')}${more}${notesOf(plan)}`;
+}
+
+function planJson({ check: { sample, isDone, ...counts }, details }: Plan): string {
+  const keys = sample.map(({ key, target, exists }) => {
+    const source = asText('key', key);
+    return target === null ? source : { ...source, target: asText('key', target), exists };
+  });
+  return jsonLine({ dryRun: true, ...counts, sample: keys, ...details });
+}
+
+/** Describes the keys that the operation overwrites or skips. */
+export function notesOf(plan: Plan): string {
+  const { replaces, detached, occupied, same, missing } = plan.check;
+  const notes: [count: number | undefined, text: string][] = [
+    [replaces, 'This overwrites % at the destination.'],
+    [detached, 'This removes the lease from % at the destination, unless you add --keep-leases.'],
+    [occupied, 'Skipped % whose destination exists. Add --overwrite to replace existing keys.'],
+    [same, 'Already up to date: %.'],
+    [missing, 'Not found: %.'],
+    [
+      plan.leased?.keys,
+      plan.leased?.areSkipped
+        ? 'Skipped % with a lease.'
+        : 'Leases are not copied, which affects %: the copies will not expire. Add --skip-leased to leave such keys out.',
+    ],
+  ];
+  return notes
+    .map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : ''))
+    .join('');
+}

@@ -1,0 +1,66 @@
+/** Explains connection failures whose TLS error is unhelpful, and names the flag that fixes them. */
+
+import { CodedError } from '#base/errors.ts';
+import type { AccessInput, EndpointProblem } from '#contract/clusters/profiles.ts';
+import { productOf } from '#contract/clusters/store-address.ts';
+import type { ContractClient } from '#hosts/control/client.ts';
+import { DeniedScan } from '../readable-keys.ts';
+
+const REASONS: Partial<Record<EndpointProblem, [message: string, hint: string]>> = {
+  tlsExpected: ['requires TLS', 'use an https:// address'],
+  plainExpected: ['does not use TLS', 'use an http:// address'],
+  untrusted: [
+    'has a certificate that is not trusted',
+    'pass the CA certificate that signed it: --cacert FILE',
+  ],
+  wrongName: ['has a certificate for another name', 'use an address that the certificate lists'],
+  expired: ['has an expired certificate', "renew the server's certificate"],
+  notYetValid: ['has a certificate that is not valid yet', 'check the clocks of both machines'],
+  certificateDemanded: [
+    'requires a client certificate',
+    'pass a certificate and its key: --cert FILE --key FILE',
+  ],
+  certificateRefused: [
+    'rejected the client certificate',
+    'it must be valid and signed by a CA that the server trusts',
+  ],
+};
+
+/** Returns the fix for a failed test of an endpoint, if a flag provides it. */
+export function flagHint(problem: EndpointProblem | null): string | undefined {
+  return problem === null ? undefined : REASONS[problem]?.[1];
+}
+
+/** Returns a more specific error if a probe of the endpoints finds one, and otherwise `error`. */
+export async function reasonOf(
+  error: unknown,
+  address: AccessInput,
+  client: ContractClient,
+): Promise<unknown> {
+  if (!(error instanceof CodedError) || error instanceof DeniedScan) return error;
+  // The hints below name etcd's flags and schemes, and the drivers have their own.
+  if (address.endpoints.some(productOf)) return error;
+  const hint = hintFor(error, address);
+  if (hint !== null) return new CodedError(error.code, error.message, { cause: error, hint });
+  if (error.code !== 'Unavailable') return error;
+  const tests = await client.call('clusters.testEndpoints', address).catch(() => []);
+  for (const { endpoint, problem, error: detail } of tests) {
+    const [message, hint] = (problem && REASONS[problem]) ?? [];
+    if (message === undefined || hint === undefined) continue;
+    const place = endpoint.replace(/^https?:\/\//, '');
+    return new CodedError(error.code, `${place} ${message}: ${detail}`, { cause: error, hint });
+  }
+  return error;
+}
+
+/** Returns a hint for errors whose fix on the command line differs from the fix in the app. */
+function hintFor({ code, message }: CodedError, { tls, user }: AccessInput): string | null {
+  if (code === 'Unauthenticated') {
+    return 'pass a valid user in --user, or in ETCDCTL_USER and ETCDCTL_PASSWORD';
+  }
+  if (code === 'FailedPrecondition' && /passphrase/.test(message)) {
+    return 'set RAFTDECK_KEY_PASSPHRASE';
+  }
+  if (code !== 'PermissionDenied' || user !== undefined || tls?.cert === undefined) return null;
+  return 'etcd uses the common name of the client certificate as the user; grant that user a role, or log in with --user';
+}

@@ -1,0 +1,229 @@
+/** Connects a command to the cluster that it names, with the credentials that it gives. */
+
+import { settlesWithin } from '#base/clock.ts';
+import { CodedError } from '#base/errors.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import { productOf, type StoreProduct } from '#contract/clusters/store-address.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
+import type { ContractClient } from '#hosts/control/client.ts';
+import { defaultDataDir } from '#supervisor/data-dir.ts';
+import {
+  currentOverview,
+  findCluster,
+  requireLocal,
+  runningEndpoints,
+} from '../../clusters/cluster-state.ts';
+import { withDataFolder } from '../../data-folder.ts';
+import { shellQuote } from '../../environment.ts';
+import type { Output } from '../../output/output.ts';
+import { warnBeforeWrites } from '../kubernetes-warning.ts';
+import { withReadableKeys } from '../readable-keys.ts';
+import { prepareStore } from '../store-reads.ts';
+import { type Addresses, type AddressFlags, addressOf } from './address.ts';
+import { credentialArguments, tlsOf } from './credentials.ts';
+import { reportIdentity } from './identity-notices.ts';
+import { etcdCredentials } from './inherited.ts';
+import {
+  addressFolder,
+  type OwnConnection,
+  type OwnConnectionOptions,
+  savedFolder,
+  withOwnConnection,
+} from './own-connection.ts';
+import { detachedAccess, separateAccess } from './saved-access.ts';
+import { isAnySaved } from './saved-addresses.ts';
+import { clusterAt, onlyCluster } from './saved-clusters.ts';
+import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
+import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
+
+export interface ClusterFlags
+  extends OwnConnectionOptions,
+    AddressFlags,
+    SnapshotFlags,
+    StoreFlags {
+  /** Id or name. */
+  cluster?: string;
+  /** A snapshot file to read instead of a cluster. */
+  snapshot?: string;
+  /** Reject a `cluster` that is remote. */
+  isLocalOnly?: boolean;
+  /** The command only reads a range of keys, so a denial lists what the user can read. */
+  isScan?: boolean;
+  /** The ETCDCTL_ variables. Defaults to those of the process. */
+  env?: NodeJS.ProcessEnv;
+  /** Called with the saved cluster that the flags select, before connecting to it. */
+  onSaved?: (cluster: ClusterSummary) => void;
+}
+
+export interface Target {
+  client: ContractClient;
+  clusterId: string;
+  /** The arguments that select the same cluster and user in another command, each after a space. */
+  again: string;
+  /** The addresses of an unsaved cluster. Its operations are stored under exactly these addresses. */
+  byAddress?: string;
+  /** Set for ZooKeeper and Consul. */
+  product?: StoreProduct | undefined;
+}
+
+interface Command<T> {
+  flags: ClusterFlags;
+  output: Output;
+  work: (target: Target) => Promise<T>;
+}
+
+/** The rest of a command. It runs after the data folder is released, so that the app can open meanwhile. */
+type Rest<T> = () => T | Promise<T>;
+
+/** Runs `work` on the cluster that the flags name, else the variables, else on the only saved one. */
+export async function withCluster<T>(
+  flags: ClusterFlags,
+  output: Output,
+  work: (target: Target) => Promise<T>,
+): Promise<T> {
+  // Deprecation warnings about bundled packages are of no use to the user.
+  process.noDeprecation = true;
+  if (flags.snapshot !== undefined) return withSnapshot(flags.snapshot, flags, output, work);
+  const command = { flags, output, work };
+  if (flags.endpoints !== undefined && productOf(flags.endpoints) !== undefined) {
+    const access = storeAccess(flags.endpoints, flags);
+    // A store cannot be written, so it has no operations to keep.
+    const connection = { access, protectedAs: undefined, folder: null };
+    const naming = {
+      again: '',
+      byAddress: access.endpoints.join(),
+      product: productOf(flags.endpoints),
+    };
+    return onOwnConnection(connection, naming, command);
+  }
+  const addresses =
+    flags.cluster === undefined ? await addressOf(flags, flags.env ?? process.env) : null;
+  if (addresses !== null && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {
+    return atAddresses(addresses, undefined, command);
+  }
+  const rest = await withDataFolder(flags, async (client, isOwn): Promise<Rest<T>> => {
+    if (addresses === null) return onSaved(await named(client, command), client, isOwn, command);
+    const match = await clusterAt(addresses, client);
+    if (match?.isExact) return onSaved(match.cluster, client, isOwn, command);
+    // The addresses may still lead to the saved cluster, so its protections apply. Its credentials are not sent.
+    return () => atAddresses(addresses, match?.cluster, command);
+  });
+  return rest();
+}
+
+async function named<T>(client: ContractClient, { flags, output }: Command<T>) {
+  const clusters = await client.call('clusters.list', {});
+  if (flags.cluster === undefined) return onlyCluster(clusters, process.env);
+  const found = findCluster(clusters, flags.cluster);
+  if (flags.isLocalOnly === true) requireLocal(found);
+  const others = clusters.filter((one) => one !== found && one.name === flags.cluster);
+  if (others.length > 0) {
+    const ids = others.map(({ id }) => id).join(', ');
+    output.err(
+      `Using the cluster with the id ${found.id}. The same name is also used by ${ids}.\n`,
+    );
+  }
+  return found;
+}
+
+async function onSaved<T>(
+  cluster: ClusterSummary,
+  client: ContractClient,
+  isOwn: boolean,
+  command: Command<T>,
+): Promise<Rest<T>> {
+  const { flags, output } = command;
+  const { id, name, product } = cluster;
+  const given =
+    product === undefined
+      ? etcdCredentials(flags, cluster.endpoints, cluster)
+      : storeCredentials(product, { ...flags, savedStore: cluster });
+  flags.onSaved?.(cluster);
+  const word = shellQuote(flags.cluster ?? id) + dataDirArgument(flags);
+  const endpoints = can(cluster, 'processes')
+    ? runningEndpoints(await currentOverview(client, id))
+    : cluster.endpoints;
+  if (endpoints.length === 0) {
+    const hint = `to start it, run: raftdeck clusters start ${word}`;
+    throw new CodedError<ContractErrorCode>('Unavailable', `${id} is stopped`, { hint });
+  }
+  if (cluster.skipsTlsVerification && given.ca === undefined && given.skipVerify === undefined) {
+    output.err(`Warning: the connection ${name} does not verify the server's TLS certificate.\n`);
+  }
+  const again = ` --cluster ${word}${credentialArguments(flags, given)}`;
+  const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
+  const running = { ...cluster, endpoints };
+  // A command that holds the data folder keeps the app from starting, and cannot release it while it serves this one.
+  const detaches = flags.runsUntilStopped && (await client.call('app.info', {})).host === 'cli';
+  const access =
+    (await separateAccess({ ...request, cluster: running })) ??
+    (detaches ? await detachedAccess(client, running, given) : null);
+  if (access !== null) {
+    const connection = {
+      access,
+      protectedAs: cluster,
+      folder: product ? null : savedFolder(id),
+      isSaved: true,
+    };
+    return () => onOwnConnection(connection, { again, product }, command);
+  }
+  const result = await workAndReport({ client, clusterId: id, again, product }, command);
+  return () => result;
+}
+
+function atAddresses<T>(
+  { endpoints }: Addresses,
+  protectedAs: ClusterSummary | undefined,
+  command: Command<T>,
+): Promise<T> {
+  const { flags } = command;
+  const given = etcdCredentials(flags, endpoints);
+  const access = { endpoints, tls: tlsOf(given), user: given.user };
+  const named = flags.endpoints === undefined ? '' : ` --endpoints ${shellQuote(flags.endpoints)}`;
+  const again = named + dataDirArgument(flags) + credentialArguments(flags, given);
+  const connection = { access, protectedAs, folder: addressFolder(endpoints) };
+  return onOwnConnection(connection, { again, byAddress: endpoints.join(',') }, command);
+}
+
+function onOwnConnection<T>(
+  connection: OwnConnection,
+  naming: Pick<Target, 'again' | 'byAddress' | 'product'>,
+  command: Command<T>,
+): Promise<T> {
+  return withOwnConnection(connection, command.flags, (client, clusterId) =>
+    workAndReport({ client, clusterId, ...naming }, command),
+  );
+}
+
+function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): Promise<T> {
+  // A notice that cannot be fetched must not change the outcome of the command.
+  const report = () => reportIdentity(target.client, target.clusterId, output).catch(() => {});
+  warnBeforeWrites(target.client, output);
+  const explain = async (error: unknown): Promise<never> => {
+    throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;
+  };
+  const working = target.product ? prepareStore(target).then(() => work(target)) : work(target);
+  const limitMs = flags.runsUntilStopped ? undefined : flags.commandTimeout;
+  return withinCommandTimeout(target, limitMs, working).catch(explain).finally(report);
+}
+
+/** Closing the client fails the pending request, and the command then cleans up as after any other failure. */
+async function withinCommandTimeout<T>(
+  { client }: Target,
+  limitMs: number | undefined,
+  working: Promise<T>,
+): Promise<T> {
+  if (limitMs === undefined) return working;
+  if (await settlesWithin(limitMs, working)) return working;
+  client.close();
+  await working.catch(() => {});
+  const message = `the command did not finish within ${limitMs / 1_000} s`;
+  const hint =
+    'raise --command-timeout; a write may have been applied, so check before you repeat it';
+  throw new CodedError<ContractErrorCode>('Timeout', message, { hint });
+}
+
+function dataDirArgument({ dataDir }: ClusterFlags): string {
+  return dataDir === undefined ? '' : ` --data-dir ${shellQuote(dataDir)}`;
+}

@@ -1,0 +1,93 @@
+/** Tests what `raftdeck keys` reports about dropped leases, truncated values and denied scans. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
+import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { said } from '../../testing/in-process.ts';
+
+describe.runIf(hasEtcd)('raftdeck keys', () => {
+  const dir = tempDir();
+  let etcd: TestMember;
+  const ctl = (...args: string[]) => etcdctl('--endpoints', etcd.address, ...args);
+  const keys = (...args: string[]) =>
+    said(['keys', ...args, '--endpoints', etcd.address, '--data-dir', join(dir, 'data')]);
+  beforeAll(async () => {
+    etcd = await startMember('etcd', ['--bcrypt-cost', '4']);
+    ctl('put', '/app/config', '1');
+    ctl('put', '/app/lock', 'held', '--lease', ctl('lease', 'grant', '600').split(' ')[1] ?? '');
+  });
+  afterAll(async () => {
+    await etcd.dispose();
+    removeDir(dir);
+  });
+
+  it('counts the copies that lose their lease, and can skip them', async () => {
+    const copy = (...args: string[]) => keys('copy', '--prefix', '/app/', '--to', ...args);
+    const warning = 'affects 1 key: the copies will not expire';
+    expect((await copy('/a/', '--dry-run')).stdout).toContain(warning);
+    expect((await copy('/a/')).stderr).toContain(warning);
+    expect((await copy('/a/')).stderr).not.toContain('Leases');
+    const skipped = await copy('/b/', '--skip-leased');
+    expect(skipped).toMatchObject({ code: 0, stdout: '1 key copied\n' });
+    expect(skipped.stderr).toContain('Skipped 1 key with a lease');
+    expect((await keys('list', '/b/')).stdout).toBe('/b/config\n');
+  });
+
+  it('previews the readings of an ambiguous file, and writes nothing until one is chosen', async () => {
+    const file = join(dir, 'unclear');
+    writeFileSync(file, Buffer.from('city/a:Wroc\xb3aw\ncity/b:Bern\n', 'latin1'));
+    const first = await keys('import', file, '--skip-errors');
+    expect(first).toMatchObject({ code: 2, stdout: '' });
+    expect(first.stderr).toContain('--encoding windows-1250 (2 keys)\n      city/a = Wrocław\n');
+    const second = await keys('import', file, '--encoding', 'windows-1250');
+    expect(second.code).toBe(2);
+    expect(second.stderr).toMatch(/--format pairs .*\n +city\/a = Wrocław\n/);
+    expect((await keys('list', 'city/')).stdout).toBe('');
+    await keys('import', file, '--encoding', 'windows-1250', '--format', 'pairs');
+    expect((await keys('get', 'city/a')).stdout).toBe('Wrocław\n');
+  });
+
+  it('warns if a restored key had a lease', async () => {
+    ctl('del', '--prefix', '/app/');
+    expect((await keys('restore', '/app/lock')).stderr).toContain('does not expire');
+    expect((await keys('restore', '/app/config')).stderr).toBe('');
+  });
+
+  it('truncates values between characters and escapes', async () => {
+    const file = join(dir, 'keys.json');
+    writeFileSync(file, JSON.stringify({ long: '键'.repeat(30) }));
+    expect((await keys('import', file, '--dry-run')).stdout).toContain(`: ${'键'.repeat(21)}…\n`);
+    ctl('put', '/escape', `${'a'.repeat(58)}\x01\x02\x03`);
+    expect((await keys('history', '/escape')).stdout).toContain('a\\x01\\x02…');
+  });
+
+  let hasAuth = false;
+  function requireLogin(): void {
+    if (!hasAuth) enableAuth(ctl);
+    hasAuth = true;
+  }
+
+  it('lists the readable keys when a scan is denied', async () => {
+    requireLogin();
+    for (const command of [['list'], ['search', 'x'], ['export']]) {
+      const { code, stderr } = await keys(...command, '--user', 'somebody:word');
+      expect(code).toBe(1);
+      expect(stderr).toContain('somebody can read only the prefix /app/;');
+    }
+  });
+
+  it('fails every command whose range is only partly readable', inFull, async () => {
+    requireLogin();
+    const as = (line: string) => keys(...line.split(' '), '--user', 'somebody:word');
+    await as('put /app/kept 1');
+    for (const line of ['usage', 'delete --all --yes', 'copy --prefix / --to /app/new/']) {
+      expect(await as(line), line).toMatchObject({ code: 1, stdout: '' });
+    }
+    expect(await as('diff / --to /app/')).toMatchObject({ code: 2, stdout: '' });
+    expect((await as('get /app/kept')).stdout).toBe('1\n');
+  });
+});

@@ -1,0 +1,82 @@
+/** Decides which saved cluster a command refers to if it has no --cluster. */
+
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractClient } from '#hosts/control/client.ts';
+import { hostAndPort, parseEndpoint } from '#remote/endpoint.ts';
+import { probePort } from '#supervisor/ports/ports.ts';
+import { currentOverview, runningEndpoints, title } from '../../clusters/cluster-state.ts';
+import { UsageError } from '../../output/output.ts';
+import type { Addresses } from './address.ts';
+import { isSameSocket } from './saved-addresses.ts';
+
+/** Throws UsageError unless exactly one cluster is saved. */
+export function onlyCluster(
+  listed: readonly ClusterSummary[],
+  env: NodeJS.ProcessEnv,
+): ClusterSummary {
+  // A test that happens to be running must not change which cluster a command refers to.
+  const clusters = listed.filter(({ kind }) => kind !== 'test');
+  const [first, second] = clusters;
+  if (first === undefined) {
+    const hint = 'pass --endpoints, or create a cluster: raftdeck clusters create dev';
+    throw new UsageError('there are no saved clusters', hint);
+  }
+  if (second !== undefined) {
+    const message = `there are ${clusters.length} clusters: ${clusters.map(title).join(', ')}`;
+    throw new UsageError(message, 'select one with --cluster');
+  }
+  // etcdctl falls back to this machine if the variable is empty, and never to a remote cluster.
+  if (first.kind === 'remote' && env.ETCDCTL_ENDPOINTS === '') {
+    const hint = `set it to an address, or use --cluster ${first.id} for ${first.name}`;
+    throw new UsageError('ETCDCTL_ENDPOINTS is empty', hint);
+  }
+  return first;
+}
+
+export interface AddressMatch {
+  cluster: ClusterSummary;
+  /** False if the cluster has only some of the addresses, or has them with another scheme. */
+  isExact: boolean;
+}
+
+/** Returns the saved cluster at these addresses, or null. Throws UsageError if there are several. */
+export async function clusterAt(
+  { endpoints, schemeless }: Addresses,
+  client: ContractClient,
+): Promise<AddressMatch | null> {
+  const isGiven = (url: string) => endpoints.some((given) => isSameSocket(url, given));
+  const matches: AddressMatch[] = [];
+  for (const cluster of await client.call('clusters.list', {})) {
+    if (cluster.kind === 'test') continue;
+    if (!can(cluster, 'etcd') || !cluster.endpoints.some(isGiven)) continue;
+    const own = await directEndpoints(cluster, client);
+    if (!own.some(isGiven)) continue;
+    const isOwn = (given: string) =>
+      own.some(
+        (url) =>
+          isSameSocket(url, given) &&
+          (schemeless.includes(given) || parseEndpoint(url).secure === parseEndpoint(given).secure),
+      );
+    matches.push({ cluster, isExact: endpoints.every(isOwn) });
+  }
+  if (matches.length <= 1) return matches[0] ?? null;
+  const names = matches.map(({ cluster }) => title(cluster)).join(', ');
+  throw new UsageError(
+    `the addresses match ${matches.length} saved clusters: ${names}`,
+    'select one with --cluster',
+  );
+}
+
+/** Returns the addresses of a cluster that cannot lead to a different server from this machine. */
+async function directEndpoints(cluster: ClusterSummary, client: ContractClient): Promise<string[]> {
+  if (!can(cluster, 'processes')) return cluster.via === undefined ? cluster.endpoints : [];
+  const running = runningEndpoints(await currentOverview(client, cluster.id));
+  const own: string[] = [];
+  for (const url of cluster.endpoints) {
+    const { port } = hostAndPort(url);
+    // Another process may have taken the port of a stopped node.
+    if (running.includes(url) || (await probePort(port)) === null) own.push(url);
+  }
+  return own;
+}

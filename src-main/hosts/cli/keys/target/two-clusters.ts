@@ -1,0 +1,112 @@
+/** Connects a command to a second cluster, which the --to-… flags name, and reads keys from either. */
+import { PassThrough } from 'node:stream';
+import type { DiffRows } from '#contract/diff/diff.ts';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import { type Output, UsageError } from '../../output/output.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { consulVariables } from './consul-variables.ts';
+
+export interface SecondClusterFlags extends ClusterFlags {
+  toCluster?: string;
+  toEndpoints?: string;
+  toUser?: string;
+  toPassword?: string;
+  toCacert?: string;
+  toCert?: string;
+  toKey?: string;
+  toInsecureSkipTlsVerify?: true;
+}
+
+/** Returns whether the flags name a second cluster. Throws UsageError for credentials without one. */
+export function hasSecondCluster(flags: SecondClusterFlags): boolean {
+  if (flags.toCluster !== undefined || flags.toEndpoints !== undefined) return true;
+  if (Object.keys(credentialsOf(flags)).length === 0) return false;
+  const hint = 'add --to-cluster or --to-endpoints';
+  throw new UsageError('credentials were given for a second cluster, but no cluster', hint);
+}
+
+/**
+ * Runs `work` with both clusters, which are one connection if no second cluster is named. The second never receives the
+ * first one's credentials, so the ETCDCTL_ variables do not apply to it, nor the CONSUL_ ones if the first is Consul.
+ */
+export function withBothClusters<T>(
+  flags: SecondClusterFlags,
+  { keeps }: { keeps: boolean },
+  output: Output,
+  work: (first: Target, second: Target) => Promise<T>,
+): Promise<T> {
+  const first = { ...flags, isLong: true };
+  if (!hasSecondCluster(flags)) {
+    return withCluster({ ...first, keeps }, output, (target) => work(target, target));
+  }
+  const {
+    toCluster: cluster,
+    toEndpoints: endpoints,
+    dataDir,
+    confirm,
+    distinctFrom,
+    dryRun,
+  } = flags;
+  const env = flags.toUser ? { ETCDCTL_PASSWORD: process.env.RAFTDECK_TO_PASSWORD } : {};
+  const second: ClusterFlags = {
+    ...defined({ cluster, endpoints, dataDir, confirm, distinctFrom, dryRun }),
+    ...credentialsOf(flags),
+    env,
+    keeps,
+    isLong: true,
+  };
+  if (flags.toUser?.includes(':')) second.env = {};
+  else if (flags.toUser && !(flags.toPassword || env.ETCDCTL_PASSWORD)) {
+    const hint = 'set RAFTDECK_TO_PASSWORD, or add :password';
+    throw new UsageError(`there is no password for ${flags.toUser}`, hint);
+  }
+  return withCluster(first, output, (source) => {
+    const consul = consulVariables(process.env);
+    const isTaken = source.product === 'consul' && Object.keys(consul).length > 0;
+    const env = { ...second.env, ...(isTaken ? {} : consul) };
+    return withCluster({ ...second, env }, output, (target) => {
+      if (isTaken && target.product === 'consul') {
+        const names = Object.keys(consul).join(', ');
+        output.err(`Warning: the second Consul uses only the --to- flags, and not ${names}.\n`);
+      }
+      return work(source, target);
+    });
+  });
+}
+
+function credentialsOf(flags: SecondClusterFlags): ClusterFlags {
+  return defined({
+    user: flags.toUser,
+    password: flags.toPassword,
+    cacert: flags.toCacert,
+    cert: flags.toCert,
+    key: flags.toKey,
+    insecureSkipTlsVerify: flags.toInsecureSkipTlsVerify,
+  });
+}
+
+function defined<T extends object>(fields: T): { [K in keyof T]?: NonNullable<T[K]> } {
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as { [K in keyof T]?: NonNullable<T[K]> };
+}
+
+/** Yields the keys of a scope page by page. The app reads ahead only as far as the stream's credits allow. */
+export function readRows(
+  { client, clusterId }: Target,
+  scope: BulkScope,
+  revision: number,
+  onPartial?: () => void,
+): AsyncIterableIterator<DiffRows> {
+  const pages = new PassThrough({ objectMode: true, highWaterMark: 1 });
+  const take = (page: DiffRows): Promise<boolean> => {
+    if (page.isPartial) onPartial?.();
+    return new Promise((resolve) => pages.write(page, (error) => resolve(error != null)));
+  };
+  // The reader receives the error through the iterator, which may not have started yet.
+  pages.on('error', () => {});
+  client.follow('diff.rows', { clusterId, scope, revision }, take).then(
+    () => pages.end(),
+    (error: Error) => pages.destroy(error),
+  );
+  return pages[Symbol.asyncIterator]();
+}

@@ -1,0 +1,102 @@
+/** Defines the flags of `raftdeck run` and `raftdeck fault`. */
+import { Argument, type Command, Option } from 'commander';
+import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import { FAILURES, NODE_ACTIONS } from '#contract/raft/failures.ts';
+import { MAX_NODES } from '#supervisor/limits.ts';
+import type { FaultName, FaultOptions } from '../clusters/fault.ts';
+import { CONFIRM_HELP, DATA_DIR_HELP, folder, integer, nonEmpty } from '../options.ts';
+import type { Output } from '../output/output.ts';
+import type { RunOptions } from './run.ts';
+
+const RUN_HELP = `
+The command finds the cluster in ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS. It is started directly,
+not by a shell. When it exits, the nodes are stopped and their data is deleted.
+
+--env replaces those variables. A template may contain {endpoints}, {endpoint}, {addresses},
+{host} and {port}, and with --tls {ca}, {cert} and {key}. etcdctl rejects --endpoints while
+ETCDCTL_ENDPOINTS is set, so a suite that passes that flag needs --env.
+
+The exit code is that of the command, or 125 if the cluster cannot start, 126 if the command
+cannot be executed, and 127 if it is not found.
+
+Examples:
+  raftdeck run -- npm test
+  raftdeck run --nodes 3 --seed fixtures/keys.yaml -- go test ./...
+  raftdeck run --seed backup.db -- etcdctl get --prefix /app/
+  raftdeck run --port 2379 --env TEST_ETCD_URL --keep-on-failure -- pytest
+  raftdeck run --tls --node-flag max-txn-ops=1000 --env 'ETCD={host}:{port}' -- cargo test`;
+
+const FAULT_HELP = `
+Failures:
+  leader-dies       kill the leader; it restarts only if the others have no quorum
+  lost-response     the next write is applied, but its call fails
+  connections-cut   close every client connection
+  lease-expires     expire leases now, even while they are kept alive
+  watch-compacted   every open watch falls behind a compaction, which deletes the history
+  heal              start the stopped nodes and cancel pending faults
+
+Only inside "raftdeck run":
+  stop, kill, pause, isolate   do this to the node of --node, until heal
+  happened                     fail unless every lost-response happens within four seconds
+
+Examples:
+  raftdeck fault leader-dies dev
+  raftdeck fault lease-expires dev --prefix /locks/
+  raftdeck run -- sh -c 'raftdeck fault lost-response && ./deploy.sh'`;
+
+/** The dashes are optional, and a space may replace the equals sign. */
+function nodeFlags(flag: string, before: string[] = []): string[] {
+  const bare = nonEmpty(flag).replace(/^-+/, '');
+  return [...before, `--${bare.replace(/^([\w.-]+)\s+/, '$1=')}`];
+}
+
+/** Names may be separated by commas. A template may contain them. */
+function variables(entry: string, before: string[] = []): string[] {
+  return [...before, ...(entry.includes('=') ? [entry] : nonEmpty(entry).split(','))];
+}
+
+export function addRun(program: Command, output: Output, report: (exitCode: number) => void): void {
+  const format = new Option('--seed-format <name>', 'format of the seed (default: detected)');
+  const encoding = new Option('--seed-encoding <name>', 'its text encoding (default: detected)');
+  program
+    .command('run')
+    .description('run a command with a fresh temporary cluster')
+    .usage('[options] -- <command> [arguments...]')
+    .argument('<command>', 'the program to run', nonEmpty)
+    .argument('[arguments...]', 'its arguments')
+    .option('--nodes <n>', 'number of nodes (default: 1)', integer(1, MAX_NODES))
+    .option('--seed <file>', 'a snapshot, or any file that "keys import" reads', nonEmpty)
+    .addOption(format.choices(IMPORT_FORMATS))
+    .addOption(encoding.choices(IMPORT_ENCODINGS))
+    .option('--port <port>', 'client port of n1; each further node adds 2', integer(0, 65_535))
+    .option('--tls', 'serve clients over TLS, with generated certificates')
+    .option('--node-flag <name[=value]>', 'pass a flag to every node; repeatable', nodeFlags)
+    .option('--env <name[=template]>', 'pass the cluster in this variable; repeatable', variables)
+    .option('--pause-lease-expiry', 'let no lease expire, for debugging with breakpoints')
+    .option('--keep-on-failure', 'keep the snapshot, logs and requests if the command fails')
+    .option('--data-dir <dir>', 'data folder of the app that lists the cluster', folder)
+    .passThroughOptions()
+    .addHelpText('after', RUN_HELP)
+    .action(async (command: string, args: string[], options: RunOptions) => {
+      const { runCommand } = await import('./run.ts');
+      report(await runCommand(command, args, options, output));
+    });
+  const faults = [...FAILURES, ...NODE_ACTIONS, 'happened', 'heal'];
+  program
+    .command('fault')
+    .description('trigger a failure that clients meet in production')
+    .addArgument(new Argument('<failure>', 'see below').choices(faults))
+    .argument('[cluster]', 'id or name of a local cluster (default: that of "raftdeck run")')
+    .option('--prefix <prefix>', 'affect only the writes or leases of these keys', nonEmpty)
+    .option('--lease <id>', 'expire only this lease (hexadecimal)', nonEmpty)
+    .option('--node <name>', 'the node to act on: n1, n2 and so on, or leader', nonEmpty)
+    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
+    .option('--confirm <name>', CONFIRM_HELP)
+    .option('--json', 'print one line of JSON')
+    .allowExcessArguments(false)
+    .addHelpText('after', FAULT_HELP)
+    .action(async (name: FaultName, cluster: string | undefined, options: FaultOptions) => {
+      const { runFault } = await import('../clusters/fault.ts');
+      report(await runFault(name, cluster, options, output));
+    });
+}

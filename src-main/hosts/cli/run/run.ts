@@ -1,0 +1,65 @@
+/** Implements `raftdeck run`. */
+import { errorMessage } from '#base/errors.ts';
+import type { ClusterOptions, Kept } from '../../testing/api.d.ts';
+import { TemporaryCluster } from '../../testing/cluster.ts';
+import { DEFAULT_VARIABLES } from '../../testing/variables.ts';
+import { shellQuote } from '../environment.ts';
+import type { Output } from '../output/output.ts';
+import { withChildCommand } from './child-command.ts';
+import { CONTROL_VARIABLE, serveControl } from './run-control.ts';
+
+export interface RunOptions extends Omit<ClusterOptions, 'flags' | 'variables' | 'record'> {
+  nodeFlag?: string[];
+  env?: string[];
+  keepOnFailure?: true;
+}
+
+export function runCommand(
+  command: string,
+  args: string[],
+  { nodeFlag: flags, env: variables, keepOnFailure: record, ...rest }: RunOptions,
+  output: Output,
+): Promise<number> {
+  const warn = (message: string) => output.err(`Warning: ${message}\n`);
+  return withChildCommand([command, ...args], output, async (child) => {
+    const options = { ...rest, flags, strictFlags: true, variables, record };
+    const cluster = await TemporaryCluster.start(options, child.starting, warn);
+    try {
+      const control = await serveControl(cluster);
+      // This process may be killed before it can report the command's pid.
+      await cluster.guard(`${CONTROL_VARIABLE}=${control}`);
+      const env = { ...process.env };
+      if (variables !== undefined || rest.tls)
+        for (const name of DEFAULT_VARIABLES) delete env[name];
+      Object.assign(env, cluster.env, { [CONTROL_VARIABLE]: control });
+      let hasStarted = false;
+      const exit = await child.run(env, (pid) => {
+        hasStarted = pid !== null;
+        void cluster.guard(pid);
+      });
+      // Another process may get the command's pid.
+      void cluster.guard(null);
+      if (record && hasStarted && exit !== 0) {
+        await cluster.keep().then(
+          (kept) => output.err(keptText(kept)),
+          (error: unknown) => warn(`cannot keep the cluster's data: ${errorMessage(error)}`),
+        );
+      }
+      return exit;
+    } finally {
+      // Not awaited, because a node may hang. The node reads it before it sees the channel close.
+      void cluster.guard(null);
+      await cluster.stop();
+    }
+  });
+}
+
+function keptText({ folder, snapshot, requests, logs, errors }: Kept): string {
+  const lines = [
+    ...(snapshot === undefined ? [] : [`  keys      raftdeck open ${shellQuote(snapshot)}`]),
+    ...(requests === undefined ? [] : [`  requests  jq 'select(.failed)' ${shellQuote(requests)}`]),
+    ...logs.map((log) => `  log       ${log}`),
+    ...errors.map((error) => `Warning: ${error}`),
+  ];
+  return `The command failed. Its cluster's data is kept in ${folder}\n${lines.join('\n')}\n`;
+}

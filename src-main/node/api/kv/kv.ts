@@ -1,0 +1,169 @@
+import {
+  type CompactionRequest,
+  type CompactionResponse,
+  type DeleteRangeRequest,
+  type DeleteRangeResponse,
+  KVService,
+  type PutRequest,
+  type PutResponse,
+  type RangeRequest,
+  type RangeResponse,
+  type RangeStreamResponse,
+  type RequestOp,
+  type TxnRequest,
+  type TxnResponse,
+} from '#proto/etcd/rpc.ts';
+import { passFindings } from '../../apply/findings.ts';
+import {
+  type CallContext,
+  type ResponseSink,
+  type ServiceImplementation,
+  serverStream,
+  unary,
+} from '../../rpc/service.ts';
+import type { Authenticator } from '../authenticator.ts';
+import type { Backend } from '../backend.ts';
+import {
+  checkDeleteRange,
+  checkDeleteRangeSize,
+  checkPut,
+  checkPutSize,
+  checkRange,
+  checkTxn,
+  checkTxnSize,
+} from '../checks.ts';
+import type { Guard } from '../guard.ts';
+import { HeaderWriter } from '../header-writer.ts';
+import { kvDescriptors } from './kv-codec.ts';
+import { checkRangeStream, streamRange } from './range-stream.ts';
+import type { EncodedRange } from './range-writer.ts';
+import { withOpHeaders } from './txn-headers.ts';
+
+export function kvService(
+  backend: Backend,
+  guard: Guard,
+  authenticator: Authenticator,
+): ServiceImplementation {
+  const kv = new KvApi(backend, authenticator);
+  const { put, range } = kvDescriptors(new HeaderWriter());
+  return {
+    name: 'etcdserverpb.KV',
+    methods: [
+      unary(
+        range,
+        guard.unary(
+          (request, context) => kv.range(request, context),
+          ({ serializable }) => serializable,
+        ),
+      ),
+      serverStream(
+        KVService.rangeStream,
+        guard.serverStream((request, responses, context) =>
+          kv.rangeStream(request, responses, context),
+        ),
+      ),
+      unary(
+        put,
+        guard.unary((request, context) => kv.put(request, context)),
+      ),
+      unary(
+        KVService.deleteRange,
+        guard.unary((request, context) => kv.deleteRange(request, context)),
+      ),
+      unary(
+        KVService.txn,
+        guard.unary((request, context) => kv.txn(request, context)),
+      ),
+      unary(
+        KVService.compact,
+        guard.unary((request, context) => kv.compact(request, context)),
+      ),
+    ],
+  };
+}
+
+class KvApi {
+  readonly #backend: Backend;
+  readonly #authenticator: Authenticator;
+
+  constructor(backend: Backend, authenticator: Authenticator) {
+    this.#backend = backend;
+    this.#authenticator = authenticator;
+  }
+
+  /** Not async, because this is the hottest method and each extra promise has a cost. */
+  range(request: RangeRequest, caller: CallContext): Promise<RangeResponse | EncodedRange> {
+    checkRange(request);
+    return this.#backend.reads.range(request, caller, () => this.#authenticator.of(caller));
+  }
+
+  rangeStream(
+    request: RangeRequest,
+    responses: ResponseSink<RangeStreamResponse>,
+    caller: CallContext,
+  ): Promise<void> {
+    checkRange(request);
+    checkRangeStream(request);
+    const range = (part: RangeRequest) => this.range(part, caller);
+    const { signal } = caller;
+    const { maxRequestBytes: partBytes } = this.#backend.limits;
+    return streamRange(request, range, responses, { signal, partBytes });
+  }
+
+  async put(request: PutRequest, caller: CallContext): Promise<PutResponse> {
+    checkPut(request);
+    checkPutSize(request, this.#backend.limits.maxRequestBytes);
+    const { response, revision } = await this.#backend.propose<'put'>(
+      { $case: 'put', value: request },
+      caller,
+      this.#authenticator.of(caller),
+    );
+    return { ...response, header: this.#backend.header(revision) };
+  }
+
+  async deleteRange(
+    request: DeleteRangeRequest,
+    caller: CallContext,
+  ): Promise<DeleteRangeResponse> {
+    checkDeleteRange(request);
+    checkDeleteRangeSize(request, this.#backend.limits.maxRequestBytes);
+    const { response, revision } = await this.#backend.propose<'deleteRange'>(
+      { $case: 'deleteRange', value: request },
+      caller,
+      this.#authenticator.of(caller),
+    );
+    return { ...response, header: this.#backend.header(revision) };
+  }
+
+  async txn(request: TxnRequest, caller: CallContext): Promise<TxnResponse> {
+    const { maxTxnOps, maxRequestBytes } = this.#backend.limits;
+    checkTxn(request, maxTxnOps, this.#backend.state);
+    if (isReadOnly(request)) {
+      return this.#backend.reads.txn(request, caller, () => this.#authenticator.of(caller));
+    }
+    checkTxnSize(request, maxRequestBytes);
+    const { response, revision } = await this.#backend.propose<'txn'>(
+      { $case: 'txn', value: request },
+      caller,
+      this.#authenticator.of(caller),
+    );
+    passFindings(response, caller);
+    return { ...withOpHeaders(response, revision), header: this.#backend.header(revision) };
+  }
+
+  async compact(request: CompactionRequest, caller: CallContext): Promise<CompactionResponse> {
+    await this.#backend.propose<'compaction'>(
+      { $case: 'compaction', value: request },
+      caller,
+      this.#authenticator.of(caller),
+    );
+    if (request.physical) await this.#backend.reads.compacted(request.revision);
+    return { header: this.#backend.header() };
+  }
+}
+
+/** As in etcd, a nested transaction goes through the log even if it only reads. */
+function isReadOnly({ success, failure }: TxnRequest): boolean {
+  const reads = ({ request }: RequestOp): boolean => request?.$case === 'requestRange';
+  return success.every(reads) && failure.every(reads);
+}

@@ -1,0 +1,56 @@
+/** Chooses the encoding and the format of a file, or prepares the question if the evidence does not settle them. */
+import type { ImportFormat } from '#contract/keys/file-formats.ts';
+import type { ImportQuestion } from '#contract/keys/transfer.ts';
+import { importsMessage } from '#messages/imports.ts';
+import { ParseError, type TextFile } from '../text.ts';
+import { distinct, MAX_MISFITS, previews, type Reading, tryReading } from './readings.ts';
+import { formatsOf, isValidAs } from './recognize.ts';
+import { usualFormat } from './usual-format.ts';
+
+export interface FormatChoice {
+  /** With a question, this is only the likeliest format. */
+  format: ImportFormat;
+  /** Much rarer formats that also fit, and give different keys. */
+  others?: ImportFormat[];
+  question?: ImportQuestion;
+}
+
+/** Returns null if the decodings of a file give the same keys, as when they differ only in comments. Throws ParseError. */
+export function encodingQuestion(
+  files: readonly TextFile[],
+  given: ImportFormat | null,
+): ImportQuestion | null {
+  const [first] = files;
+  if (first === undefined || first.invalidLine === undefined) return null;
+  const format = given ?? chooseFormat(first).format;
+  const readings = distinct(files.map((file) => tryReading(file, format)));
+  if (readings.length === 1 && files.length > 1) return null;
+  return { about: 'encoding', readings: previews(readings) };
+}
+
+/** Throws ParseError. */
+export function chooseFormat(file: TextFile): FormatChoice {
+  const { formats, hasEvidence } = formatsOf(file);
+  if (!hasEvidence) {
+    const tried = formats.map((format) => tryReading(file, format, MAX_MISFITS));
+    return ask(distinct(tried.filter(({ fits, count }) => fits && count > 0)));
+  }
+  const [first = 'jsonl', ...rest] = formats;
+  const fitting = rest
+    .map((format) => tryReading(file, format, MAX_MISFITS))
+    .filter(({ fits }) => fits);
+  if (fitting.length === 0) return { format: first };
+  // Errors do not rule out the likeliest format: a format that accepts anything would then win, and misread the file.
+  const readings = distinct([tryReading(file, first), ...fitting]);
+  if (readings.length === 1) return { format: first };
+  const names = readings.map(({ format }) => format);
+  const format = usualFormat(file, names);
+  if (format === null || !isValidAs(file, format)) return ask(readings);
+  return { format, others: names.filter((name) => name !== format) };
+}
+
+function ask(readings: readonly Reading[]): FormatChoice {
+  const [first] = readings;
+  if (first === undefined) throw new ParseError(1, importsMessage('unknownFormat').text);
+  return { format: first.format, question: { about: 'format', readings: previews(readings) } };
+}

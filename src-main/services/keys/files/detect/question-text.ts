@@ -1,0 +1,39 @@
+/** Describes the readings of a file for a terminal, each with the option that selects it. */
+import { displayBytes } from '#contract/escapes.ts';
+import type { ImportFormat } from '#contract/keys/file-formats.ts';
+import type { ImportQuestion } from '#contract/keys/transfer.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+
+export const FORMAT_NAMES: Readonly<Record<ImportFormat, string>> = {
+  jsonl: 'JSON with text keys and values',
+  etcdctl: "etcdctl's JSON with base64",
+  lines: "etcdctl's alternating key and value lines",
+  consul: "Consul's JSON",
+  json: 'nested JSON',
+  yaml: 'YAML',
+  kubernetes: 'Kubernetes objects',
+  csv: 'a table with a header row',
+  rows: 'a table',
+  env: '.env variables',
+  properties: 'properties',
+  pairs: 'key:value lines',
+};
+
+/** `optionPrefix` is what precedes `format` and `encoding` in the command's options. */
+export function questionText({ about, readings }: ImportQuestion, optionPrefix: string): string {
+  const counted = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
+  const lines = readings.flatMap((reading) => {
+    const { format, count, faultCount, sample } = reading;
+    const facts = [
+      ...(about === 'format' ? [FORMAT_NAMES[format]] : []),
+      counted(count, 'key'),
+      ...(faultCount > 0 ? [counted(faultCount, 'error')] : []),
+    ];
+    const keys = sample.map(({ key, value }) => {
+      const shown = isSensitive(key, value) ? '(masked)' : displayBytes(value);
+      return `      ${displayBytes(key)} = ${shown}`;
+    });
+    return [`  ${optionPrefix}${about} ${reading[about]} (${facts.join(', ')})`, ...keys];
+  });
+  return lines.join('\n');
+}

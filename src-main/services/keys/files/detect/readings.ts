@@ -1,0 +1,108 @@
+/** Compares the possible readings of a file, and previews them for the user's choice. */
+import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import type { ImportFormat } from '#contract/keys/file-formats.ts';
+import { IMPORT_SAMPLE_BYTES, type ImportReading } from '#contract/keys/transfer.ts';
+import { wholeCharacters } from '#contract/values/preview.ts';
+import type { FileEntry, Parsed } from '../entry.ts';
+import { ParseError, type TextFile } from '../text.ts';
+import { readAs } from './recognize.ts';
+
+/** Trying an unlikely format stops once invalid entries outnumber valid ones by this much. */
+export const MAX_MISFITS = 1000;
+const PREVIEW_KEYS = 3;
+
+export interface Reading {
+  file: TextFile;
+  format: ImportFormat;
+  /** A hash of the keys and values. */
+  content: string;
+  /** Whether most entries are valid and have readable keys. */
+  fits: boolean;
+  count: number;
+  faultCount: number;
+}
+
+/** Parses the file in one format. Parsing stops once misfits outnumber the other entries by `maxMisfits`. */
+export function tryReading(
+  file: TextFile,
+  format: ImportFormat,
+  maxMisfits: number = Number.POSITIVE_INFINITY,
+): Reading {
+  const hash = createHash('sha1');
+  let [misfits, count, faultCount] = [0, 0, 0];
+  for (const one of parsed(file, format)) {
+    if (!('line' in one)) continue;
+    const isFault = 'message' in one;
+    // Consul's keys are text in either reading, so only its values distinguish the formats.
+    misfits += isFault || !isReadable(format === 'consul' ? one.value : one.key) ? 1 : -1;
+    if (misfits > maxMisfits) break;
+    if (isFault) faultCount++;
+    else {
+      count++;
+      hash.update(`${one.key.length} ${one.value.length} `).update(one.key).update(one.value);
+    }
+  }
+  return { file, format, content: hash.digest('hex'), fits: misfits <= 0, count, faultCount };
+}
+
+function* parsed(file: TextFile, format: ImportFormat): Generator<Parsed> {
+  try {
+    yield* readAs(file, format);
+  } catch (error) {
+    if (!(error instanceof ParseError)) throw error;
+    yield { line: error.line, message: error.message };
+  }
+}
+
+function isReadable(bytes: Buffer): boolean {
+  return isUtf8(bytes) && !bytes.some((byte) => byte < 0x20 && ![0x09, 0x0a, 0x0d].includes(byte));
+}
+
+/** Drops the readings that give the same keys and values as an earlier one. */
+export function distinct(readings: readonly Reading[]): Reading[] {
+  return readings.filter(
+    (one, i) => readings.findIndex(({ content }) => content === one.content) === i,
+  );
+}
+
+/** Previews each reading with its first entries, skipping those on which all readings agree. */
+export function previews(readings: readonly Reading[]): ImportReading[] {
+  const sources = readings.map(({ file, format }) => entriesOf(file, format));
+  const rows: (FileEntry | undefined)[][] = [];
+  while (rows.length < PREVIEW_KEYS) {
+    const row = sources.map((source) => source.next().value ?? undefined);
+    if (row.every((entry) => entry === undefined)) break;
+    if (row.length === 1 || row.some((entry) => !isSame(entry, row[0]))) rows.push(row);
+  }
+  return readings.map(({ file, format, count, faultCount }, i) => {
+    const sample = rows.flatMap((row) => (row[i] ? [sampleOf(row[i], sharedStart(row))] : []));
+    return { format, encoding: file.encoding, count, faultCount, sample };
+  });
+}
+
+function* entriesOf(file: TextFile, format: ImportFormat): Generator<FileEntry, undefined> {
+  for (const one of parsed(file, format)) if ('key' in one) yield one;
+}
+
+function isSame(a: FileEntry | undefined, b: FileEntry | undefined): boolean {
+  return a !== undefined && b !== undefined && a.key.equals(b.key) && a.value.equals(b.value);
+}
+
+/** Returns how much of the values to skip, so that a preview reaches their first difference. */
+function sharedStart(row: readonly (FileEntry | undefined)[]): number {
+  const value = row[0]?.value ?? Buffer.alloc(0);
+  if (row.every((entry) => entry?.value.equals(value))) return 0;
+  const at = value.findIndex((byte, i) => row.some((entry) => entry?.value[i] !== byte));
+  const differsAt = at === -1 ? value.length : at;
+  const context = IMPORT_SAMPLE_BYTES / 4;
+  return differsAt < 3 * context ? 0 : wholeCharacters(value, differsAt - context).length;
+}
+
+function sampleOf({ key, value }: FileEntry, skipped: number): ImportReading['sample'][number] {
+  const part = wholeCharacters(value.subarray(skipped), IMPORT_SAMPLE_BYTES);
+  const [before, after] = [skipped > 0, skipped + part.length < value.length].map((isCut) =>
+    Buffer.from(isCut ? '…' : ''),
+  ) as [Buffer, Buffer];
+  return { key: Buffer.from(key), value: Buffer.concat([before, part, after]) };
+}

@@ -1,0 +1,205 @@
+/** Searches and sorts keys. etcd has no search, so the whole range is scanned. */
+
+import { compareBytes, prefixEnd, startsWith } from '#base/bytes.ts';
+import { MAX_SEARCH_HITS, type SearchHit, type SearchProgress } from '#contract/keys/search.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { pausable } from '../../session/pausable.ts';
+import type { StreamSink, StreamSource, Weight } from '../../session/stream.ts';
+import { readAhead } from '../../shared/read-ahead.ts';
+import { withLeases } from '../key-leases.ts';
+import { listedRange } from '../key-list.ts';
+import { isBefore } from '../key-seek.ts';
+import { toRow } from '../keys.ts';
+import { PAGE_TIMEOUT_MS, type RangeReader, type ScanPage, scanPages } from '../paged-scan.ts';
+import type { KeySource } from '../stale-reads.ts';
+import { markPartial } from '../unreadable-keys.ts';
+import { KeyRanking } from './key-ranking.ts';
+import { type Match, RowMatcher, type SearchableValues } from './row-matcher.ts';
+
+/** Approximate size of a hit, excluding its key. */
+const HIT_BYTES = 400;
+/** The number of sorted results per stream item, so that no message blocks the renderer. */
+const SORTED_CHUNK_HITS = 500;
+
+export type KeySearch = Omit<StreamParsed<'keys.search'>, 'clusterId'>;
+export type KeySort = Omit<StreamParsed<'keys.sort'>, 'clusterId'>;
+type Scan = Omit<KeySort, 'order'> & Partial<Pick<KeySearch, 'beginsFirst' | 'exceptPrefix'>>;
+
+/** A page of a scan with its matches. */
+interface MatchedPage extends Omit<SearchProgress, 'hits' | 'isCapped' | 'isDone'> {
+  matches: Match[];
+  isLast: boolean;
+}
+
+/**
+ * Throws InvalidArgument for an invalid pattern, and Timeout for a pattern that is too slow. Without `values`, the
+ * stored bytes are searched.
+ */
+export async function* searchKeys(
+  etcd: RangeReader,
+  search: KeySearch,
+  signal: AbortSignal,
+  values?: SearchableValues,
+): AsyncGenerator<SearchProgress, undefined> {
+  const hasValues = search.inValues;
+  let found = 0;
+  for await (const page of matchedPages(etcd, search, { hasValues, signal, values })) {
+    const { matches, isLast, ...progress } = page;
+    const reported = matches.slice(0, MAX_SEARCH_HITS - found);
+    found += reported.length;
+    const isCapped = reported.length < matches.length;
+    const hits = await toHits(etcd, reported, page.revision, { hasValues, signal });
+    yield { ...progress, hits, isCapped, isDone: isLast || isCapped };
+    if (isCapped) return;
+  }
+}
+
+/** Sorts here, because etcd loads the entire range into memory to sort it, and cannot sort by size. */
+export async function* sortKeys(
+  etcd: RangeReader,
+  sort: KeySort,
+  signal: AbortSignal,
+  values?: SearchableValues,
+): AsyncGenerator<SearchProgress, undefined> {
+  const hasValues = sort.inValues || sort.order.by === 'size';
+  const ranking = new KeyRanking(sort.order, MAX_SEARCH_HITS);
+  let found = 0;
+  for await (const page of matchedPages(etcd, sort, { hasValues, signal, values })) {
+    const { matches, isLast, ...progress } = page;
+    found += matches.length;
+    const contenders = matches.filter(({ kv }) => ranking.admits(kv.modRevision, kv.value.length));
+    ranking.add(await toHits(etcd, contenders, page.revision, { hasValues, signal }));
+    const isCapped = found > MAX_SEARCH_HITS;
+    const sorted = isLast ? ranking.sorted() : [];
+    do {
+      const hits = sorted.splice(0, SORTED_CHUNK_HITS);
+      yield { ...progress, hits, isCapped, isDone: isLast && sorted.length === 0 };
+    } while (sorted.length > 0);
+  }
+}
+
+interface Reading {
+  hasValues: boolean;
+  signal: AbortSignal;
+  values?: SearchableValues | undefined;
+}
+
+async function* matchedPages(
+  etcd: RangeReader,
+  scan: Scan,
+  reading: Reading,
+): AsyncGenerator<MatchedPage, undefined> {
+  const matcher = new RowMatcher(scan, reading.values);
+  let looked = 0;
+  try {
+    for await (const page of readAhead(pagesOf(etcd, scan, reading))) {
+      const { rows, revision, isMixed, isLast } = page;
+      const total = looked + page.remaining;
+      looked += rows.length;
+      const matches = await matcher.match(rows);
+      const matched: MatchedPage = { matches, looked, total, revision, isMixed, isLast };
+      if (matcher.unsearched !== null) matched.unsearched = { ...matcher.unsearched };
+      yield matched;
+    }
+  } finally {
+    await matcher.close();
+  }
+}
+
+/** Yields the keys to search, page by page at one revision. */
+async function* pagesOf(
+  etcd: RangeReader,
+  search: Scan,
+  { hasValues, signal }: Reading,
+): AsyncGenerator<ScanPage, undefined> {
+  const { revision = 0, moreRanges = [] } = search;
+  const scan = { keysOnly: !hasValues, mayMix: revision === 0 };
+  const first = listedRange(search);
+  const others = moreRanges.map(listedRange);
+  const pieces = [
+    ...piecesOf(search, first.key, first.end),
+    ...others.map(({ key, end }) => [key, end] as const),
+  ];
+  if (pieces.length === 1) {
+    yield* scanPages(etcd, { ...scan, prefix: first.key, rangeEnd: first.end, revision }, signal);
+    return;
+  }
+  const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
+  let at = revision;
+  let total = 0;
+  for (const { key, end } of [first, ...others]) {
+    const all = await etcd.range({ key, rangeEnd: end, revision: at, countOnly: true }, limits);
+    at ||= all.header?.revision ?? 0;
+    total += all.count;
+  }
+  let looked = 0;
+  let isMixed = false;
+  for (const [i, [prefix, rangeEnd]] of pieces.entries()) {
+    for await (const page of scanPages(etcd, { ...scan, prefix, rangeEnd, revision: at }, signal)) {
+      at = page.revision;
+      isMixed ||= page.isMixed;
+      const remaining = Math.max(page.remaining, total - looked);
+      looked += page.rows.length;
+      yield { ...page, remaining, isMixed, isLast: page.isLast && i === pieces.length - 1 };
+    }
+  }
+}
+
+/**
+ * Splits the range so that keys starting with the search text come first, then the keys before and after them. Returns
+ * one piece if no key in the range can start with the text.
+ */
+function piecesOf(search: Scan, key: Buffer, end: Buffer): (readonly [Buffer, Buffer])[] {
+  const { mode, text = '', rangeEnd, prefix, beginsFirst } = search;
+  const named = Buffer.from(text);
+  // Inside a folder, the user may type either the full key or the part after the prefix.
+  const isWhole = rangeEnd !== undefined || startsWith(named, prefix);
+  const from = isWhole ? named : Buffer.concat([prefix, named]);
+  const until = prefixEnd(from);
+  const isWithin = compareBytes(key, from) <= 0 && isBefore(from, end) && !isBefore(end, until);
+  if (!beginsFirst || mode !== 'contains' || !isWithin) return [[key, end]];
+  return [
+    [from, until] as const,
+    ...(compareBytes(key, from) < 0 ? [[key, from] as const] : []),
+    ...(isBefore(until, end) ? [[until, end] as const] : []),
+  ];
+}
+
+async function toHits(
+  etcd: RangeReader,
+  matches: readonly Match[],
+  revision: number,
+  { hasValues, signal }: Reading,
+): Promise<SearchHit[]> {
+  const found = matches.map(({ kv }) => kv);
+  const at = { revision, serializable: true };
+  const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
+  const kvs = hasValues ? found : await withLeases(etcd, found, at, limits);
+  return matches.map(({ kv, ...match }, i) => {
+    return { row: toRow(kvs[i] ?? kv, hasValues ? kv.value.length : null), ...match };
+  });
+}
+
+/** Streams a search. Scanning pauses while the consumer applies backpressure. */
+export function openSearch(
+  etcd: RangeReader,
+  search: KeySearch | KeySort,
+  sink: StreamSink<SearchProgress>,
+  source?: KeySource & { values: SearchableValues },
+): StreamSource {
+  const ranges = [search, ...(search.moreRanges ?? [])];
+  return pausable(sink, async function* (signal): AsyncGenerator<SearchProgress, undefined> {
+    const items =
+      'order' in search
+        ? sortKeys(etcd, search, signal, source?.values)
+        : searchKeys(etcd, search, signal, source?.values);
+    for await (const item of items) {
+      yield source && item.isDone ? markPartial(item, source, ranges) : item;
+    }
+  });
+}
+
+export function weighSearch({ hits }: SearchProgress): Weight {
+  const bytes = hits.reduce((sum, hit) => sum + hit.row.key.length + HIT_BYTES, 0);
+  return { count: Math.max(1, hits.length), bytes };
+}

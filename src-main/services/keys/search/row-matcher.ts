@@ -1,0 +1,86 @@
+import { startsWith } from '#base/bytes.ts';
+import type { SearchHit } from '#contract/keys/search.ts';
+import type { UnsearchedValues } from '#contract/values/decoded.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { responseBytesOf } from '#remote/range-response.ts';
+import type { ValueDecoder } from '../../values/value-decoder.ts';
+import { createKeyMatcher, type KeyMatcher, type MatchQuery } from './key-matcher.ts';
+import { plainFilter } from './plain-filter.ts';
+
+export type SearchableValues = Pick<ValueDecoder, 'searchable' | 'decodesAny'>;
+
+export interface Match extends Omit<SearchHit, 'row'> {
+  kv: KeyValue;
+}
+
+interface RowQuery extends Omit<MatchQuery, 'text'> {
+  text?: string | undefined;
+  also?: readonly string[] | undefined;
+  inValues: boolean;
+  exceptPrefix?: Uint8Array | undefined;
+}
+
+/** Finds the rows of a page in which every text of a query matches. The caller must close it. */
+export class RowMatcher {
+  /** The totals of all pages so far, or null if every value was searched completely. */
+  unsearched: UnsearchedValues | null = null;
+  readonly #query: RowQuery;
+  readonly #values: SearchableValues | undefined;
+  readonly #terms: readonly MatchQuery[];
+  readonly #filters: readonly ((bytes: Buffer) => boolean)[];
+  /** Created on first use, because a matcher may need a thread. */
+  readonly #matchers: KeyMatcher[] = [];
+
+  /** Throws InvalidArgument for an invalid pattern. */
+  constructor(query: RowQuery, values: SearchableValues | undefined) {
+    const { mode, foldCase, text, also = [] } = query;
+    this.#query = query;
+    this.#values = query.inValues ? values : undefined;
+    const texts = text === undefined ? also : [text, ...also];
+    this.#terms = texts.map((term) => ({ mode, foldCase, text: term }));
+    this.#filters = this.#terms.flatMap((term) => plainFilter(term) ?? []);
+    this.#matchers.push(...this.#terms.slice(0, 1).map((term) => createKeyMatcher(term)));
+  }
+
+  async match(rows: readonly KeyValue[]): Promise<Match[]> {
+    if (await this.#cannotMatch(rows)) return [];
+    const { exceptPrefix, inValues } = this.#query;
+    const kvs = exceptPrefix ? rows.filter(({ key }) => !startsWith(key, exceptPrefix)) : rows;
+    const decoded = await this.#values?.searchable([...kvs]);
+    let left = kvs.map((kv, i) => {
+      const match: Match = { kv, inKey: null, inValue: null };
+      return { match, value: decoded?.[i]?.bytes ?? kv.value, row: i };
+    });
+    for (const [index, term] of this.#terms.entries()) {
+      if (left.length === 0) break;
+      this.#matchers[index] ??= createKeyMatcher(term);
+      const keys = left.map(({ match }) => match.kv.key);
+      const values = inValues ? left.map(({ value }) => value) : [];
+      const found = await this.#matchers[index].matchPage([...keys, ...values]);
+      left = left.filter(({ match }, i) => {
+        const [inKey, inValue] = [found[i], found[keys.length + i]];
+        if (inKey) match.inKey ??= inKey;
+        else if (inValue) match.inValue ??= inValue;
+        return Boolean(inKey ?? inValue);
+      });
+    }
+    const matched = new Set(left.map(({ row }) => row));
+    for (const [row, { gap }] of decoded?.entries() ?? []) {
+      if (gap === null || matched.has(row)) continue;
+      this.unsearched ??= { encrypted: 0, undecoded: 0, masked: 0 };
+      this.unsearched[gap] += 1;
+    }
+    return left.map(({ match }) => match);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#matchers.map((matcher) => matcher.close()));
+  }
+
+  /** Checks the encoded response, which rules out most pages. Decoded text is not part of those bytes. */
+  async #cannotMatch(rows: readonly KeyValue[]): Promise<boolean> {
+    const encoded = responseBytesOf(rows);
+    if (encoded === undefined || this.#filters.every((mayBeIn) => mayBeIn(encoded))) return false;
+    return !(await this.#values?.decodesAny([...rows]));
+  }
+}

@@ -1,0 +1,62 @@
+import { createServer, type Server } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { freePorts } from '#base/testing/free-ports.ts';
+import { composeDefinition } from '../definition.ts';
+import { findPortOwner } from './port-owner.ts';
+import { basePortOf, checkPorts, findFreeBlock, probePort } from './ports.ts';
+
+async function occupy(port = 0): Promise<number> {
+  const server: Server = createServer();
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+  onTestFinished(() => new Promise<void>((resolve) => server.close(() => resolve())));
+  const address = server.address();
+  if (address === null || typeof address === 'string') throw new Error('no TCP address');
+  return address.port;
+}
+
+describe('port allocation', () => {
+  it('distinguishes a free port from one in use', async () => {
+    const [port = 0] = await freePorts(1);
+    expect(await probePort(port)).toBeNull();
+    await occupy(port);
+    expect(await probePort(port)).toBe('EADDRINUSE');
+  });
+
+  it('names the port, node and owner of a collision', async () => {
+    const port = await occupy();
+    const [other = 0] = await freePorts(1);
+    const definition = composeDefinition({ id: 'x', name: 'x', nodes: 1, basePort: 20_000 });
+    const node = { name: 'n1', clientPort: other, peerPort: port, dataDir: 'd' };
+    const error = await checkPorts(definition, [node]).catch((e: unknown) => e);
+    expect(error).toMatchObject({ code: 'PortInUse' });
+    expect(String(error)).toContain(`peer port ${port} of node n1 is in use`);
+    if (process.platform === 'linux') expect(String(error)).toContain(`pid ${process.pid}`);
+  });
+
+  it.runIf(process.platform === 'linux')('finds no owner for a free port', async () => {
+    const [port = 0] = await freePorts(1);
+    expect(await findPortOwner(port)).toBeNull();
+  });
+
+  it('skips blocks that contain a used or excluded port', async () => {
+    const from = await findFreeBlock(5, 20_000);
+    await occupy(from + 3);
+    const second = await findFreeBlock(5, from);
+    expect(second).toBeGreaterThanOrEqual(from + 10);
+    expect(await findFreeBlock(5, second, new Set([second + 9]))).toBeGreaterThanOrEqual(
+      second + 10,
+    );
+  });
+
+  it('fails with NoFreePorts if no block is left', async () => {
+    await expect(findFreeBlock(3, 65_533)).rejects.toMatchObject({ code: 'NoFreePorts' });
+  });
+});
+
+it('uses RAFTDECK_BASE_PORT as the base port only if it is valid', () => {
+  expect(basePortOf({})).toBe(24_790);
+  expect(basePortOf({ RAFTDECK_BASE_PORT: '31000' })).toBe(31_000);
+  for (const wrong of ['', '80', '70000', '2.5e3x', '1024.5']) {
+    expect(basePortOf({ RAFTDECK_BASE_PORT: wrong })).toBe(24_790);
+  }
+});

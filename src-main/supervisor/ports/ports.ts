@@ -1,0 +1,114 @@
+import { createServer, type Server } from 'node:net';
+import { CodedError, systemErrorCode } from '#base/errors.ts';
+import { supervisorMessage } from '#messages/supervisor.ts';
+import type { ClusterDefinition, NodeDefinition } from '../definition.ts';
+import type { SupervisorErrorCode } from '../errors.ts';
+import { LOOPBACK } from '../layout.ts';
+import { claimPorts } from './port-claims.ts';
+import { findPortOwner } from './port-owner.ts';
+
+/** The default first ports of `raftdeck up` and of the app's clusters. They differ so that both can run together. */
+export const UP_BASE_PORT = 23_790;
+export const APP_BASE_PORT: number = basePortOf(process.env);
+/** The distance between candidate base ports. Larger clusters use a multiple of it. */
+const BLOCK_STEP = 10;
+const MAX_BLOCKS_TRIED = 200;
+const SECOND_PROBE_AFTER_MS = 30;
+
+/** RAFTDECK_BASE_PORT overrides the default, for users who need those ports for something else. */
+export function basePortOf({ RAFTDECK_BASE_PORT: wanted }: NodeJS.ProcessEnv): number {
+  const port = Number(wanted);
+  return Number.isInteger(port) && port >= 1_024 && port <= 60_000 ? port : 24_790;
+}
+
+/** Returns null if the port can be bound on the loopback address, or an error code such as EADDRINUSE. */
+export async function probePort(port: number): Promise<string | null> {
+  const server = createServer();
+  try {
+    await listen(server, port);
+    return null;
+  } catch (error) {
+    return systemErrorCode(error) ?? 'unknown error';
+  } finally {
+    await close(server);
+  }
+}
+
+/**
+ * Returns the first port of 2 * nodes consecutive free ports. It skips the ports in `avoid`, which belong to stopped
+ * clusters, and ports that another Raftdeck process has claimed. Throws NoFreePorts.
+ */
+export async function findFreeBlock(
+  nodes: number,
+  from: number,
+  avoid: ReadonlySet<number> = new Set(),
+): Promise<number> {
+  const width = 2 * nodes;
+  const step = Math.ceil(width / BLOCK_STEP) * BLOCK_STEP;
+  for (let block = 0; block < MAX_BLOCKS_TRIED; block++) {
+    const base = from + block * step;
+    if (base + width > 65_536) break;
+    const ports = Array.from({ length: width }, (_, i) => base + i);
+    if (ports.some((port) => avoid.has(port))) continue;
+    const problems = await Promise.all(ports.map(probePort));
+    if (problems.every((problem) => problem === null) && (await claimPorts(ports))) return base;
+  }
+  throw new CodedError<SupervisorErrorCode>(
+    'NoFreePorts',
+    supervisorMessage('noFreePorts', { count: width, from }),
+    { hint: supervisorMessage('noFreePortsHint') },
+  );
+}
+
+/** Retries once, because another Raftdeck process may briefly have bound the port to probe it. */
+async function probeTwice(port: number): Promise<string | null> {
+  if ((await probePort(port)) === null) return null;
+  await new Promise((resolve) => setTimeout(resolve, SECOND_PROBE_AFTER_MS));
+  return probePort(port);
+}
+
+/** Throws PortInUse for the first port of these nodes that is in use, naming its owner if possible. */
+export async function checkPorts(
+  definition: ClusterDefinition,
+  nodes: NodeDefinition[] = definition.nodes,
+): Promise<void> {
+  const hasPeers = definition.engine.kind !== 'database';
+  const wanted = nodes.flatMap((node) => [
+    { node, kind: 'clientPort' as const, port: node.clientPort },
+    ...(hasPeers ? [{ node, kind: 'peerPort' as const, port: node.peerPort }] : []),
+  ]);
+  const problems = await Promise.all(wanted.map(({ port }) => probeTwice(port)));
+  for (const [i, { node, kind, port }] of wanted.entries()) {
+    const problem = problems[i] ?? null;
+    if (problem === null) continue;
+    const step = supervisorMessage(kind, { port, node: node.name });
+    if (problem !== 'EADDRINUSE') {
+      throw new CodedError<SupervisorErrorCode>(
+        'PortInUse',
+        supervisorMessage('portUnusable', { step, code: problem }),
+      );
+    }
+    const owner = await findPortOwner(port);
+    const message =
+      owner === null
+        ? supervisorMessage('portInUse', { step })
+        : supervisorMessage('portInUseBy', { step, ...owner });
+    throw new CodedError<SupervisorErrorCode>('PortInUse', message, {
+      hint: supervisorMessage('portInUseHint'),
+    });
+  }
+}
+
+function listen(server: Server, port: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    server.once('error', reject);
+    server.listen({ port, host: LOOPBACK, exclusive: true }, resolve);
+  });
+}
+
+function close(server: Server): Promise<void> {
+  return new Promise((resolve) => {
+    if (!server.listening) resolve();
+    else server.close(() => resolve());
+  });
+}

@@ -1,5 +1,6 @@
 <script lang="ts">
 import Button from '#components/Button.svelte';
+import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
@@ -8,7 +9,6 @@ import type { KeysModel } from './keys-model.svelte.ts';
 import { isEveryKey, isOneKey, listedText } from './list/listed.ts';
 import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';
-import { keysOperationsMessages } from './operations/messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import { keysSearchMessages } from './search/messages.ts';
 import { keysStoreMessages } from './store-messages.ts';

@@ -2,6 +2,7 @@
 import { onDestroy, tick, untrack } from 'svelte';
 import Button from '#components/Button.svelte';
 import Notice from '#components/Notice.svelte';
+import OperationsNotice from '#components/operations/OperationsNotice.svelte';
 import { writeMessages } from '#components/write-messages.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
@@ -22,7 +23,6 @@ import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
 import { copyParams } from './list/scope-items.ts';
 import { keysMessages } from './messages.ts';
-import OperationsNotice from './operations/OperationsNotice.svelte';
 import OperationsView from './operations/OperationsView.svelte';
 import { keysPastMessages } from './past/messages.ts';
 import PastBar from './past/PastBar.svelte';

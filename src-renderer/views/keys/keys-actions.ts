@@ -1,9 +1,9 @@
+import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
+import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { type PaletteAction, useMessages } from '#lib/context.ts';
 import type { Shortcut } from '#lib/keyboard.ts';
-import { keysBulkMessages } from './bulk/messages.ts';
 import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';
-import { keysOperationsMessages } from './operations/messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import { keysTransferMessages } from './transfer/messages.ts';
 import { keysTrashMessages } from './trash/messages.ts';

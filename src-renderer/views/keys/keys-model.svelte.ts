@@ -1,4 +1,5 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
+import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
@@ -17,7 +18,6 @@ import { KeyPreviews } from './list/key-previews.svelte.ts';
 import { KeyTree } from './list/key-tree.svelte.ts';
 import { type ListKind, ListMode, type TextStore } from './list/list-mode.svelte.ts';
 import { END_OF_KEYS, type Listed, listedText } from './list/listed.ts';
-import { OperationsModel } from './operations/operations-model.svelte.ts';
 import { PastModel } from './past/past-model.svelte.ts';
 import { RestorePlan } from './past/restore-plan.svelte.ts';
 import { ExportRun } from './transfer/export-run.svelte.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import Icon from '#components/Icon.svelte';
+import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { BulkCheck } from '#contract/keys/bulk.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import type { BulkKind } from './bulk-model.svelte.ts';
-import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   check: BulkCheck;

@@ -2,6 +2,8 @@
 import ActionCode from '#components/ActionCode.svelte';
 import Button from '#components/Button.svelte';
 import Checkbox from '#components/Checkbox.svelte';
+import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
+import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import Segments from '#components/Segments.svelte';
 import TextField from '#components/TextField.svelte';
 import { displayShort } from '#lib/bytes.ts';
@@ -12,8 +14,6 @@ import LeaseField from '../LeaseField.svelte';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import BulkCheckTable from './BulkCheckTable.svelte';
 import type { BulkKind, BulkModel } from './bulk-model.svelte.ts';
-import ChangeDialog from './ChangeDialog.svelte';
-import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   model: BulkModel;

@@ -1,8 +1,8 @@
 import type { ContractClient, StreamHandle, StreamHandlers } from '#api/client.ts';
+import { ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyPlace } from '#contract/users/spans.ts';
 import { typedBytes } from '#lib/bytes.ts';
-import { ChangeRun } from './change-run.svelte.ts';
 
 export type BulkKind = BulkAction['kind'];
 

@@ -2,10 +2,10 @@
 import Button from '#components/Button.svelte';
 import CopyButton from '#components/CopyButton.svelte';
 import IconButton from '#components/IconButton.svelte';
+import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { readsInShell } from '#lib/code/reads.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { keysBulkMessages } from '../bulk/messages.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import MoreButton from './MoreButton.svelte';

@@ -1,10 +1,10 @@
 import type { MenuItem } from '#components/Menu.svelte';
+import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { scopeParams } from '#lib/scope-param.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
-import { keysBulkMessages } from '../bulk/messages.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysTransferMessages } from '../transfer/messages.ts';
 import { MAX_MARKED } from './marked-folders.svelte.ts';

@@ -5,15 +5,15 @@ import ExactText from '#components/ExactText.svelte';
 import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
+import BulkOutcome from '#components/operations/BulkOutcome.svelte';
+import { keysOperationsMessages } from '#components/operations/messages.ts';
+import { operationTitle, outcomeVerb } from '#components/operations/operation-title.ts';
+import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes, formatDateTime } from '#lib/format.ts';
 import { MAX_EDIT_BYTES_KEPT, MAX_EDITS_KEPT, MAX_OPERATIONS_KEPT } from '#lib/limits.ts';
-import BulkOutcome from '../bulk/BulkOutcome.svelte';
-import { keysOperationsMessages } from './messages.ts';
-import { operationTitle, outcomeVerb } from './operation-title.ts';
-import type { OperationsModel } from './operations-model.svelte.ts';
 
 interface Props {
   model: OperationsModel;

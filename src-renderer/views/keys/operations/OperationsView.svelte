@@ -3,14 +3,14 @@ import { onMount, untrack } from 'svelte';
 import Button from '#components/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Icon from '#components/Icon.svelte';
+import { keysOperationsMessages } from '#components/operations/messages.ts';
+import { operationTitle } from '#components/operations/operation-title.ts';
+import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import VirtualList from '#components/VirtualList.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatWhen } from '#lib/format.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
-import { keysOperationsMessages } from './messages.ts';
 import OperationDetail from './OperationDetail.svelte';
-import { operationTitle } from './operation-title.ts';
-import type { OperationsModel } from './operations-model.svelte.ts';
 
 interface Props {
   model: OperationsModel;

@@ -1,11 +1,11 @@
 <script lang="ts">
 import ActionCode from '#components/ActionCode.svelte';
 import Button from '#components/Button.svelte';
+import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { typedBytes } from '#lib/bytes.ts';
 import { type CommandPlace, importCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import ChangeDialog from '../bulk/ChangeDialog.svelte';
 import ImportChoices from './ImportChoices.svelte';
 import ImportSummary from './ImportSummary.svelte';
 import type { ImportRun } from './import-run.svelte.ts';

@@ -1,9 +1,9 @@
 import type { StreamHandle, StreamHandlers } from '#api/client.ts';
+import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
 import { equalBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_IMPORT_CHUNK_BYTES } from '#lib/limits.ts';
-import { type ChangePhase, ChangeRun } from '../bulk/change-run.svelte.ts';
 
 /** Imports one file of keys into a cluster. */
 export class ImportRun extends ChangeRun<ImportCheck> {

@@ -1,7 +1,7 @@
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
-import type { OutcomeVerb } from '../bulk/messages.ts';
+import type { OutcomeVerb } from './bulk-messages.ts';
 import type { keysOperationsMessages } from './messages.ts';
 
 type W = MessageLookup<typeof keysOperationsMessages.en>;

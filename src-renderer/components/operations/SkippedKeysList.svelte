@@ -1,14 +1,14 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import CopyButton from '#components/CopyButton.svelte';
-import Notice from '#components/Notice.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
-import VirtualList from '#components/VirtualList.svelte';
 import type { LeftKey } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { keysBulkMessages } from './messages.ts';
+import CopyButton from '../CopyButton.svelte';
+import Notice from '../Notice.svelte';
+import TruncatedKey from '../TruncatedKey.svelte';
+import VirtualList from '../VirtualList.svelte';
+import { keysBulkMessages } from './bulk-messages.ts';
 import { SkippedKeys } from './skipped-keys.svelte.ts';
 
 interface Props {

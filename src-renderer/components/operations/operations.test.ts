@@ -5,10 +5,10 @@ import type { KeyOperation } from '#contract/keys/operations.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { SkippedKeys } from '../bulk/skipped-keys.svelte.ts';
 import { keysOperationsMessages } from './messages.ts';
 import { operationTitle } from './operation-title.ts';
 import { OperationsModel } from './operations-model.svelte.ts';
+import { SkippedKeys } from './skipped-keys.svelte.ts';
 
 const PROGRESS: BulkProgress = {
   id: 'b1',

@@ -1,10 +1,10 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import Notice from '#components/Notice.svelte';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import { keysBulkMessages, type OutcomeVerb } from './messages.ts';
+import Notice from '../Notice.svelte';
+import { keysBulkMessages, type OutcomeVerb } from './bulk-messages.ts';
 import SkippedKeysList from './SkippedKeysList.svelte';
 
 interface Props {

@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import Notice from '#components/Notice.svelte';
 import { useMessages } from '#lib/context.ts';
+import Button from '../Button.svelte';
+import Notice from '../Notice.svelte';
 import { keysOperationsMessages } from './messages.ts';
 import { operationTitle } from './operation-title.ts';
 import type { OperationsModel } from './operations-model.svelte.ts';

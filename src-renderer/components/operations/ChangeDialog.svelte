@@ -1,18 +1,18 @@
 <script lang="ts">
 import { onDestroy, type Snippet } from 'svelte';
 import { errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
-import Meter from '#components/Meter.svelte';
-import Notice from '#components/Notice.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
 import type { KeyPlace } from '#contract/users/spans.ts';
 import { type CommandPlace, undoCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
+import ActionCode from '../ActionCode.svelte';
+import Button from '../Button.svelte';
+import Meter from '../Meter.svelte';
+import Notice from '../Notice.svelte';
+import WriteDialog from '../WriteDialog.svelte';
 import BulkOutcome from './BulkOutcome.svelte';
+import { keysBulkMessages, type OutcomeVerb } from './bulk-messages.ts';
 import type { ChangeCheck, ChangeRun } from './change-run.svelte.ts';
-import { keysBulkMessages, type OutcomeVerb } from './messages.ts';
 
 interface Props {
   run: ChangeRun<ChangeCheck>;

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { type Component, onMount } from 'svelte';
+import { type Component, onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import CopyButton from '#components/CopyButton.svelte';
@@ -10,8 +10,9 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { setAccess } from '#lib/access.svelte.ts';
 import { setVia, useMessages, useT } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
+import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import type { ViewName } from '#stores/router.svelte.ts';
-import type { AppState } from './app-state.svelte.ts';
+import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
 import { aboutAppMessages } from './settings/messages.ts';
 
 interface Props {
@@ -28,6 +29,16 @@ const t = useT();
 const w = useMessages(aboutAppMessages);
 setVia(() => cluster?.via);
 setAccess(() => ({ client: app.client, cluster }));
+
+// The props already name the next view while this one is being destroyed.
+const mounted = untrack(() => ({ clusterId: cluster?.id ?? NO_CLUSTER, view }));
+setViewScope({
+  get params() {
+    return params;
+  },
+  setPlace: (place, isStep) => app.setPlace(mounted.clusterId, mounted.view, place, isStep),
+  keep: (name, make) => app.keep(mounted.clusterId, `${mounted.view}/${name}`, make),
+});
 
 const MAX_MESSAGE_CHARS = 2_000;
 const MAX_STACK_CHARS = 10_000;

@@ -28,6 +28,9 @@ import { aboutAppMessages } from './settings/messages.ts';
 import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
 import { TroubleNotifier } from './trouble-notifier.ts';
 
+/** Stands for the cluster ID in the state of a view that is shown without a cluster. */
+export const NO_CLUSTER = '';
+
 const ROW_PX = { compact: 26, comfortable: 32 } as const;
 
 /** The parts of `window` that the app uses. */
@@ -286,7 +289,7 @@ export class AppState implements AppContext {
   releaseRemoved(): void {
     if (!this.clusters.loaded) return;
     for (const [key, { clusterId, end }] of this.#kept) {
-      if (this.clusters.byId(clusterId) !== null) continue;
+      if (clusterId === NO_CLUSTER || this.clusters.byId(clusterId) !== null) continue;
       end();
       const rest = new Map(this.#kept);
       rest.delete(key);

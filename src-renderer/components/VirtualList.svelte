@@ -113,14 +113,13 @@ const headRows = $derived(heads === undefined ? 0 : 1);
 let version = $state(0);
 
 const position = untrack(() => scroll);
-untrack(() => {
-  model.resize(count, height, 0);
-  model.scrollTo(position?.topPx ?? 0);
-});
+/** The position to restore. Rows may load late, so it applies until it is reached or the list is moved. */
+let restoredPx = untrack(() => position?.topPx) || null;
 
 const layout = $derived.by(() => {
   void version;
   model.resize(count, height, viewportPx);
+  if (restoredPx !== null) model.scrollTo(restoredPx);
   const { from, to } = model.range;
   const rows: { index: number; top: number }[] = [];
   for (let index = from; index < to; index++) rows.push({ index, top: model.rowTop(index) });
@@ -145,7 +144,8 @@ $effect(() => {
 // Reports the rendered range, so that the owner can load missing rows.
 $effect(() => {
   const { from, to } = layout;
-  if (position !== undefined) position.topPx = model.virtualTop;
+  if (viewportPx > 0 && model.virtualTop === restoredPx) restoredPx = null;
+  if (position !== undefined) position.topPx = restoredPx ?? model.virtualTop;
   untrack(() => onrange?.(from, to));
 });
 
@@ -159,6 +159,7 @@ function onscroll(): void {
   if (!scroller) return;
   scrolledTo = scroller.scrollTop;
   if (Math.abs(scrolledTo - model.scrollTop) < 1) return;
+  restoredPx = null;
   model.onScroll(scroller.scrollTop);
   version++;
   onatend?.(model.isAtEnd);
@@ -166,6 +167,7 @@ function onscroll(): void {
 
 function toIndex(index: number): void {
   if (!scroller) return;
+  restoredPx = null;
   const before = model.virtualTop;
   const top = model.reveal(index);
   scrollTo(top);

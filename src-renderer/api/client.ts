@@ -1,9 +1,8 @@
-import type { Message } from '#base/message.ts';
 import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
 import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
 import { type ServerFrame, STREAM_CREDITS, type Transport } from '#contract/wire.ts';
 import { rendererMessage } from '#messages/renderer.ts';
-import { ContractCallError } from './errors.ts';
+import { ContractCallError, clientError } from './errors.ts';
 
 export {
   asCallError,
@@ -339,10 +338,6 @@ export class ContractClient {
     stream.sent = false;
     this.#streams.set(stream.id, stream);
   }
-}
-
-function clientError(code: ContractCallError['code'], { text, ref }: Message): ContractCallError {
-  return new ContractCallError(code, text, null, { messageRef: ref });
 }
 
 function unavailable(): ContractCallError {

@@ -1,4 +1,4 @@
-import type { MessageRef } from '#base/message.ts';
+import type { Message, MessageRef } from '#base/message.ts';
 import type { ContractError, ContractErrorCode } from '#contract/errors.ts';
 import { joinSentences } from '#lib/format.ts';
 import { refInChinese, startsWithOwnWord, textInChinese } from '#lib/i18n/main-messages.ts';
@@ -22,6 +22,11 @@ export class ContractCallError extends Error {
   static from({ code, message, hint, ...refs }: ContractError): ContractCallError {
     return new ContractCallError(code, message, hint, refs);
   }
+}
+
+/** Returns an error that the renderer raises itself. */
+export function clientError(code: ContractErrorCode, { text, ref }: Message): ContractCallError {
+  return new ContractCallError(code, text, null, { messageRef: ref });
 }
 
 /** Converts any thrown value to an error with a code. */

@@ -3,6 +3,7 @@ import Icon from './Icon.svelte';
 
 interface Props {
   label: string;
+  hint?: string | undefined;
   /** Aligns the heading to the right. */
   numeric?: boolean | undefined;
   /** Null if the table is sorted by another column. Absent if the column is not sortable. */
@@ -10,12 +11,13 @@ interface Props {
   onsort?: (() => void) | undefined;
 }
 
-const { label, numeric = false, sorted, onsort }: Props = $props();
+const { label, hint, numeric = false, sorted, onsort }: Props = $props();
 </script>
 
 <span
   class="head"
   class:num={numeric}
+  title={hint}
   role="columnheader"
   aria-sort={sorted === undefined ? undefined : (sorted ?? 'none')}
 >

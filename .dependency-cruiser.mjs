@@ -26,7 +26,7 @@ const FOLDERS = [
     ['node:*', 'commander', 'pino', 'yaml'],
   ],
   ['src-main/node/api/', NODE, ['node:*']],
-  ['src-main/node/auth/', NODE, ['node:*', 'jose']],
+  ['src-main/node/auth/', NODE, ['node:*', 'jose', 'hash-wasm']],
   ['src-main/node/config/', NODE, ['node:*', 'commander', 'yaml', '@bufbuild/protobuf']],
   ['src-main/node/database/', NODE, ['node:*', 'pg', 'pg-protocol']],
   ['src-main/node/raft/', main('node/raft/', 'base/', 'proto/raftdeck/raft.ts'), []],
@@ -130,6 +130,7 @@ const LAYERS = {
     ['notes/experiments', 'raft/scenarios'],
     ['clusters/*'],
     ['clusters/connections'],
+    ['history/*'],
     ['diagnosis/*', 'diff/*'],
     ['clients/*', 'kubernetes/*'],
     ['clusters/secrets'],
@@ -171,7 +172,7 @@ const LAYERS = {
 const SIMULATED =
   '^src-main/node/((alarm|api|apply|auth|lease|membership|mvcc|server|wal)/|bolt/hash)';
 const REAL_IO = main(
-  'node/auth/(bcrypt|jwt|secrets).ts',
+  'node/auth/(bcrypt|bcrypt.worker|jwt|secrets).ts',
   'node/server/client-snapshots.ts',
   'node/server/start/(data-dir|system-io).ts',
   'node/wal/files.ts',

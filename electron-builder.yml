@@ -37,7 +37,6 @@ files:
       - '!**/{.github,benchmarks,docs,examples,test}/**/*'
       - '!**/*.{map,ts,cts}'
       - '!**/node.{abi*,napi.musl.node}'
-      - '!hash-wasm/{lib,dist/lib,dist/index*}{,/**/*}'
       # Speeds up MessagePack, which we do not store in LMDB.
       - '!{msgpackr-extract,@msgpackr-extract}/**/*'
       - '!node-addon-api/**/*'

@@ -1,6 +1,7 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
+import { startsWorker, workers } from './resources/build/workers.ts';
 import { inFull, isSecondTier } from './test/support/full.ts';
 import { LongestFirst } from './test/support/longest-first.ts';
 
@@ -32,16 +33,21 @@ const onServers = {
   ...(isSecondTier ? { maxWorkers: 1, maxConcurrency: 1 } : { maxWorkers: 3 }),
 };
 
-/** Excludes `import.meta.glob` from the cache, because a cached list would still name deleted files. */
-const freshLists: Plugin = {
-  name: 'fresh-lists',
+/** Excludes modules from the cache that would still name deleted files (`import.meta.glob`) or an outdated worker. */
+const freshModules: Plugin = {
+  name: 'fresh-modules',
   configureVitest: ({ experimental_defineCacheKeyGenerator: define }) => {
-    define(({ sourceCode }) => (sourceCode.includes('import.meta.glob') ? false : undefined));
+    define(({ sourceCode }) =>
+      sourceCode.includes('import.meta.glob') || startsWorker(sourceCode) ? false : undefined);
   },
 };
 
 /** Only unit tests need Svelte, but projects share compiled modules only if their plugins are the same. */
-const plugins = () => [svelte({ configFile: 'src-renderer/svelte.config.js' }), freshLists];
+const plugins = () => [
+  svelte({ configFile: 'src-renderer/svelte.config.js' }),
+  workers,
+  freshModules,
+];
 
 export default defineConfig({
   test: {
@@ -61,6 +67,7 @@ export default defineConfig({
             'src-renderer/**/*.test.ts',
             'test/support/**/*.test.ts',
             'test/sim/**/*.test.ts',
+            'test/bench/**/*.test.ts',
             'test/fuzz/**/*.test.ts',
             'test/electron/**/*.test.ts',
             'test/releases/promises.test.ts',

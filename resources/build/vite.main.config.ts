@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { defineConfig, type Plugin, transformWithOxc, type UserConfig } from 'vite';
+import { workers } from './workers.ts';
 
 const PRELOAD = 'src-main/hosts/electron/preload.cts';
 
@@ -44,7 +45,6 @@ const testingTypes: Plugin = {
 };
 
 const codeCache = { 'code-cache': 'src-main/start/code-cache.ts' };
-const keyFileReader = { 'key-file-reader': 'src-main/services/keys/files/key-file-reader.ts' };
 
 const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string> }> = {
   node: {
@@ -56,14 +56,13 @@ const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string
     input: {
       cli: 'src-main/hosts/cli/main.ts',
       testing: 'src-main/hosts/testing/index.ts',
-      ...keyFileReader,
       ...codeCache,
     },
   },
   // An ES module, because Electron waits for the top-level await of its entry point.
   app: {
     plugins: [preload],
-    input: { window: 'src-main/hosts/electron/main.ts', ...keyFileReader },
+    input: { window: 'src-main/hosts/electron/main.ts' },
   },
 };
 
@@ -79,7 +78,7 @@ export default defineConfig(({ mode }): UserConfig => {
   if (program === undefined) throw new Error(`--mode is one of ${Object.keys(PROGRAMS)}`);
   return {
     publicDir: false,
-    plugins: program.plugins,
+    plugins: [workers, ...program.plugins],
     build: {
       ssr: true,
       outDir: `dist/main/${mode}`,

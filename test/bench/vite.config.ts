@@ -1,7 +1,9 @@
 import { defineConfig } from 'vite';
+import { workers } from '../../resources/build/workers.ts';
 
 /** Builds the benchmark, its load generator and its null server for Node. Packages stay external. */
 export default defineConfig({
+  plugins: [workers],
   build: {
     ssr: true,
     outDir: 'dist/bench',
@@ -12,14 +14,13 @@ export default defineConfig({
       input: {
         main: 'test/bench/main.ts',
         attacker: 'test/bench/abuse/attacker.ts',
-        'key-file-reader': 'src-main/services/keys/files/key-file-reader.ts',
         loader: 'test/bench/loader.ts',
         'kubernetes-store': 'test/bench/kubernetes-store.ts',
         diff: 'test/bench/diff.ts',
         'null-server': 'test/bench/null-server.ts',
         snapshot: 'test/bench/snapshot.mjs',
       },
-      // Workers and child processes are loaded from files next to the module that starts them.
+      // Child processes are loaded from files next to the module that starts them.
       output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
     },
   },

@@ -1,21 +1,13 @@
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
+import { startWorker } from '#base/worker.ts';
+import type { WatchdogOptions } from './watchdog.worker.ts';
 
 /** An input that blocks the thread for longer than this counts as a hang. */
 const HANG_MS = 30_000;
 
-/** A separate thread kills the process if the shared counter does not change between two checks. */
-const WATCHDOG = `
-  const { workerData } = require('node:worker_threads');
-  const count = new Int32Array(workerData.shared);
-  for (let seen = Atomics.load(count, 0); ; seen = Atomics.load(count, 0)) {
-    Atomics.wait(count, 0, seen, workerData.hangMs);
-    if (Atomics.load(count, 0) === seen) {
-      require('node:fs').writeSync(2, workerData.message);
-      process.kill(process.pid, 'SIGKILL');
-    }
-  }`;
+const WORKER_SCRIPT = new URL('./watchdog.worker.ts', import.meta.url);
 
 /**
  * Keeps the current input in a file, because an input that crashes or hangs the process cannot be reported afterwards.
@@ -31,8 +23,8 @@ export class LastInput {
     mkdirSync(dirname(path), { recursive: true });
     this.#file = openSync(path, 'w');
     const message = `one input takes more than ${HANG_MS / 1000} s: it is in ${path}\n`;
-    const workerData = { shared: this.#count.buffer, hangMs: HANG_MS, message };
-    this.#watchdog = new Worker(WATCHDOG, { eval: true, workerData });
+    const workerData: WatchdogOptions = { count: this.#count, hangMs: HANG_MS, message };
+    this.#watchdog = startWorker(WORKER_SCRIPT, { workerData });
     this.#watchdog.unref();
   }
 

@@ -1,10 +1,10 @@
 import { createHmac, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
+import { startWorker } from '#base/worker.ts';
 import { nodeError } from '../errors.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
+import type { BcryptReply, BcryptTask } from './bcrypt.worker.ts';
 import type { Passwords } from './types.ts';
 
 /** bcrypt uses only this many bytes. Longer passwords cannot be set; old etcd versions truncated them. */
@@ -19,22 +19,8 @@ const MAX_KNOWN = 10_000;
 const IDLE_MS = 10_000;
 const MAX_THREADS = 8;
 
-/**
- * The worker's source, in plain JavaScript so that it runs from both the sources and the bundle. Node's thread pool is
- * not used, because WAL syncs run there and would queue behind logins.
- */
-const PROGRAM = `
-const { bcrypt, bcryptVerify } = exports;
-require('node:worker_threads').parentPort.on('message', async function ({ password, hash, salt, costFactor }) {
-  try {
-    const result = salt === undefined
-      ? await bcryptVerify({ password, hash })
-      : await bcrypt({ password, salt, costFactor, outputType: 'encoded' });
-    this.postMessage({ result });
-  } catch (error) {
-    this.postMessage({ error: String(error?.message ?? error) });
-  }
-});`;
+/** Node's thread pool is not used, because WAL syncs run there and would queue behind logins. */
+const WORKER_SCRIPT = new URL('./bcrypt.worker.ts', import.meta.url);
 
 /** Returns the error of Go's bcrypt library. */
 function tooLong(): RpcError {
@@ -42,7 +28,7 @@ function tooLong(): RpcError {
 }
 
 interface Job {
-  task: { password: Buffer; hash: string } | { password: Buffer; salt: Buffer; costFactor: number };
+  task: BcryptTask;
   resolve(result: string | boolean): void;
   reject(error: Error): void;
 }
@@ -104,7 +90,7 @@ export class Bcrypt implements Passwords {
     return isHash && isRight === true;
   }
 
-  #run(task: Job['task']): Promise<string | boolean> {
+  #run(task: BcryptTask): Promise<string | boolean> {
     if (this.#waiting.length >= MAX_WAITING) return Promise.reject(nodeError('TooManyRequests'));
     return new Promise((resolve, reject) => {
       this.#waiting.push({ task, resolve, reject });
@@ -152,12 +138,8 @@ class BcryptThread {
 
   constructor(owner: { free(): void; ended(): void }) {
     this.#owner = owner;
-    // The library is passed as source text, because a worker cannot read the packaged app's archive.
-    const require = createRequire(import.meta.url);
-    const library = require.resolve('hash-wasm/dist/bcrypt.umd.min.js');
-    const program = `${readFileSync(library, 'utf8')}\n${PROGRAM}`;
-    this.#worker = new Worker(program, { eval: true });
-    this.#worker.on('message', (answer) => this.#answered(answer));
+    this.#worker = startWorker(WORKER_SCRIPT);
+    this.#worker.on('message', (reply: BcryptReply) => this.#onReply(reply));
     this.#worker.on('error', (error) => this.#take()?.reject(error));
     this.#worker.on('exit', () => {
       clearTimeout(this.#idleTimer);
@@ -174,10 +156,10 @@ class BcryptThread {
     this.#worker.postMessage(job.task);
   }
 
-  #answered({ result, error }: { result: string | boolean; error?: string }): void {
+  #onReply(reply: BcryptReply): void {
     const job = this.#take();
-    if (error === undefined) job?.resolve(result);
-    else job?.reject(new Error(`bcrypt: ${error}`));
+    if ('result' in reply) job?.resolve(reply.result);
+    else job?.reject(new Error(`bcrypt: ${reply.error}`));
     this.#idleTimer = setTimeout(() => void this.#worker.terminate(), IDLE_MS).unref();
     this.#owner.free();
   }

@@ -1,25 +1,15 @@
 import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
+import { startWorker } from '#base/worker.ts';
+import type { ChecksumJob } from './checksum.worker.ts';
 
 export const DIGEST_BYTES = 32;
 
-/** Source text, so that the bundle needs no second entry point. */
-const WORKER = `
-const { parentPort, workerData: { fd, end } } = require('node:worker_threads');
-const { readSync } = require('node:fs');
-const hash = require('node:crypto').createHash('sha256');
-const block = Buffer.alloc(256 * 1024);
-const read = (at, length) => block.subarray(0, readSync(fd, block, 0, length, at));
-for (let at = 0; at < end; at += block.length) hash.update(read(at, Math.min(block.length, end - at)));
-parentPort.postMessage(hash.digest().equals(read(end, ${DIGEST_BYTES})));
-`;
+const WORKER_SCRIPT = new URL('./checksum.worker.ts', import.meta.url);
 
 /** Compares the file with its trailing SHA-256, on another thread. An unreadable file does not match. */
 export async function matchesChecksum(fd: number, fileBytes: number): Promise<boolean> {
-  const worker = new Worker(WORKER, {
-    eval: true,
-    workerData: { fd, end: fileBytes - DIGEST_BYTES },
-  });
+  const workerData: ChecksumJob = { fd, end: fileBytes - DIGEST_BYTES };
+  const worker = startWorker(WORKER_SCRIPT, { workerData });
   const [matches] = await once(worker, 'message').catch(() => [false]);
   return matches === true;
 }

@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { openEnvironment } from './environment.ts';
@@ -37,8 +38,8 @@ it('writes from the flush thread are immediately visible on the main thread', as
   expect(await written(new FlushThread())).toEqual(['2', '', undefined]);
 });
 
-it('falls back to the main thread if the flush thread cannot load LMDB', async () => {
-  const thread = new FlushThread({ lmdb: join(dir, 'missing.cjs') });
+it('falls back to the main thread if the flush thread cannot start', async () => {
+  const thread = new FlushThread({ script: pathToFileURL(join(dir, 'missing.cjs')) });
   expect(await thread.start()).toBe(false);
   expect(await written(thread)).toEqual(['2', '', undefined]);
 });

@@ -1,18 +1,12 @@
-import { createRequire } from 'node:module';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
+import { startWorker } from '#base/worker.ts';
+import type { FlushFile, FlushReply, FlushRequest } from './flush.worker.ts';
 import type { TableName } from './types.ts';
 
 /** The rows of a flush for each table, in the layout of `RowMemory`. */
 export type FlushPieces = readonly { table: TableName; pieces: readonly Buffer[] }[];
-
-interface Reply {
-  id: number;
-  /** The buffers that the thread returns for reuse. Otherwise each flush would leave megabytes of garbage. */
-  carriers?: ArrayBuffer[];
-  error?: { message: string; code?: string };
-}
 
 /** The thread's objects live for only one row, so it needs only a small young generation. */
 const YOUNG_MIB = 4;
@@ -21,92 +15,15 @@ const YOUNG_MIB = 4;
  */
 const IDLE_EXIT_MS = 10_000;
 
-/**
- * The thread's source, in plain JavaScript so that it runs both from the sources and from the bundle. It opens the same
- * LMDB files as the main thread, which the package allows, and writes each flush in one transaction. The row layout is
- * that of `row-memory.ts`.
- */
-const PROGRAM = `
-const { parentPort, workerData } = require('node:worker_threads');
-const { open } = require(workerData.lmdb);
-const files = new Map();
-const BINARY = { encoding: 'binary', keyEncoding: 'binary' };
-function fileOf({ path, options, names }) {
-  let file = files.get(path);
-  if (file === undefined) {
-    const root = open({ path, ...options });
-    file = { root, tables: new Map(names.map((name) => [name, root.openDB({ name, ...BINARY })])) };
-    files.set(path, file);
-  }
-  return file;
-}
-// An appended row leaves the previous page full. Otherwise LMDB splits that page in half.
-const APPEND = { append: true };
-const lastKey = (table) => [...table.getKeys({ reverse: true, limit: 1 })][0];
-function writePiece(table, carrier, length, last) {
-  const words = new Int32Array(carrier);
-  const bytes = Buffer.from(carrier);
-  for (let at = 0; at < length; ) {
-    const keyLength = words[at >> 2];
-    const valueLength = words[(at >> 2) + 1];
-    const value = at + 9 + keyLength;
-    const key = bytes.subarray(at + 8, value);
-    if (valueLength < 0) table.remove(key);
-    else if (last === undefined || key.compare(last) > 0) {
-      const done = table.put(key, bytes.subarray(value, value + valueLength), APPEND);
-      if (done.result === false) throw new Error('an appended row was not after the last one');
-      last = key;
-    } else table.put(key, bytes.subarray(value, value + valueLength));
-    at = (value + Math.max(0, valueLength) + 3) & ~3;
-  }
-  return last;
-}
-const work = {
-  start() {},
-  write({ file, flush }) {
-    const { root, tables } = fileOf(file);
-    root.transactionSync(() => {
-      for (const { table, pieces } of flush) {
-        const own = tables.get(table);
-        let last = lastKey(own);
-        for (const { carrier, length } of pieces) last = writePiece(own, carrier, length, last);
-      }
-    });
-    return flush.flatMap(({ pieces }) => pieces.map(({ carrier }) => carrier));
-  },
-  async close({ path }) {
-    const file = files.get(path);
-    files.delete(path);
-    await file?.root.close();
-  },
-  async closeAll() {
-    for (const path of [...files.keys()]) await work.close({ path });
-  },
-};
-parentPort.on('message', async ({ id, ...message }) => {
-  try {
-    const carriers = (await work[message.kind](message)) ?? [];
-    parentPort.postMessage({ id, carriers }, carriers);
-  } catch (error) {
-    const failure = { message: String(error?.message ?? error), code: error?.code };
-    parentPort.postMessage({ id, error: failure });
-  }
-});`;
+const WORKER_SCRIPT = new URL('./flush.worker.ts', import.meta.url);
 
 const ENDED = 'the flush thread has exited';
 /** The size of a `RowMemory` block. */
 const CARRIER_BYTES = 256 * 1024;
 
-/** The options with which the file was opened. The thread must use the same ones. */
-export interface FlushFile {
-  path: string;
-  options: object;
-  names: readonly TableName[];
-}
-
 export interface FlushThreadOptions {
-  /** The path of the lmdb package, because an evaluated worker cannot resolve it. */
-  lmdb?: string;
+  /** Replaces the worker's script in tests. */
+  script?: URL;
   clock?: Clock;
 }
 
@@ -116,7 +33,7 @@ export interface FlushThreadOptions {
  * starts a new one.
  */
 export class FlushThread {
-  readonly #lmdb: string;
+  readonly #script: URL;
   readonly #clock: Clock;
   #worker: Worker | undefined;
   #started: Promise<boolean> | undefined;
@@ -130,8 +47,8 @@ export class FlushThread {
   /** Buffers that are transferred to the thread and back. */
   #carriers: ArrayBuffer[] = [];
 
-  constructor({ lmdb, clock = systemClock }: FlushThreadOptions = {}) {
-    this.#lmdb = lmdb ?? createRequire(import.meta.url).resolve('lmdb');
+  constructor({ script = WORKER_SCRIPT, clock = systemClock }: FlushThreadOptions = {}) {
+    this.#script = script;
     this.#clock = clock;
   }
 
@@ -204,7 +121,7 @@ export class FlushThread {
     return carrier;
   }
 
-  #request(message: object, carriers: ArrayBuffer[] = []): Promise<void> {
+  #request(message: FlushRequest, carriers: ArrayBuffer[] = []): Promise<void> {
     if (this.#hasEnded) return Promise.reject(new Error(ENDED));
     this.#cancelIdleExit();
     return new Promise((resolve, reject) => {
@@ -218,14 +135,10 @@ export class FlushThread {
   }
 
   #launch(): Worker {
-    const worker = new Worker(PROGRAM, {
-      eval: true,
-      workerData: { lmdb: this.#lmdb },
+    const worker = startWorker(this.#script, {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MIB },
-      // The process's flags, such as a profiler's, must not apply to the thread.
-      execArgv: [],
     });
-    worker.on('message', ({ id, carriers, error }: Reply) => {
+    worker.on('message', ({ id, carriers, error }: FlushReply) => {
       // Oversized buffers for single large rows are not kept.
       if (carriers !== undefined && carriers.length > 0) {
         this.#carriers = carriers.filter(({ byteLength }) => byteLength === CARRIER_BYTES);

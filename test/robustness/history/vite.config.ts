@@ -1,7 +1,9 @@
 import { defineConfig } from 'vite';
+import { workers } from '../../../resources/build/workers.ts';
 
-/** Bundles the script into one file for Node. Packages stay external. */
+/** Bundles the script for Node. Packages stay external. */
 export default defineConfig({
+  plugins: [workers],
   build: {
     ssr: 'test/robustness/history/main.ts',
     outDir: 'dist/robustness',

@@ -1,18 +1,14 @@
 /** Parses a key file in a worker thread, so that the app stays responsive. */
-import { Worker } from 'node:worker_threads';
+
 import { systemErrorCode } from '#base/errors.ts';
+import { startWorker } from '#base/worker.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import type { ReaderMessage } from './key-file-reader.ts';
-import { type ReadFile, type ReadingJob, readKeyFile } from './read-file.ts';
+import type { ReaderMessage } from './file-reader.worker.ts';
+import type { ReadFile, ReadingJob } from './read-file.ts';
 
-/**
- * The worker script next to the built app. Node.js cannot start a worker from the sources, so tests parse in-process.
- */
-const WORKER_SCRIPT = import.meta.url.endsWith('.ts')
-  ? null
-  : new URL(/* @vite-ignore */ ['.', 'key-file-reader.js'].join('/'), import.meta.url);
+const WORKER_SCRIPT = new URL('./file-reader.worker.ts', import.meta.url);
 
 /** Enough for the hashes of about ten million keys. A larger file fails without taking the app down. */
 const MAX_HEAP_MIB = 1_024;
@@ -23,8 +19,7 @@ export async function readInThread(
   signal: AbortSignal,
   onRead: (bytes: number) => void,
 ): Promise<ReadFile> {
-  if (WORKER_SCRIPT === null) return readKeyFile(job, onRead);
-  const worker = new Worker(WORKER_SCRIPT, {
+  const worker = startWorker(WORKER_SCRIPT, {
     workerData: job,
     resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MIB },
   });

@@ -3,11 +3,13 @@
  * worker thread that is terminated if a page takes too long. Plain text is matched on the main thread, which is faster
  * than starting a worker.
  */
-import { runInThisContext } from 'node:vm';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
+import { startWorker } from '#base/worker.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
+import { firstMatch } from './first-match.ts';
+import type { PackedTexts } from './key-matcher.worker.ts';
 
 /**
  * The time limit for one page. It is a thousand times what a reasonable pattern needs, so that a busy machine does not
@@ -26,35 +28,7 @@ export interface MatchQuery {
   readonly foldCase: boolean;
 }
 
-/** Limits on the context around a match and on the match itself, in UTF-16 code units. */
-const CONTEXT_BEFORE = 40;
-const CONTEXT_AFTER = 100;
-const MAX_MATCH = 200;
-
-// This is JavaScript in a string, so that it runs the same from the sources and from the bundle.
-const FIND_SOURCE = `(regex) => {
-  const decoder = new TextDecoder();
-  return (bytes) => {
-    const text = decoder.decode(bytes);
-    const found = regex.exec(text);
-    if (found === null) return null;
-    const end = found.index + found[0].length;
-    return {
-      before: text.slice(Math.max(0, found.index - ${CONTEXT_BEFORE}), found.index),
-      match: found[0].slice(0, ${MAX_MATCH}),
-      after: text.slice(end, end + ${CONTEXT_AFTER}),
-    };
-  };
-}`;
-const WORKER_SOURCE = `
-const { parentPort, workerData } = require('node:worker_threads');
-const find = (${FIND_SOURCE})(new RegExp(workerData.source, workerData.flags));
-parentPort.on('message', ({ bytes, lengths }) => {
-  let at = 0;
-  const found = Array.from(lengths, (length) => find(bytes.subarray(at, (at += length))));
-  parentPort.postMessage(found);
-});
-parentPort.postMessage('ready');`;
+const WORKER_SCRIPT = new URL('./key-matcher.worker.ts', import.meta.url);
 
 export interface KeyMatcher {
   /**
@@ -85,8 +59,10 @@ export function createKeyMatcher(
 }
 
 function plainMatcher(pattern: RegExp): KeyMatcher {
-  const find: (bytes: Uint8Array) => TextMatch | null = runInThisContext(FIND_SOURCE)(pattern);
-  return { matchPage: async (texts) => texts.map(find), close: async () => {} };
+  return {
+    matchPage: async (texts) => texts.map((text) => firstMatch(pattern, text)),
+    close: async () => {},
+  };
 }
 
 function checkedPattern(source: string, flags: string): RegExp {
@@ -106,10 +82,7 @@ class ThreadMatcher implements KeyMatcher {
 
   constructor(pattern: RegExp, pageTimeLimitMs: number) {
     this.#pageTimeLimitMs = pageTimeLimitMs;
-    this.#worker = new Worker(WORKER_SOURCE, {
-      eval: true,
-      workerData: { source: pattern.source, flags: pattern.flags },
-    });
+    this.#worker = startWorker(WORKER_SCRIPT, { workerData: pattern });
     this.#worker.unref();
     this.#ready = this.#nextMessage();
     // A startup error surfaces in the first call of matchPage.
@@ -129,7 +102,8 @@ class ThreadMatcher implements KeyMatcher {
       at += text.length;
       lengths[i] = text.length;
     }
-    this.#worker.postMessage({ bytes, lengths }, [bytes.buffer, lengths.buffer]);
+    const page: PackedTexts = { bytes, lengths };
+    this.#worker.postMessage(page, [bytes.buffer, lengths.buffer]);
     return (await found) as (TextMatch | null)[];
   }
 

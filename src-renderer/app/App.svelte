@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import { follow } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
 import EmptyState from '#components/EmptyState.svelte';
 import ToastHost from '#components/ToastHost.svelte';
 import type { AppCommand } from '#contract/app/app.ts';
@@ -13,7 +13,7 @@ import { acceptFiles, refuseFiles } from '#lib/file-drop.ts';
 import { leaveToInputMethod, type Shortcut } from '#lib/keyboard.ts';
 import { keepFocus } from '#lib/lost-focus.ts';
 import { resumeWatches } from '#views/watch/watch-host.svelte.ts';
-import type { AppState } from './app-state.svelte.ts';
+import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
 import ConnectionNotice from './ConnectionNotice.svelte';
 import AddCluster from './clusters/AddCluster.svelte';
 import AllowWritingDialog from './clusters/AllowWritingDialog.svelte';
@@ -36,10 +36,11 @@ import Sidebar from './Sidebar.svelte';
 import StatusBar from './StatusBar.svelte';
 import LoginDialog from './secrets/LoginDialog.svelte';
 import SecretsDialog from './secrets/SecretsDialog.svelte';
-import { numberedSections, sectionName, viewOf } from './sections.ts';
+import { numberedSections, viewOf } from './sections.ts';
 import AboutDialog from './settings/AboutDialog.svelte';
 import DiagnosticsDialog from './settings/DiagnosticsDialog.svelte';
 import SettingsDialog from './settings/SettingsDialog.svelte';
+import LostSnapshots from './snapshots/LostSnapshots.svelte';
 import OpenSnapshotDialog from './snapshots/OpenSnapshotDialog.svelte';
 import TitleBar from './TitleBar.svelte';
 import ViewHost from './ViewHost.svelte';
@@ -76,7 +77,7 @@ $effect(() => {
   document.documentElement.lang = app.language === 'zh' ? 'zh-CN' : 'en';
 });
 $effect(() => {
-  const shown = view === null ? [] : [app.i18n.t(sectionName(cluster, view))];
+  const shown = view === null ? [] : [app.i18n.t(`nav.${view}`)];
   const named = cluster === null ? [] : [clusterLabel(cluster, app.i18n)];
   document.title = [...shown, ...named, 'Raftdeck'].join(' – ');
 });
@@ -109,6 +110,7 @@ $effect(() => {
   if (app.connection.state !== 'open') return;
   void app.settings.load();
   void app.loadInfo();
+  void app.snapshotRestorer.run();
 });
 
 const isDesktop = $derived(app.info?.host === 'electron');
@@ -119,8 +121,9 @@ $effect(() => {
   const onItems = (commands: readonly AppCommand[]) => {
     for (const command of commands) app.runCommand(command);
   };
-  const stream = follow(app.client, 'app.commands', {}, { onItems });
-  return () => stream.close();
+  const task = new Task();
+  task.follow(app.client, 'app.commands', {}, { onItems });
+  return () => task.cancel();
 });
 
 $effect(() => {
@@ -247,10 +250,11 @@ onMount(() => {
 <div class="app" {@attach keepFocus} data-connection={app.connection.state}>
   <TitleBar {app} onjump={() => openPalette('')} />
   <Sidebar {app} />
-  <main class="main" tabindex="-1" aria-label={view === null ? undefined : app.i18n.t(sectionName(cluster, view))} aria-busy={app.connection.state !== 'open'}>
+  <main class="main" tabindex="-1" aria-label={view === null ? undefined : app.i18n.t(`nav.${view}`)} aria-busy={app.connection.state !== 'open'}>
     {#if app.connection.lostSinceMs !== null}
       <ConnectionNotice {app} />
     {/if}
+    <LostSnapshots {app} />
     {#if cluster !== null && route.kind === 'cluster'}<IdentityNotice {app} {cluster} />{/if}
     <div class="view-place">
       {#if route.kind === 'add'}
@@ -271,10 +275,12 @@ onMount(() => {
               {cluster}
               {view}
               overview={app.overview.current}
-              params={route.kind === 'cluster' ? route.params : {}}
+              params={route.kind === 'cluster' ? route.params : app.router.placeOf(NO_CLUSTER, view)}
             />
           {/key}
         {/if}
+      {:else if app.clusters.loaded && app.snapshotRestorer.isRunning}
+        <p class="connecting dim" role="status">{app.i18n.t('app.loadingView')}</p>
       {:else if route.kind === 'cluster' && app.clusters.loaded}
         <ClusterGone {app} />
       {:else if app.connection.state === 'connecting' && !app.clusters.loaded}

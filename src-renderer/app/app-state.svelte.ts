@@ -26,6 +26,7 @@ import { Guard } from './clusters/guard.svelte.ts';
 import { viewOf } from './sections.ts';
 import { aboutAppMessages } from './settings/messages.ts';
 import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
+import { SnapshotRestorer } from './snapshots/snapshot-restorer.svelte.ts';
 import { TroubleNotifier } from './trouble-notifier.ts';
 
 /** Stands for the cluster ID in the state of a view that is shown without a cluster. */
@@ -71,12 +72,13 @@ export class AppState implements AppContext {
   readonly connection: ConnectionStore;
   readonly guard = new Guard();
   readonly snapshotOpener: SnapshotOpener;
+  readonly snapshotRestorer: SnapshotRestorer;
   readonly isMac: boolean;
   readonly trouble: TroubleNotifier;
   /** Reconnects immediately. Null if the transport has no retry delay. */
   readonly retryNow: (() => void) | null;
 
-  #address = '';
+  #address = { text: '', name: '' };
   #field: 'metrics' | null = null;
   #pendingAction: string | null = null;
 
@@ -129,9 +131,12 @@ export class AppState implements AppContext {
     this.#systemShell = shellOf(host.navigator.platform);
     this.isMac = /mac/i.test(host.navigator.platform);
     this.shortcuts = new Shortcuts(this.isMac, () => this.settings.current.singleKeys);
-    this.router = new Router(host, host.localStorage);
     this.settings = new SettingsStore(client, host.localStorage);
     this.workspace = new WorkspaceStore(client, host.localStorage, (error) =>
+      this.toasts.failed(errorText(error)),
+    );
+    this.router = new Router(host, this.workspace.shared);
+    this.snapshotRestorer = new SnapshotRestorer(client, (error) =>
       this.toasts.failed(errorText(error)),
     );
     this.clusters = new ClustersStore(client);
@@ -299,11 +304,13 @@ export class AppState implements AppContext {
 
   /** Redirects from the home route to the last visited view, the first cluster, or the form that adds a cluster. */
   redirectFromHome(): void {
-    if (this.router.route.kind !== 'home' || !this.clusters.loaded) return;
+    if (this.router.route.kind !== 'home' || !this.clusters.loaded || !this.workspace.isLoaded)
+      return;
     const { last } = this.router;
     const known = last === null ? null : this.clusters.byId(last.clusterId);
+    if (last !== null && known === null && this.snapshotRestorer.mayOpen(last.clusterId)) return;
     const first = this.clusters.locals[0] ?? this.clusters.remotes[0] ?? this.clusters.list[0];
-    if (last !== null && known !== null) this.router.toView(last.clusterId, last.view);
+    if (last !== null && known !== null) this.router.go(last);
     else if (first === undefined) this.router.go({ kind: 'add' });
     else this.router.toView(first.id, 'overview');
   }
@@ -318,16 +325,16 @@ export class AppState implements AppContext {
   }
 
   /** Opens the connection form with an address or other pasted text. */
-  connectTo(text: string): void {
-    this.#address = text;
+  connectTo(text: string, name = ''): void {
+    this.#address = { text, name };
     this.router.go({ kind: 'connect', clusterId: null });
   }
 
   /** Returns the text from `connectTo` and clears it. It may contain a password, so it is not passed in the URL. */
-  takeAddress(): string {
-    const text = this.#address;
-    this.#address = '';
-    return text;
+  takeAddress(): { text: string; name: string } {
+    const address = this.#address;
+    this.#address = { text: '', name: '' };
+    return address;
   }
 
   editConnection(clusterId: string, field?: 'metrics'): void {

@@ -14,6 +14,8 @@ interface Props {
   isLive: boolean;
   /** When this changes, the list shows its end again, with no active row. */
   filter: unknown;
+  /** Where a frozen list starts. */
+  scroll: { topPx: number };
   testid: string;
   onselect: (index: number) => void;
   /** Called when the user scrolls away from the end, and when the list is at its end again. */
@@ -33,6 +35,7 @@ const {
   isOpen,
   isLive,
   filter,
+  scroll,
   testid,
   onselect,
   onscrolled,
@@ -69,8 +72,10 @@ $effect(() => {
   intent.forget();
   revealEnd();
 });
+let shownFilter = untrack(() => filter);
 $effect(() => {
-  void filter;
+  if (filter === shownFilter) return;
+  shownFilter = filter;
   active = -1;
   revealEnd();
 });
@@ -95,6 +100,7 @@ export function focus(): boolean {
         {selected}
         follow={isLive}
         recycle
+        {scroll}
         {testid}
         onactive={(index) => {
           if (isOpen) onselect(index);

@@ -49,8 +49,8 @@ export interface AppContext {
   readonly faults: readonly NodeFaults[];
   /** Null until the main process has responded. */
   readonly info: AppInfo | null;
-  /** State that survives a restart, per cluster. Never store a value of the cluster in it. */
-  readonly workspace: { of(cluster: ClusterSummary): TextStorage };
+  /** State that survives a restart, per cluster or for the app. Never store a value of the cluster in it. */
+  readonly workspace: { of(cluster: ClusterSummary): TextStorage; readonly shared: TextStorage };
   readonly i18n: I18n;
   readonly toasts: Toasts;
   readonly shortcuts: Shortcuts;

@@ -1,33 +1,19 @@
-import type { ContractCallError, ContractClient, StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 
 /** The list of all clusters, in the main process's order. */
 export class ClustersStore {
-  list = $state.raw<readonly ClusterSummary[]>([]);
+  readonly #task = new Task<'clusters.follow'>();
+  readonly list: readonly ClusterSummary[] = $derived(this.#task.latest ?? []);
   /** True once the first list has arrived. */
-  loaded = $state(false);
-  error = $state.raw<ContractCallError | null>(null);
+  readonly loaded = $derived(this.#task.latest !== null);
+  readonly error = $derived(this.#task.error);
   readonly locals = $derived(this.list.filter((cluster) => cluster.kind === 'local'));
   readonly remotes = $derived(this.list.filter((cluster) => cluster.kind === 'remote'));
-  readonly #stream: StreamHandle;
 
   constructor(client: ContractClient) {
-    this.#stream = followNewest(
-      client,
-      'clusters.follow',
-      {},
-      {
-        onState: (list) => {
-          this.list = list;
-          this.loaded = true;
-          this.error = null;
-        },
-        onEnd: (error) => {
-          this.error = error;
-        },
-      },
-    );
+    this.#task.follow(client, 'clusters.follow', {});
   }
 
   byId(id: string): ClusterSummary | null {
@@ -35,6 +21,6 @@ export class ClustersStore {
   }
 
   dispose(): void {
-    this.#stream.close();
+    this.#task.cancel();
   }
 }

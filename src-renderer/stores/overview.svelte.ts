@@ -1,5 +1,5 @@
-import type { ContractCallError, ContractClient, StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import type { ContractCallError, ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { isServed } from '#contract/overview/served.ts';
 
@@ -17,8 +17,8 @@ export class OverviewStore {
   leaseCount = $state<number | null>(null);
   readonly #client: ContractClient;
   #clusterId: string | null = null;
-  #stream: StreamHandle | null = null;
-  #leases: StreamHandle | null = null;
+  readonly #task = new Task();
+  readonly #leases = new Task();
   #countTimer: ReturnType<typeof setTimeout> | undefined;
   /** The earliest time for the next count, by performance.now(). */
   #nextCountAtMs = 0;
@@ -41,7 +41,7 @@ export class OverviewStore {
   }
 
   dispose(): void {
-    this.#stream?.close();
+    this.#task.cancel();
     this.#stopCounts();
   }
 
@@ -57,17 +57,17 @@ export class OverviewStore {
   #stopCounts(): void {
     clearTimeout(this.#countTimer);
     this.#countTimer = undefined;
-    this.#closeLeases();
+    this.#leases.cancel();
     this.#abort.abort();
   }
 
   #open(clusterId: string): void {
     const input = { clusterId };
-    this.#stream = followNewest(this.#client, 'cluster.overview', input, {
-      onState: (overview) => this.#update(clusterId, overview),
+    this.#task.follow(this.#client, 'cluster.overview', input, {
+      onLatest: (overview) => this.#update(clusterId, overview),
       onEnd: (error) => {
         this.error = error;
-        this.#closeLeases();
+        this.#leases.cancel();
       },
       // Only a removed cluster is final. Other errors may be temporary.
       isFinal: (error) => error?.code === 'NotFound',
@@ -84,7 +84,7 @@ export class OverviewStore {
     this.error = null;
     if (!isServed(overview)) {
       // Lease and count calls would only time out.
-      this.#closeLeases();
+      this.#leases.cancel();
       return;
     }
     this.#followLeases(clusterId);
@@ -99,23 +99,13 @@ export class OverviewStore {
   }
 
   #followLeases(clusterId: string): void {
-    this.#leases ??= this.#client.open(
-      'leases.count',
-      { clusterId },
-      {
-        onItems: (items) => {
-          this.leaseCount = items[items.length - 1]?.total ?? this.leaseCount;
-        },
-        onEnd: () => {
-          this.#leases = null;
-        },
+    if (this.#leases.isRunning) return;
+    const input = { clusterId };
+    this.#leases.run(this.#client, 'leases.count', input, {
+      onLatest: ({ total }) => {
+        this.leaseCount = total;
       },
-    );
-  }
-
-  #closeLeases(): void {
-    this.#leases?.close();
-    this.#leases = null;
+    });
   }
 
   async #countKeys(clusterId: string): Promise<void> {

@@ -1,9 +1,11 @@
+import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import type { ViewParams } from '#lib/view.ts';
 
 export const VIEWS = [
   'overview',
   'keys',
+  'history',
   'diff',
   'kubernetes',
   'watch',
@@ -44,8 +46,22 @@ export function parseRoute(hash: string): Route {
   const [, clusterId, view, query] = match ?? [];
   if (clusterId === undefined) return { kind: 'home' };
   const params = Object.fromEntries(new URLSearchParams(query ?? ''));
+  const moved = historyParams(view, params);
+  if (moved !== null) return { kind: 'cluster', clusterId, view: 'history', params: moved };
   // Other names lead to the overview. That includes `members`, which saved links may still use.
   return { kind: 'cluster', clusterId, view: isViewName(view) ? view : 'overview', params };
+}
+
+/** Translates a saved link to Changes, Deleted keys or Operations. Returns null for other routes. */
+function historyParams(view: string | undefined, params: ViewParams): ViewParams | null {
+  const { panel, mode, only, ...rest } = params;
+  if (view === 'keys' && panel === 'operations') return { only: 'own' };
+  if (view === 'keys' && panel === 'trash') {
+    return { only: 'deletions', prefix: params.prefix ?? params.search ?? '' };
+  }
+  const isChangesLink = (params.since ?? params.prefix ?? params.key) !== undefined && !params.to;
+  if (view !== 'diff' || (mode === undefined ? !isChangesLink : mode !== 'changes')) return null;
+  return only === 'left' ? { ...rest, only: 'deletions' } : rest;
 }
 
 export function formatRoute(route: Route): string {
@@ -56,6 +72,12 @@ export function formatRoute(route: Route): string {
   return `#/c/${route.clusterId}/${route.view}${query === '' ? '' : `?${query}`}`;
 }
 
+/** Leaves out a search unless it is a key path, because the user may have searched for a secret value. */
+function storable(view: ViewName, params: ViewParams): ViewParams {
+  const { search, ...rest } = params;
+  return view === 'keys' && search?.startsWith('/') && params.values === undefined ? params : rest;
+}
+
 /** The parts of `window` that the router uses. */
 export interface RouterHost {
   location: Pick<Location, 'hash'>;
@@ -64,10 +86,10 @@ export interface RouterHost {
   removeEventListener(type: 'hashchange', listener: () => void): void;
 }
 
-/** Keeps the route in the URL's hash, and stores the last cluster and view for the next start. */
+/** Keeps the route in the URL's hash, and stores the last place for the next start. */
 export class Router {
   route = $state.raw<Route>({ kind: 'home' });
-  /** The parameters that each view last reported, by cluster and view. They may hold a search, so they are not stored. */
+  /** The parameters that each view last reported, by cluster and view. */
   readonly #places = new SvelteMap<string, ViewParams>();
   readonly #host: RouterHost;
   readonly #storage: Pick<Storage, 'getItem' | 'setItem'>;
@@ -80,10 +102,10 @@ export class Router {
     host.addEventListener('hashchange', this.#onHashChange);
   }
 
-  /** The last visited cluster and view, if any. */
-  get last(): { clusterId: string; view: ViewName } | null {
+  /** The last visited place, if any. */
+  get last(): Extract<Route, { kind: 'cluster' }> | null {
     const route = parseRoute(this.#storage.getItem(LAST_KEY) ?? '');
-    return route.kind === 'cluster' ? { clusterId: route.clusterId, view: route.view } : null;
+    return route.kind === 'cluster' ? route : null;
   }
 
   go(route: Route): void {
@@ -98,8 +120,12 @@ export class Router {
   }
 
   routeTo(clusterId: string, view: ViewName, params?: ViewParams): Route {
-    const place = params ?? this.#places.get(`${clusterId}/${view}`) ?? {};
+    const place = params ?? this.placeOf(clusterId, view);
     return { kind: 'cluster', clusterId, view, params: place };
+  }
+
+  placeOf(clusterId: string, view: ViewName): ViewParams {
+    return this.#places.get(`${clusterId}/${view}`) ?? {};
   }
 
   /** Records the place within a view. With `isStep`, Back returns to the previous place. */
@@ -122,10 +148,10 @@ export class Router {
 
   #read(): void {
     const route = parseRoute(this.#host.location.hash);
-    if (formatRoute(route) === formatRoute(this.route)) return;
-    this.route = route;
-    if (route.kind === 'cluster') {
-      this.#storage.setItem(LAST_KEY, formatRoute({ ...route, params: {} }));
-    }
+    if (formatRoute(route) !== formatRoute(this.route)) this.route = route;
+    if (route.kind !== 'cluster') return;
+    // The reported place is stored instead of the route, because a link may also start an action.
+    const params = untrack(() => storable(route.view, this.placeOf(route.clusterId, route.view)));
+    this.#storage.setItem(LAST_KEY, formatRoute({ ...route, params }));
   }
 }

@@ -56,7 +56,7 @@ describe('routes', () => {
 });
 
 describe('Router', () => {
-  it('follows the URL hash, and remembers the last cluster and view without its parameters', () => {
+  it('follows the URL hash, and remembers the last cluster and view without the parameters of a link', () => {
     const host = new Host();
     const memory = new Memory();
     const router = new Router(host, memory);
@@ -68,7 +68,20 @@ describe('Router', () => {
     expect(router.route).toEqual({ kind: 'add' });
     const next = new Router(new Host(), memory);
     expect(next.route).toEqual({ kind: 'home' });
-    expect(next.last).toEqual({ clusterId: 'dev', view: 'keys' });
+    expect(next.last).toEqual({ kind: 'cluster', clusterId: 'dev', view: 'keys', params: {} });
+  });
+
+  it.each([
+    ['keys', { search: '/app/', key: '/app/a' }, { search: '/app/', key: '/app/a' }],
+    ['keys', { search: '/secret', values: '1' }, { values: '1' }],
+    ['keys', { search: 'secret', key: 'a' }, { key: 'a' }],
+    ['watch', { search: '/secret', watch: '*' }, { watch: '*' }],
+  ] as const)('stores the place %s %j without a search for a value', (view, place, stored) => {
+    const memory = new Memory();
+    const router = new Router(new Host(), memory);
+    router.toView('dev', view);
+    router.setPlace('dev', view, place, false);
+    expect(new Router(new Host(), memory).last?.params).toEqual(stored);
   });
 
   it('reopens a view at its reported place, per cluster, and adds a history entry only for a step', () => {
@@ -92,4 +105,15 @@ describe('Router', () => {
     router.setPlace('dev', 'keys', { search: 'late' }, false);
     expect(host.location.hash).toBe('#/c/dev/watch');
   });
+});
+
+it.each([
+  ['diff?since=42&prefix=a', 'history?since=42&prefix=a'],
+  ['diff?mode=changes&only=left', 'history?only=deletions'],
+  ['keys?panel=trash&search=a', 'history?only=deletions&prefix=a'],
+  ['keys?panel=operations&key=a', 'history?only=own'],
+  ['diff?mode=compare&prefix=a', 'diff?mode=compare&prefix=a'],
+  ['keys?panel=txn', 'keys?panel=txn'],
+])('opens the saved link %s as %s', (saved, current) => {
+  expect(formatRoute(parseRoute(`#/c/dev/${saved}`))).toBe(`#/c/dev/${current}`);
 });

@@ -1,6 +1,7 @@
-import { asCallError, type ContractClient, type StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { WorkspaceEntry } from '#contract/app/app.ts';
+import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
 
@@ -15,10 +16,12 @@ const idOf = ({ clusterId, name }: Omit<Change, 'value'>): string => `${clusterI
 /** A copy of the workspace in the data folder, so that views can read and write it synchronously. */
 export class WorkspaceStore {
   isLoaded = $state(false);
+  /** The entries that belong to no cluster. */
+  readonly shared = this.#storageOf(SHARED_WORKSPACE);
   readonly #client: ContractClient;
   readonly #browser: TextStorage;
   readonly #onError: (error: unknown) => void;
-  readonly #stream: StreamHandle;
+  readonly #task = new Task();
   #stored = new Map<string, string>();
   /** Changes that the main process has not confirmed. They are sent again after a lost connection. */
   readonly #unsaved = new Map<string, Change>();
@@ -30,12 +33,12 @@ export class WorkspaceStore {
     this.#client = client;
     this.#browser = browser;
     this.#onError = onError;
-    this.#stream = followNewest(
+    this.#task.follow(
       client,
       'workspace.follow',
       {},
       {
-        onState: (entries) => this.#take(entries),
+        onLatest: (entries) => this.#take(entries),
         onEnd: () => {
           this.#isInterrupted = true;
         },
@@ -43,9 +46,12 @@ export class WorkspaceStore {
     );
   }
 
-  /** Returns a cluster's entries. A snapshot or test cluster is not saved, so its entries stay in the browser. */
-  of({ id: clusterId, kind }: Pick<ClusterSummary, 'id' | 'kind'>): TextStorage {
-    if (kind === 'snapshot' || kind === 'test') return this.#browser;
+  /** Returns a cluster's entries. A test cluster is not saved, so its entries stay in the browser. */
+  of({ id, kind }: Pick<ClusterSummary, 'id' | 'kind'>): TextStorage {
+    return kind === 'test' ? this.#browser : this.#storageOf(id);
+  }
+
+  #storageOf(clusterId: string): TextStorage {
     return {
       getItem: (name) => this.#get(clusterId, name),
       setItem: (name, value) => this.#set({ clusterId, name, value }),
@@ -54,7 +60,7 @@ export class WorkspaceStore {
   }
 
   dispose(): void {
-    this.#stream.close();
+    this.#task.cancel();
   }
 
   #take(entries: readonly WorkspaceEntry[]): void {
@@ -74,7 +80,8 @@ export class WorkspaceStore {
     const id = idOf({ clusterId, name });
     if (this.#unsaved.has(id) || this.#stored.has(id)) return this.#peek(id);
     const value = this.#browser.getItem(name);
-    this.#set({ clusterId, name, value });
+    // Until the workspace has loaded, it may have a newer entry.
+    if (this.isLoaded) this.#set({ clusterId, name, value });
     return value;
   }
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import { REOPEN_MS } from '#api/follow.ts';
+import { REOPEN_MS } from '#api/task.svelte.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { WorkspaceStore } from './workspace.svelte.ts';
 
@@ -62,8 +62,8 @@ it('reports a full disk once, and keeps the change in memory', async () => {
   expect([onError.mock.calls.length, dev.getItem('stars')]).toEqual([1, 'b']);
 });
 
-it('keeps the entries of a snapshot out of the data folder', () => {
+it('keeps the entries of a test cluster out of the data folder', () => {
   const { fake, local, workspace } = setup();
-  workspace.of(summary({ kind: 'snapshot' })).setItem('stars', 'x');
+  workspace.of(summary({ kind: 'test' })).setItem('stars', 'x');
   expect([fake.calls.length, local.size]).toEqual([0, 1]);
 });

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
+import { connectToApp } from '#hosts/control/client.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { addRemote, expect, healthy, screenshots, test } from './fixtures.ts';
+import { addRemote, expect, healthy, ownApp, screenshots, test } from './fixtures.ts';
 import { savedBy } from './saved.ts';
 
 test(
@@ -43,3 +44,32 @@ test(
     }
   },
 );
+
+test.describe('a named connection', inFull, () => {
+  test('keeps its protections in the file', ownApp, async ({ page, dataDir, target }) => {
+    await page.getByTestId('add-cluster').click();
+    await page.getByTestId('remote-name').fill('prod-eu');
+    await page.getByTestId('remote-address').fill(target.nodes[0] ?? '');
+    await page.getByTestId('remote-connect').click();
+    await expect(page.getByTestId('sidebar-prod-eu')).toBeVisible();
+
+    const app = await connectToApp(dataDir);
+    if (app === null) throw new Error('the app is not running');
+    const named = async (name: string) =>
+      (await app.call('clusters.list', {})).find((one) => one.name === name);
+    const clusterId = (await named('prod-eu'))?.id ?? '';
+    const unprotected = await app.call('profiles.export', {});
+    expect(unprotected.text).not.toMatch(/readOnly|guarded/);
+    await app.call('clusters.guard', { clusterId });
+    await app.call('clusters.setReadOnly', { clusterId, readOnly: true });
+    const { text } = await app.call('profiles.export', {});
+    await app.call('profiles.import', { text });
+    await app.call('profiles.import', { text: unprotected.text });
+    expect(await named('prod-eu-2')).toMatchObject({ readOnly: true, guarded: true });
+    expect(await named('prod-eu-3')).toMatchObject({ readOnly: false, guarded: false });
+    app.close();
+    await expect(page.getByTestId('sidebar-prod-eu-2')).toHaveAccessibleName(/read-only/i);
+    await page.getByTestId('add-cluster').click();
+    await screenshots(page, 'sidebar-protections');
+  });
+});

@@ -24,3 +24,6 @@ export const DEFAULT_SETTINGS: Settings = {
   firstSteps: true,
   singleKeys: true,
 };
+
+/** Takes the place of the cluster ID in workspace entries that belong to no cluster. */
+export const SHARED_WORKSPACE = '_app';

@@ -1,4 +1,5 @@
 // Describes an opened snapshot. This file does not load zod, so the renderer may import its values.
+import type { ContractError } from '../errors.ts';
 
 export type ArchiveFormat = 'gz' | 'zip' | 'tar' | 'tar.gz';
 
@@ -47,6 +48,14 @@ export interface SnapshotInfo {
 /** Returns true if the keys may differ from those that the cluster had, so that a comparison can be wrong. */
 export function isUnreliable(snapshot: SnapshotInfo | undefined): boolean {
   return snapshot !== undefined && (snapshot.damage !== null || snapshot.checksum === 'mismatch');
+}
+
+/** A snapshot of the last run that could not be reopened. */
+export interface LostSnapshot {
+  path: string;
+  reason: 'missing' | 'changed' | 'uploaded' | 'failed';
+  /** Set if the reason is `failed`. */
+  error?: ContractError;
 }
 
 export interface OpenProgress {

@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { ClusterSummary } from '../clusters/summary.ts';
 import { type Calls, gives } from '../define.ts';
-import { bytes, inCluster } from '../fields.ts';
-import { type OpenProgress, UPLOAD_CHUNK_BYTES } from './info.ts';
+import { bytes, inCluster, none } from '../fields.ts';
+import { type LostSnapshot, type OpenProgress, UPLOAD_CHUNK_BYTES } from './info.ts';
 
 const uploadId = z.string().uuid();
 
@@ -26,6 +26,12 @@ export type OpenItem = OpenProgress | { phase: 'opened'; cluster: ClusterSummary
 export const SNAPSHOT_CALLS = {
   /** Returns the existing entry if the same unchanged file is already open. */
   'snapshots.open': { input: openInput, output: gives<ClusterSummary>(), effect: 'app' },
+  /** Opens the snapshots that were open when the app last quit. Each lost snapshot is reported once. */
+  'snapshots.reopen': {
+    input: none,
+    output: gives<{ clusterIds: string[]; lost: LostSnapshot[] }>(),
+    effect: 'app',
+  },
   'snapshots.close': {
     input: inCluster({}),
     output: gives<Record<string, never>>(),

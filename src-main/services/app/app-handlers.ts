@@ -1,4 +1,5 @@
 import type { AppInfo } from '#contract/app/app.ts';
+import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import type { ClustersService } from '../clusters/clusters.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
 import { about, readNotices } from './about.ts';
@@ -55,7 +56,8 @@ export function appHandlers(
       'settings.get': () => settings.get(),
       'settings.set': (input) => settings.set(input),
       'workspace.set': async ({ clusterId, name, value }) => {
-        await workspace.set(clusters.connection(clusterId).id, name, value);
+        const id = clusterId === SHARED_WORKSPACE ? clusterId : clusters.connection(clusterId).id;
+        await workspace.set(id, name, value);
         return {};
       },
     },

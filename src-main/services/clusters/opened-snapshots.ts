@@ -1,17 +1,20 @@
 import { createHash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { errorMessage } from '#base/errors.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import { SNAPSHOT_ENDPOINT } from '#base/snapshot-reports.ts';
-import type { CallParsed } from '#contract/calls.ts';
+import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import type { ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import type { ContractError } from '#contract/errors.ts';
 import { shownName } from '#contract/escapes.ts';
-import type { OpenProgress } from '#contract/snapshots/info.ts';
+import type { LostSnapshot, OpenProgress } from '#contract/snapshots/info.ts';
 import { snapshotsMessage } from '#messages/snapshots.ts';
 import { Access } from '#remote/access.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { openFile } from '../snapshots/files.ts';
 import { type Loaded, loadSnapshot } from '../snapshots/load.ts';
+import { parseSource, type SnapshotSource, whyLost } from '../snapshots/source.ts';
 import { Uploads } from '../snapshots/uploads.ts';
 import { Cluster } from './cluster.ts';
 import { type ClusterContext, operationsDir } from './cluster-context.ts';
@@ -20,6 +23,8 @@ import { type ClusterContext, operationsDir } from './cluster-context.ts';
 const MAX_SNAPSHOTS = 16;
 /** A sort or a count over millions of keys delays the other requests. */
 const TIMEOUT_MS = 30_000;
+/** The workspace entry that holds a snapshot's source. */
+const SOURCE_ENTRY = 'snapshot-source';
 
 interface Opened extends Loaded {
   cluster: Cluster;
@@ -30,13 +35,16 @@ interface Opened extends Loaded {
 
 type OpenInput = CallParsed<'snapshots.open'>;
 
-/** Opens snapshot files as entries of the cluster list. Nothing about them is stored, so they close with the app. */
+/** Opens snapshot files as entries of the cluster list. The workspace records their sources until they are closed. */
 export class OpenedSnapshots {
   readonly uploads = new Uploads();
   readonly #context: ClusterContext;
   readonly #opened = new Map<string, Opened>();
   /** The loads in progress. */
   readonly #loading = new Map<AbortController, Promise<unknown>>();
+  /** Several windows may request the reopening. */
+  readonly #reopening = new Sequencer();
+  readonly #quitting = new AbortController();
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -48,7 +56,7 @@ export class OpenedSnapshots {
     signal: AbortSignal,
     onProgress: (progress: OpenProgress) => void = () => {},
   ): Promise<ClusterSummary> {
-    const { path, upload } = input;
+    const { path, entry, upload } = input;
     const file = upload === undefined ? await openFile(path) : this.uploads.take(upload.id);
     const controller = new AbortController();
     if (signal.aborted) controller.abort();
@@ -59,12 +67,66 @@ export class OpenedSnapshots {
       this.#loading.delete(controller);
       return file.close();
     });
+    const { fileBytes, modifiedMs } = opened.info;
+    const isUpload = upload !== undefined;
+    await this.#record(opened.cluster.id, { path, entry, isUpload, fileBytes, modifiedMs });
     if (input.verify) await opened.verified;
     return opened.cluster.monitor.summary();
   }
 
+  /** Opens the recorded snapshots, and forgets those that are lost. A cancelled call forgets none. Throws AbortError. */
+  reopen(cancelled: AbortSignal): Promise<CallOutput<'snapshots.reopen'>> {
+    const signal = AbortSignal.any([cancelled, this.#quitting.signal]);
+    const { workspace } = this.#context.preferences;
+    return this.#reopening.take(async () => {
+      const closed = workspace
+        .named(SOURCE_ENTRY)
+        .filter(({ clusterId }) => !this.#opened.has(clusterId));
+      const lost: LostSnapshot[] = [];
+      for (const { value } of closed) {
+        const source = parseSource(value);
+        const problem = source && (await this.#reopenOne(source, signal));
+        signal.throwIfAborted();
+        if (problem !== null) lost.push(problem);
+      }
+      for (const { clusterId } of closed) {
+        if (!this.#opened.has(clusterId)) await this.#record(clusterId, null);
+      }
+      return { clusterIds: [...this.#opened.keys()], lost };
+    });
+  }
+
   /** Throws NotFound. */
   async close(id: string): Promise<void> {
+    await this.#unload(id);
+    if (!this.#opened.has(id)) await this.#record(id, null);
+  }
+
+  async #reopenOne(source: SnapshotSource, signal: AbortSignal): Promise<LostSnapshot | null> {
+    const { path, entry } = source;
+    const reason = await whyLost(source);
+    if (reason !== null) return { path, reason };
+    try {
+      await this.open({ path, entry }, signal);
+      return null;
+    } catch (error) {
+      signal.throwIfAborted();
+      return { path, reason: 'failed', error: toContractError(error, this.#context.logger) };
+    }
+  }
+
+  /** Null deletes all entries of the snapshot. A full data folder must not prevent reading a backup. */
+  async #record(id: string, source: SnapshotSource | null): Promise<void> {
+    const { preferences, logger } = this.#context;
+    try {
+      if (source === null) await preferences.workspace.forget(id);
+      else await preferences.workspace.set(id, SOURCE_ENTRY, JSON.stringify(source));
+    } catch (error) {
+      logger.warn('cannot save the list of opened snapshots', { error: errorMessage(error) });
+    }
+  }
+
+  async #unload(id: string): Promise<void> {
     const opened = this.#opened.get(id);
     if (opened === undefined) {
       const { name } = this.#context.clusters.get(id);
@@ -77,10 +139,12 @@ export class OpenedSnapshots {
     await opened.cluster.values.setSchemas([], []);
   }
 
+  /** Closes the snapshots for a shutdown, so they stay recorded. */
   async closeAll(): Promise<void> {
+    this.#quitting.abort();
     for (const controller of this.#loading.keys()) controller.abort();
     await Promise.allSettled(this.#loading.values());
-    await Promise.all([...this.#opened.keys()].map((id) => this.close(id)));
+    await Promise.all([...this.#opened.keys()].map((id) => this.#unload(id)));
     await this.uploads.close();
   }
 
@@ -95,7 +159,7 @@ export class OpenedSnapshots {
     const identity = JSON.stringify([path, size, modifiedMs, upload?.id, entry]);
     // The ids of other clusters have no underscore.
     const id = `snapshot_${createHash('sha256').update(identity).digest('hex').slice(0, 12)}`;
-    if (this.#opened.get(id)?.crash !== undefined) await this.close(id);
+    if (this.#opened.get(id)?.crash !== undefined) await this.#unload(id);
     const known = this.#opened.get(id);
     if (known !== undefined) return known;
     if (this.#opened.size + this.#loading.size > MAX_SNAPSHOTS) {

@@ -93,7 +93,11 @@ export class RemoteClusters {
   }
 
   export(): CallOutput<'profiles.export'> {
-    const profiles = this.#context.profiles.list();
+    const profiles = this.#context.profiles.list().map((profile) => {
+      const { readOnly, guarded } = this.#context.preferences.of(profile.id);
+      // Earlier releases reject unknown fields, so they can still import unprotected connections.
+      return { ...profile, readOnly: readOnly || undefined, guarded: guarded || undefined };
+    });
     return { text: profilesAsFile(profiles), count: profiles.length };
   }
 
@@ -101,7 +105,15 @@ export class RemoteClusters {
   async import(text: string): Promise<ImportedProfiles> {
     const names = new Set(this.#context.clusters.connections().map(({ name }) => name));
     const { profiles, incomplete } = profilesFromFile(text, names);
-    for (const profile of profiles) this.#open(await this.#context.profiles.add(profile));
+    const { preferences } = this.#context;
+    for (const { readOnly, guarded, ...profile } of profiles) {
+      const { id } = this.#open(await this.#context.profiles.add(profile));
+      // Both marks take effect in the tick in which the connection appears.
+      await Promise.all([
+        readOnly && preferences.mark(id, 'readOnly', true),
+        guarded && preferences.mark(id, 'guarded', true),
+      ]);
+    }
     return { names: profiles.map((profile) => profile.name), incomplete };
   }
 

@@ -17,6 +17,7 @@ export function snapshotHandlers(
   return {
     calls: {
       'snapshots.open': (input, { signal }) => open(input, signal),
+      'snapshots.reopen': (_, { signal }) => snapshots.reopen(signal),
       'snapshots.close': ({ clusterId }) => done(snapshots.close(clusterId)),
       'snapshots.upload': async ({ id, bytes }, { sessionEnded }) => ({
         id: await snapshots.uploads.append(id, bytes, sessionEnded),

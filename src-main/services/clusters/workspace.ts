@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { WorkspaceEntry } from '#contract/app/app.ts';
 import { JsonFile } from '../shared/json-file.ts';
-import { Signal } from '../shared/signal.ts';
 
 const FILE = 'workspace.json';
 
@@ -19,7 +19,7 @@ type Entries = z.infer<typeof schema>['entries'];
 /** Stores the UI's state per cluster in the data folder, so that it does not depend on a browser profile or a port. */
 export class Workspace {
   readonly #file: JsonFile<z.infer<typeof schema>>;
-  readonly #changes = new Signal<Entries>();
+  readonly #changes = new Emitter<Entries>();
   /** Each change starts from the result of the previous one. */
   readonly #queue = new Sequencer();
   #entries: Entries;
@@ -38,6 +38,11 @@ export class Workspace {
   follow(listener: (entries: readonly WorkspaceEntry[]) => void): Disposable {
     listener(this.#entries);
     return this.#changes.on(listener);
+  }
+
+  /** Returns the entries with a name, of all clusters. */
+  named(name: string): WorkspaceEntry[] {
+    return this.#entries.filter((entry) => entry.name === name);
   }
 
   /** A null value deletes the entry. Throws DataDir, in which case nothing has changed. */

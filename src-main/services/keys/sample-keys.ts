@@ -52,8 +52,8 @@ export async function addSampleKeys(etcd: EtcdConnection): Promise<CallOutput<'k
   const puts = [
     ...Object.entries(SETTINGS).map(([key, value]) => putOp(key, value)),
     ...SERVICES.map((name) => putOp(`/services/${name}`, version, services)),
-    // As in etcd's own lock, the oldest key holds the lock.
-    putOp(`/locks/deploy/${deploy.toString(16)}`, 'build-7', deploy),
+    // As in etcd's own lock, the oldest key holds the lock. A value would make it an election.
+    putOp(`/locks/deploy/${deploy.toString(16)}`, '', deploy),
   ];
   const compare = puts.map(({ key }) => compareMod(key, 0));
   const { succeeded } = await etcd.txn({ compare, success: puts.map(({ op }) => op) });

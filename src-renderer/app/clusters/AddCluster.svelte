@@ -2,7 +2,7 @@
 import { untrack } from 'svelte';
 import { asSentence } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Segments from '#components/Segments.svelte';
 import TextArea from '#components/TextArea.svelte';
 import TextField from '#components/TextField.svelte';
@@ -26,6 +26,7 @@ const wl = useMessages(localClusterMessages);
 
 const local = untrack(() => new LocalForm(app.client, freeName('dev', app.clusters.list)));
 let address = $state('');
+let remoteName = $state('');
 
 const isFirst = $derived(app.clusters.loaded && app.clusters.list.length === 0);
 const localName = $derived(nameProblem(local.name, app.clusters.list));
@@ -48,7 +49,7 @@ async function submitLocal(event: SubmitEvent): Promise<void> {
 
 function connect(event: SubmitEvent): void {
   event.preventDefault();
-  app.connectTo(address);
+  app.connectTo(address, remoteName);
 }
 </script>
 
@@ -100,6 +101,7 @@ function connect(event: SubmitEvent): void {
             busyLabel={t('add.starting')}
             kbd="Enter"
             testid="local-start">{t('add.startDo')}</Button>
+          <CommandButton {command} />
         </div>
       </div>
       <p class="note">
@@ -111,8 +113,6 @@ function connect(event: SubmitEvent): void {
       </p>
       <LocalOptionFields options={local.options} />
       {#if local.failure !== null}<p class="note t-danger" role="alert">{local.failure}</p>{/if}
-      <p class="field-label same">{t('add.localSame')}</p>
-      <div class="command"><CommandLine {command} /></div>
     </form>
   </section>
 
@@ -123,12 +123,13 @@ function connect(event: SubmitEvent): void {
     </div>
     <form onsubmit={connect}>
       <div class="line">
+        <TextField bind:value={remoteName} label={t('add.name')} placeholder={t('add.nameExample')} width="160px" testid="remote-name" />
         <TextArea
           bind:value={address}
           label={w('paste')}
           hint={w('pasteHint')}
           placeholder="10.0.0.11:2379, 10.0.0.12:2379"
-          onenter={() => app.connectTo(address)}
+          onenter={() => app.connectTo(address, remoteName)}
           testid="remote-address"
         >
           <Button type="submit" testid="remote-connect">{t('add.connect')}</Button>
@@ -205,12 +206,6 @@ function connect(event: SubmitEvent): void {
     align-items: flex-start;
     gap: var(--s-2);
   }
-  .same {
-    margin-top: var(--s-3);
-  }
-  .command {
-    max-width: 600px;
-  }
   .go {
     display: flex;
     gap: var(--s-2);
@@ -224,6 +219,8 @@ function connect(event: SubmitEvent): void {
     gap: var(--s-3);
   }
   .line {
+    display: grid;
+    gap: var(--s-2);
     max-width: 600px;
   }
   .foot {

@@ -90,7 +90,9 @@ onMount(() => {
     return;
   }
   first?.focus();
-  pasted = app.takeAddress();
+  const { text, name } = app.takeAddress();
+  pasted = text;
+  form.name = name;
   if (pasted === '') return;
   found = form.paste(pasted);
   // A text that was not read completely needs the user's review.
@@ -117,7 +119,7 @@ async function save(force = false): Promise<void> {
   const saved = await form.save(force);
   if (saved === null) return;
   if (clusterId !== null) app.toasts.done(w('saved', { name: clusterLabel(saved, app.i18n) }));
-  if (form.isKubernetesStore) markOffered(saved);
+  if (form.isKubernetesStore) markOffered(app, saved);
   if (form.isKubernetesStore && saved.readOnly) app.toasts.done(offer('connected'));
   app.router.toView(saved.id, 'overview');
 }

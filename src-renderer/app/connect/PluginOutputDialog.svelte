@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import { follow } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
 import Button from '#components/Button.svelte';
 import CodeLine from '#components/CodeLine.svelte';
 import Dialog from '#components/Dialog.svelte';
@@ -24,8 +24,9 @@ $effect(() => {
   const onItems = (items: readonly PluginOutput[][]): void => {
     running = items.at(-1) ?? [];
   };
-  const stream = follow(client, 'kubernetes.plugins', {}, { onItems });
-  return () => stream.close();
+  const task = new Task();
+  task.follow(client, 'kubernetes.plugins', {}, { onItems });
+  return () => task.cancel();
 });
 $effect(() => {
   const id = currentId;

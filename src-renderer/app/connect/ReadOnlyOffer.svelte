@@ -15,11 +15,16 @@ const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(offerMessages);
 // A local cluster is excluded, because read-only access would also prevent starting and stopping it.
 const isWritableRemote = $derived(can(cluster, 'write') && !can(cluster, 'processes'));
-const isOpen = $derived(isWritableRemote && can(cluster, 'kubernetes') && !wasOffered(cluster));
+const isOpen = $derived(
+  isWritableRemote &&
+    can(cluster, 'kubernetes') &&
+    app.workspace.isLoaded &&
+    !wasOffered(app, cluster),
+);
 
 // A user who later allows writes again has made a choice too.
 $effect(() => {
-  if (isOpen && cluster.readOnly) untrack(() => markOffered(cluster));
+  if (isOpen && cluster.readOnly) untrack(() => markOffered(app, cluster));
 });
 
 function accept(): void {
@@ -36,7 +41,7 @@ function accept(): void {
     {#snippet action()}
       <span class="buttons">
         <Button size="sm" variant="primary" testid="read-only-accept" onclick={accept}>{w('accept')}</Button>
-        <Button size="sm" testid="read-only-decline" onclick={() => markOffered(cluster)}>{w('decline')}</Button>
+        <Button size="sm" testid="read-only-decline" onclick={() => markOffered(app, cluster)}>{w('decline')}</Button>
       </span>
     {/snippet}
   </Notice>

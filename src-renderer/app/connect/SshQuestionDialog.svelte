@@ -1,5 +1,5 @@
 <script lang="ts">
-import { follow } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
 import Button from '#components/Button.svelte';
 import Dialog from '#components/Dialog.svelte';
 import TextField from '#components/TextField.svelte';
@@ -21,8 +21,9 @@ $effect(() => {
   const onItems = (items: readonly SshQuestion[][]) => {
     questions = items.at(-1) ?? [];
   };
-  const stream = follow(app.client, 'ssh.questions', {}, { onItems });
-  return () => stream.close();
+  const task = new Task();
+  task.follow(app.client, 'ssh.questions', {}, { onItems });
+  return () => task.cancel();
 });
 // Clears the field for each new prompt, but not when another prompt is only queued.
 const questionId = $derived(question?.id);

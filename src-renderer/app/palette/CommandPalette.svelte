@@ -44,7 +44,7 @@ $effect(() => {
   if (open && !dialog.open) {
     query = untrack(() => app.paletteQuery);
     cursor = 0;
-    recents = loadRecents(localStorage);
+    recents = loadRecents(app.workspace.shared);
     dialog.showModal();
     input?.focus();
   } else if (!open && dialog.open) {
@@ -68,7 +68,7 @@ function run(result: PaletteResult | undefined): void {
   close();
   // Closing restores the focus. That must happen before the action, which may move or save the focus.
   dialog?.close();
-  addRecent(localStorage, result.item.id);
+  addRecent(app.workspace.shared, result.item.id);
   const { route } = app.router;
   result.item.run();
   if (result.item.group === 'views' || app.router.route !== route) enterView(document);

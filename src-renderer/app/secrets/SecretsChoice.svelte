@@ -1,6 +1,6 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
 import Button from '#components/Button.svelte';
 import Segments from '#components/Segments.svelte';
 import TextField from '#components/TextField.svelte';
@@ -25,8 +25,9 @@ const isUnchecked = $derived(secrets.keychain === 'unchecked');
 // This stream makes the app check the keychain. The result arrives in `secrets`.
 $effect(() => {
   if (!isUnchecked) return;
-  const stream = followNewest(app.client, 'secrets.follow', {}, { onState() {} });
-  return () => stream.close();
+  const task = new Task();
+  task.follow(app.client, 'secrets.follow', {});
+  return () => task.cancel();
 });
 
 const keepings = $derived(

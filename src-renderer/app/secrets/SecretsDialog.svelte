@@ -1,5 +1,5 @@
 <script lang="ts">
-import { followNewest } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
 import Button from '#components/Button.svelte';
 import Dialog from '#components/Dialog.svelte';
 import type { SecretsState } from '#contract/clusters/secrets.ts';
@@ -16,11 +16,12 @@ const secrets = $derived(app.secrets);
 const isLocked = $derived(secrets?.isLocked === true && secrets.keeping === 'passphrase');
 
 $effect(() => {
-  const onState = (state: SecretsState) => {
+  const onLatest = (state: SecretsState) => {
     app.secrets = state;
   };
-  const stream = followNewest(app.client, 'secrets.follow', { passive: true }, { onState });
-  return () => stream.close();
+  const task = new Task();
+  task.follow(app.client, 'secrets.follow', { passive: true }, { onLatest });
+  return () => task.cancel();
 });
 </script>
 

@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type OpenProgress, UPLOAD_CHUNK_BYTES } from '#contract/snapshots/info.ts';
 import type { StreamInput } from '#contract/streams.ts';
@@ -22,6 +23,7 @@ export class SnapshotOpener {
   readonly #onOpened: (cluster: ClusterSummary) => void;
   /** The path or file that was opened last. */
   #source: string | File = '';
+  readonly #task = new Task();
   #controller = new AbortController();
 
   constructor(
@@ -76,6 +78,7 @@ export class SnapshotOpener {
 
   /** Cancels the opening in progress, and clears the last problem. */
   cancel(): void {
+    this.#task.cancel();
     this.#controller.abort();
     this.#controller = new AbortController();
     this.opening = null;
@@ -84,7 +87,7 @@ export class SnapshotOpener {
 
   #load(input: StreamInput<'snapshots.load'>, name: string): void {
     this.opening = { name, phase: 'indexing', fraction: 0 };
-    const stream = this.#client.open('snapshots.load', input, {
+    this.#task.run(this.#client, 'snapshots.load', input, {
       onItems: (items) => {
         for (const item of items) {
           if (item.phase === 'opened') this.#onOpened(item.cluster);
@@ -96,6 +99,5 @@ export class SnapshotOpener {
         if (error !== null) this.problem = { kind: 'failed', error };
       },
     });
-    this.#controller.signal.addEventListener('abort', () => stream.close());
   }
 }

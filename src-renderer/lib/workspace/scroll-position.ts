@@ -26,6 +26,7 @@ export class ScrollPosition {
     content.observe(element, { subtree: true, childList: true, attributes: true });
     size.observe(element);
     for (const type of USER_INPUT) addEventListener(type, stopRestoring, true);
+    if (this.topPx === 0) stopRestoring();
     element.addEventListener('scroll', record);
     return () => {
       stopRestoring();

@@ -4,6 +4,7 @@ import type { ClientView } from '#contract/clients/rows.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { clientsMessages } from './messages.ts';
 
 interface Props {
@@ -15,6 +16,7 @@ interface Props {
 
 let { clients, selected, withOwn = $bindable(), onselect }: Props = $props();
 const w = useMessages(clientsMessages);
+const scroll = useScroll('clients');
 
 function summary({ isConnected, user, library, watches, leases, locks }: ClientView): string {
   const counts = [
@@ -38,7 +40,7 @@ function rate(perSecond: number): string {
 </script>
 
 <nav aria-label={w('clientsLabel')}>
-  <div class="list">
+  <div class="list" {@attach scroll.attach}>
     <button type="button" aria-current={selected === undefined} data-testid="clients-all" onclick={() => onselect(undefined)}>
       {w('allClients')}
     </button>

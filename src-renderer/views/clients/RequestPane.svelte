@@ -3,70 +3,45 @@ import type { ContractClient } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import Checkbox from '#components/Checkbox.svelte';
 import ColumnHead from '#components/ColumnHead.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Select from '#components/Select.svelte';
 import StreamFoot from '#components/StreamFoot.svelte';
 import StreamList from '#components/StreamList.svelte';
 import TextField from '#components/TextField.svelte';
-import type { RequestFilter } from '#contract/clients/clients.ts';
 import type { ClientList } from '#contract/clients/rows.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { typedBytes } from '#lib/bytes.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { clientsMessages } from './messages.ts';
 import RequestCells from './RequestCells.svelte';
 import RequestDetail from './RequestDetail.svelte';
 import { MAX_ROWS, type RequestList } from './request-list.svelte.ts';
+import {
+  DURATIONS_MS,
+  MAX_PREFIX_CHARS,
+  METHODS,
+  type RequestSearch,
+} from './request-search.svelte.ts';
 
 interface Props {
   requests: RequestList;
   list: ClientList | null;
-  /** The ID of the selected client. */
-  only: string | undefined;
-  withOwn: boolean;
+  search: RequestSearch;
   client: ContractClient;
   cluster: ClusterSummary;
 }
 
-const { requests, list, only, withOwn, client, cluster }: Props = $props();
+const { requests, list, search, client, cluster }: Props = $props();
 const w = useMessages(clientsMessages);
+const scroll = useScroll('requests');
 
-/** Each selects the methods whose name starts with it. */
-const METHODS = [
-  'Range',
-  'Put',
-  'DeleteRange',
-  'Txn',
-  'Watch',
-  'Lease',
-  'Lock',
-  'Campaign',
-  'Compact',
-  'Auth',
-  'Member',
-];
-const DURATIONS_MS = [1, 10, 100, 1_000];
-const MAX_PREFIX_CHARS = 4_096;
-
-let prefix = $state('');
-let method = $state('');
-let minMs = $state('');
-let onlyFailures = $state(false);
 let rows: StreamList | undefined = $state();
 
 const clusterId = $derived(cluster.id);
-const filter = $derived<RequestFilter>({
-  client: only,
-  prefix: typedBytes(prefix),
-  method,
-  onlyFailures,
-  minDurationMs: Number(minMs),
-  withOwn,
-});
-const isFiltered = $derived(only !== undefined || prefix + method + minMs !== '' || onlyFailures);
+const { filter, isFiltered } = $derived(search);
 const count = $derived(requests.rows.length);
 const heldCount = $derived(requests.held?.length ?? 0);
 
@@ -78,11 +53,11 @@ function resume(): void {
 }
 </script>
 
-<section class="pane" class:single={only !== undefined}>
+<section class="pane" class:single={search.client !== undefined}>
   <div class="bar">
     <div class="prefix">
       <TextField
-        bind:value={prefix}
+        bind:value={search.prefix}
         label={w('prefixLabel')}
         placeholder={w('prefixLabel')}
         hideLabel
@@ -95,7 +70,7 @@ function resume(): void {
       />
     </div>
     <Select
-      bind:value={method}
+      bind:value={search.method}
       label={w('methodLabel')}
       hideLabel
       size="sm"
@@ -103,7 +78,7 @@ function resume(): void {
       testid="requests-method"
     />
     <Select
-      bind:value={minMs}
+      bind:value={search.minMs}
       label={w('durationLabel')}
       hideLabel
       size="sm"
@@ -113,9 +88,10 @@ function resume(): void {
       ]}
       testid="requests-duration"
     />
-    <Checkbox bind:checked={onlyFailures} testid="requests-errors">{w('onlyFailures')}</Checkbox>
+    <Checkbox bind:checked={search.onlyFailures} testid="requests-errors">{w('onlyFailures')}</Checkbox>
   </div>
   <StreamList
+    {scroll}
     bind:this={rows}
     {count}
     label={w('listLabel')}
@@ -124,7 +100,7 @@ function resume(): void {
     isLive={requests.held === null}
     {filter}
     testid="requests-list"
-    onselect={(index) => requests.select(index)}
+    onselect={(index) => requests.select(requests.rows[index]?.seq ?? null)}
     onscrolled={(atEnd) => requests.scrolled(atEnd)}
     onescape={resume}
   >
@@ -152,7 +128,7 @@ function resume(): void {
           <EmptyState title={w('noneMatch')} testid="requests-none" />
         {:else}
           <EmptyState title={w('waitingTitle')} text={w('waitingText')} testid="requests-waiting">
-            <CommandLine command={etcdctl(cluster, 'put', '/example', 'hello')} />
+            <CommandButton text={w('example')} command={etcdctl(cluster, 'put', '/example', 'hello')} />
           </EmptyState>
         {/if}
       {/if}

@@ -1,22 +1,23 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { ContractCallError, errorText } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
 import Button from '#components/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
-import type { ClientList } from '#contract/clients/rows.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { keepFields, usePlace } from '#lib/workspace/view-state.svelte.ts';
 import ClientNav from './ClientNav.svelte';
 import ClientPanel from './ClientPanel.svelte';
 import { clientsMessages } from './messages.ts';
 import RequestPane from './RequestPane.svelte';
 import { RecordingSwitch } from './recording-switch.svelte.ts';
 import { RequestList } from './request-list.svelte.ts';
+import { RequestSearch } from './request-search.svelte.ts';
 
-const { cluster, client, params }: ViewProps = $props();
+const { cluster, client }: ViewProps = $props();
 const app = useApp();
 const w = useMessages(clientsMessages);
 // The view is remounted when the cluster changes.
@@ -27,15 +28,24 @@ const recording = app.keep(
   () => new RecordingSwitch(client, clusterId, () => w('rec')),
 );
 const requests = new RequestList();
+const search = new RequestSearch();
+keepFields('requests', requests, ['isScrolled']);
+usePlace({
+  read: () => ({ ...search.params, request: requests.selectedSeq?.toString() }),
+  go: (params) => {
+    search.go(params);
+    requests.select(params.request === undefined ? null : Number(params.request));
+  },
+  steps: ['client'],
+});
 
-let list = $state.raw<ClientList | null>(null);
-let failure = $state.raw<ContractCallError | null>(null);
-let withOwn = $state(false);
-
-const only = $derived(params.client);
+const following = new Task<'clients.follow'>();
+const failure = $derived(following.error);
+const list = $derived(failure === null ? following.latest : null);
+const only = $derived(search.client);
 const isStopped = $derived(cluster.health === 'stopped');
 const clients = $derived(
-  list?.clients.filter(({ id, isOwn }) => withOwn || !isOwn || id === only) ?? [],
+  list?.clients.filter(({ id, isOwn }) => search.withOwn || !isOwn || id === only) ?? [],
 );
 const selected = $derived(clients.find(({ id }) => id === only));
 const problems = $derived.by(() => {
@@ -55,22 +65,8 @@ const sentence = $derived.by(() => {
 });
 
 $effect(() => {
-  const stream = followNewest(
-    client,
-    'clients.follow',
-    { clusterId },
-    {
-      onState: (state) => {
-        list = state;
-        failure = null;
-      },
-      onEnd: (error) => {
-        list = null;
-        failure = error;
-      },
-    },
-  );
-  return () => stream.close();
+  following.follow(client, 'clients.follow', { clusterId });
+  return () => following.cancel();
 });
 $effect(() =>
   app.offer(() => [
@@ -122,12 +118,12 @@ async function clear(): Promise<void> {
       <ClientNav
         {clients}
         selected={only}
-        bind:withOwn
-        onselect={(id) => app.navigate('clients', id === undefined ? {} : { client: id })}
+        bind:withOwn={search.withOwn}
+        onselect={(id) => (search.client = id)}
       />
       <div class="main">
         {#if selected}<ClientPanel view={selected} {client} {clusterId} />{/if}
-        <RequestPane {requests} {list} {only} {withOwn} {client} {cluster} />
+        <RequestPane {requests} {list} {search} {client} {cluster} />
       </div>
     </div>
   {/if}

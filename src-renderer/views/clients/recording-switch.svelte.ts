@@ -1,10 +1,10 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { follow } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { RetainedState } from '#lib/context.ts';
 
 /** Keeps a cluster's recording on while other views are shown. It ends with the window at the latest. */
 export class RecordingSwitch implements RetainedState {
-  #stream = $state.raw<StreamHandle | null>(null);
+  readonly #task = new Task();
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #label: () => string;
@@ -16,7 +16,7 @@ export class RecordingSwitch implements RetainedState {
   }
 
   get isOn(): boolean {
-    return this.#stream !== null;
+    return this.#task.isRunning;
   }
 
   get navCount(): string {
@@ -27,12 +27,11 @@ export class RecordingSwitch implements RetainedState {
     if (this.isOn) this.dispose();
     else {
       const input = { clusterId: this.#clusterId, record: true };
-      this.#stream = follow(this.#client, 'clients.follow', input, { onItems: () => {} });
+      this.#task.follow(this.#client, 'clients.follow', input);
     }
   }
 
   dispose(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
   }
 }

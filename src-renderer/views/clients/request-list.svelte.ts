@@ -1,5 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
-import { follow } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { RequestFilter } from '#contract/clients/clients.ts';
 import type { RequestRow } from '#contract/clients/rows.ts';
 
@@ -9,7 +9,10 @@ export const MAX_ROWS = 2_000;
 /** The newest requests that match a filter. The list freezes while the user reads a request or older rows. */
 export class RequestList {
   rows = $state.raw<readonly RequestRow[]>([]);
-  selected = $state.raw<RequestRow | null>(null);
+  selectedSeq = $state<number | null>(null);
+  readonly selected = $derived(this.rows.find(({ seq }) => seq === this.selectedSeq) ?? null);
+  /** The user has scrolled away from the newest row. */
+  isScrolled = $state(false);
   /** The rows that arrived while the list was frozen; null while it is live. */
   held = $state.raw<readonly RequestRow[] | null>(null);
   /** False until the first batch for the current filter has arrived. */
@@ -18,47 +21,60 @@ export class RequestList {
   /** Returns a function that stops following. */
   follow(client: ContractClient, clusterId: string, filter: RequestFilter): () => void {
     let isFirst = true;
-    const stream = follow(
+    const task = new Task();
+    task.follow(
       client,
       'clients.requests',
       { clusterId, filter, newest: MAX_ROWS },
       {
         onItems: (batches) => {
-          // Every stream starts with the rows that are already recorded.
-          if (isFirst) this.clear();
+          const rows = batches.flatMap((batch) => batch.rows);
+          if (isFirst) this.#replace(rows);
+          else this.#add(rows);
           isFirst = false;
-          this.isLoaded = true;
-          this.#add(batches.flatMap(({ rows }) => rows));
         },
         onEnd: () => {
           isFirst = true;
         },
       },
     );
-    return () => stream.close();
+    return () => task.cancel();
   }
 
-  select(index: number): void {
-    this.selected = this.rows[index] ?? null;
-    this.held ??= [];
+  select(seq: number | null): void {
+    this.selectedSeq = seq;
+    if (seq !== null) this.held ??= [];
+    else if (!this.isScrolled) this.resume();
   }
 
   scrolled(atEnd: boolean): void {
+    this.isScrolled = !atEnd;
     if (!atEnd) this.held ??= [];
     else if (this.selected === null) this.resume();
   }
 
   resume(): void {
     const held = this.held ?? [];
-    this.selected = null;
+    this.selectedSeq = null;
+    this.isScrolled = false;
     this.held = null;
     this.#add(held);
   }
 
   clear(): void {
     this.rows = [];
-    this.selected = null;
+    this.selectedSeq = null;
+    this.isScrolled = false;
     this.held = null;
+  }
+
+  /** Takes the recorded rows that every stream starts with. The first stream returns to the place of the last visit. */
+  #replace(rows: readonly RequestRow[]): void {
+    this.rows = rows.slice(-MAX_ROWS);
+    if (this.selected === null) this.selectedSeq = null;
+    if (this.isLoaded || rows.length === 0) this.isScrolled = false;
+    this.held = this.isScrolled || this.selected !== null ? [] : null;
+    this.isLoaded = true;
   }
 
   #add(rows: readonly RequestRow[]): void {

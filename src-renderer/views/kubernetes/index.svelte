@@ -17,9 +17,10 @@ import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import GroupTable from './GroupTable.svelte';
 import { kindOf, type Slice } from './groups.ts';
-import { InventoryModel, type Tab } from './inventory-model.svelte.ts';
+import { InventoryModel, TABS } from './inventory-model.svelte.ts';
 import { inventoryMessages } from './messages.ts';
 import ObjectTable from './ObjectTable.svelte';
 import RecoverDialog from './RecoverDialog.svelte';
@@ -27,15 +28,20 @@ import RecoverDialog from './RecoverDialog.svelte';
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const w = useMessages(inventoryMessages);
+const scroll = useScroll('rows');
 const panelId = $props.id();
 
 /** A larger live database is scanned only on request. */
 const MAX_UNASKED_BYTES = 64 * 1024 * 1024;
-const TABS: readonly Tab[] = ['kinds', 'namespaces', 'largest', 'rewritten', 'undecoded'];
 
 const model = untrack(() =>
   app.keep(cluster.id, 'kubernetes', () => new InventoryModel(client, cluster.id)),
 );
+usePlace({
+  read: () => model.params,
+  go: (params) => model.go(params),
+  steps: ['tab', 'resource', 'namespace'],
+});
 let recovering = $state.raw<Slice | null>(null);
 let exporting = $state.raw<ManifestScope | null>(null);
 
@@ -151,7 +157,7 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
         <h2 class="med ell">{withinName}</h2>
       </div>
     {/if}
-    <div class="rows" id={panelId} role="tabpanel" aria-label={w(model.tab)}>
+    <div class="rows" id={panelId} {@attach scroll.attach} role="tabpanel" aria-label={w(model.tab)}>
       {#if isGrouped}
         <GroupTable {model} {inventory} {store} onexport={(slice) => (recovering = slice)} />
       {:else}

@@ -1,9 +1,19 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { Inventory } from '#contract/kubernetes/inventory.ts';
 import type { ScanProgress } from '#contract/storage/usage.ts';
+import type { ViewParams } from '#lib/view.ts';
 import type { Slice, SortColumn } from './groups.ts';
 
-export type Tab = 'kinds' | 'namespaces' | 'largest' | 'rewritten' | 'undecoded';
+export const TABS = ['kinds', 'namespaces', 'largest', 'rewritten', 'undecoded'] as const;
+type Tab = (typeof TABS)[number];
+
+/** In the route, these stand for the empty name and for the other namespaces. Neither is a valid Kubernetes name. */
+const NO_NAME = '-';
+const OTHERS = '*';
+
+const toParam = (name?: string) => (name === '' ? NO_NAME : (name ?? ''));
+const fromParam = (param: string) => (param === NO_NAME ? '' : param);
 
 /** The scan of a store and what the view shows of it. It outlives the view, so that opening a key costs no new scan. */
 export class InventoryModel {
@@ -20,23 +30,42 @@ export class InventoryModel {
   sortBy = $state<SortColumn>('bytes');
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #stream: StreamHandle | null = null;
+  readonly #task = new Task();
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
     this.#clusterId = clusterId;
   }
 
+  get params(): ViewParams {
+    const { resource, namespace } = this.within ?? {};
+    return {
+      tab: this.tab === 'kinds' ? '' : this.tab,
+      search: this.filter,
+      resource: toParam(resource),
+      namespace: namespace === null ? OTHERS : toParam(namespace),
+    };
+  }
+
+  go({ tab, search = '', resource, namespace }: ViewParams): void {
+    const slice: Slice = {};
+    if (resource) slice.resource = fromParam(resource);
+    if (namespace) slice.namespace = namespace === OTHERS ? null : fromParam(namespace);
+    this.tab = TABS.find((one) => one === tab) ?? 'kinds';
+    this.within = resource || namespace ? slice : null;
+    this.filter = search;
+  }
+
   scan(store: string): void {
-    this.cancel();
-    if (store !== this.store) {
+    if (this.store !== null && store !== this.store) {
       this.inventory = null;
       this.open(null);
     }
     this.store = store;
     this.error = null;
     this.progress = { phase: 'keys', done: 0, total: 0, bytesRead: 0 };
-    this.#stream = this.#client.open(
+    this.#task.run(
+      this.#client,
       'kubernetesStore.inventory',
       { clusterId: this.#clusterId, store },
       {
@@ -65,8 +94,7 @@ export class InventoryModel {
   }
 
   cancel(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
     this.progress = null;
   }
 

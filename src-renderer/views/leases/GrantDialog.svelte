@@ -2,7 +2,7 @@
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import CancelButton from '#components/CancelButton.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Notice from '#components/Notice.svelte';
 import TextField from '#components/TextField.svelte';
 import WriteDialog from '#components/WriteDialog.svelte';
@@ -78,13 +78,13 @@ async function submit(event: SubmitEvent): Promise<void> {
       width="280px"
       testid="grant-id"
     />
-    {#if form.isValid && form.idHex === ''}
-      <CommandLine command={etcdctl(reach, 'lease', 'grant', String(form.ttlSeconds))} />
-    {/if}
     {#if problem !== ''}<Notice tone="danger" testid="grant-error">{problem}</Notice>{/if}
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>
   {#snippet footer()}
+    {#if form.isValid && form.idHex === ''}
+      <div class="grow"><CommandButton command={etcdctl(reach, 'lease', 'grant', String(form.ttlSeconds))} /></div>
+    {/if}
     <CancelButton {running} {onclose} />
     <Button
       variant="primary"

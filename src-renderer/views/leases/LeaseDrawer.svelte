@@ -1,7 +1,7 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import CopyButton from '#components/CopyButton.svelte';
 import Drawer from '#components/Drawer.svelte';
 import Meter from '#components/Meter.svelte';
@@ -113,6 +113,7 @@ function openKey(index: number): void {
       <span class={['mono ell', firstKey === null ? 'name' : 'xs dim']} title={id}>{id}</span>
     </div>
     <CopyButton text={id} label={w('copyId')} />
+    {#if !isFrozen}<CommandButton command={etcdctl(reach, 'lease', 'timetolive', '--keys', id)} />{/if}
   {/snippet}
   <div class="content">
     {#if isGone}
@@ -191,9 +192,6 @@ function openKey(index: number): void {
       {/if}
     {/if}
   </div>
-  {#snippet footer()}
-    {#if !isFrozen}<CommandLine command={etcdctl(reach, 'lease', 'timetolive', '--keys', id)} />{/if}
-  {/snippet}
 </Drawer>
 
 <style>

@@ -4,6 +4,7 @@ import ColumnHead from '#components/ColumnHead.svelte';
 import VirtualList from '#components/VirtualList.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import LeaseRowCells from './LeaseRowCells.svelte';
 import { MAX_MARKED, type SortColumn } from './lease-table.svelte.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
@@ -19,6 +20,7 @@ interface Props {
 const { model, roles, onrevoke }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
+const scroll = useScroll('leases');
 
 let active = $state(-1);
 let list: VirtualList | undefined = $state();
@@ -58,6 +60,7 @@ function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
 </script>
 
 <VirtualList
+  {scroll}
   bind:this={list}
   bind:active
   count={rows.length}

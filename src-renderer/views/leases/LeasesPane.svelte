@@ -1,7 +1,7 @@
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Segments from '#components/Segments.svelte';
@@ -84,7 +84,7 @@ function problemText(problem: unknown): string {
     {/snippet}
   </Notice>
 {/if}
-<div class="split beside" class:open={table.openId !== null}>
+<div class="split beside" class:open={table.loaded && table.openId !== null}>
   <div class="pane">
     <div class="bar">
       <TextField
@@ -152,8 +152,7 @@ function problemText(problem: unknown): string {
     {:else if table.items.length === 0}
       <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
         {#if isWritable}
-          <p class="sm faint next">{w('emptyCommand')}</p>
-          <CommandLine command={etcdctl(cluster, 'lease', 'grant', '60')} />
+          <CommandButton text={app.i18n.t('common.sameAsCode')} command={etcdctl(cluster, 'lease', 'grant', '60')} />
         {/if}
       </EmptyState>
     {:else if rows.length === 0 && lookup.isSearching}
@@ -173,9 +172,9 @@ function problemText(problem: unknown): string {
     {:else}
       <LeaseList bind:this={list} {model} {roles} {onrevoke} />
     {/if}
-    {#if table.marked.size > 0 && isWritable}<MarkedBar {model} {onrevoke} />{/if}
+    {#if table.loaded && table.marked.size > 0 && isWritable}<MarkedBar {model} {onrevoke} />{/if}
   </div>
-  {#if table.openId !== null}
+  {#if table.loaded && table.openId !== null}
     {@const id = table.openId}
     <LeaseDrawer
       {model}
@@ -211,9 +210,6 @@ function problemText(problem: unknown): string {
     flex-direction: column;
     min-width: 0;
     min-height: 0;
-  }
-  .next {
-    margin-bottom: var(--s-1);
   }
   @container pane (max-width: 1132px) {
     .split.open {

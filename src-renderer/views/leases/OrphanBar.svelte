@@ -17,7 +17,7 @@ interface Props {
 const { search, unknown, disabled }: Props = $props();
 const w = useMessages(leasesMessages);
 
-const progress = $derived(search.progress);
+const progress = $derived(search.latest);
 /** The progress of the key scan while it runs, and then of the lease check. */
 const share = $derived.by(() => {
   if (progress === null) return 0;
@@ -27,13 +27,13 @@ const share = $derived.by(() => {
   return all === 0 ? 0 : done / all;
 });
 const statusText = $derived.by(() => {
-  if (search.running && progress?.keys) {
+  if (search.isRunning && progress?.keys) {
     return w('orphanLooking', { count: progress.keys.looked, total: progress.keys.total });
   }
-  if (search.running) {
+  if (search.isRunning) {
     return w('orphanRunning', { count: progress?.checked ?? 0, total: progress?.total ?? unknown });
   }
-  if (search.problem !== null) return w('orphanFailed', { error: errorText(search.problem) });
+  if (search.error !== null) return w('orphanFailed', { error: errorText(search.error) });
   if (search.doneAtMs !== null && progress !== null) {
     return w('orphanDone', {
       count: progress.checked,
@@ -46,10 +46,10 @@ const statusText = $derived.by(() => {
 </script>
 
 <div class="check" data-testid="orphan-bar">
-  <span class={['sm', 'grow', 'ell', search.problem === null ? 'dim' : 't-danger']} role="status">
+  <span class={['sm', 'grow', 'ell', search.error === null ? 'dim' : 't-danger']} role="status">
     {statusText}
   </span>
-  {#if search.running}
+  {#if search.isRunning}
     <span class="meter">
       <Meter
         value={share}
@@ -58,7 +58,7 @@ const statusText = $derived.by(() => {
         valueText={statusText}
       />
     </span>
-    <Button size="sm" testid="orphan-stop" onclick={() => search.stop()}>{w('orphanStop')}</Button>
+    <Button size="sm" testid="orphan-stop" onclick={() => search.cancel()}>{w('orphanStop')}</Button>
   {:else}
     <Button size="sm" testid="orphan-check" {disabled} onclick={() => search.start()}>
       {w('orphanCheck')}

@@ -2,10 +2,12 @@
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import CancelButton from '#components/CancelButton.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
+import { type Columns, grow } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import WriteDialog from '#components/WriteDialog.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -46,7 +48,16 @@ async function run(): Promise<void> {
   const keyCount = plan.keyCount;
   if (await plan.run()) ondone(plan.ids.length, keyCount);
 }
+
+const columns: Columns<RevokePlan['sample'][number]> = $derived([
+  { label: w('revokeKey'), width: grow(0), cell: keyCell, title: ({ key }) => displayBytes(key) },
+  { label: w('revokeLease'), class: 'mono faint', value: ({ lease }) => lease },
+]);
 </script>
+
+{#snippet keyCell({ key }: { key: Uint8Array }, index: number)}
+  <TruncatedKey shown={displayBytes(key)} above={names[index - 1]} below={names[index + 1]} />
+{/snippet}
 
 <WriteDialog
   places={plan.sample.map(({ key }) => ({ key, isPrefix: false }))}
@@ -78,26 +89,11 @@ async function run(): Promise<void> {
       <dd>{w('revokeUndo')}</dd>
     </dl>
     {#if plan.sample.length > 0}
-      <div class="tbl" role="table" aria-label={w('revokeKey')}>
-        <div class="tr th" role="row">
-          <span role="columnheader">{w('revokeKey')}</span>
-          <span role="columnheader">{w('revokeLease')}</span>
-        </div>
-        {#each plan.sample as attached, index (index)}
-          {@const text = displayBytes(attached.key)}
-          <div class="tr" role="row">
-            <span role="cell" title={text}><TruncatedKey shown={text} above={names[index - 1]} below={names[index + 1]} /></span>
-            <span role="cell" class="mono faint">{attached.lease}</span>
-          </div>
-        {/each}
-        {#if plan.keyCount > plan.sample.length}
-          <div class="tr faint" role="row">
-            <span role="cell">{w('revokeMore', { count: plan.keyCount - plan.sample.length })}</span>
-          </div>
-        {/if}
-      </div>
+      <Table label={w('revokeKey')} {columns} rows={plan.sample} flush />
+      {#if plan.keyCount > plan.sample.length}
+        <p class="sm faint">{w('revokeMore', { count: plan.keyCount - plan.sample.length })}</p>
+      {/if}
     {/if}
-    {#if n > 0}<CommandLine command={commands} />{/if}
   {/if}
   {#if plan.phase === 'failed'}
     <Notice tone="danger" testid="revoke-error">
@@ -107,6 +103,7 @@ async function run(): Promise<void> {
     </Notice>
   {/if}
   {#snippet footer()}
+    {#if plan.phase !== 'checking' && n > 0}<div class="grow"><CommandButton command={commands} /></div>{/if}
     <span data-autofocus><CancelButton running={plan.phase === 'running'} {onclose} /></span>
     {#if plan.phase === 'failed'}
       <Button onclick={() => void run()}>{w('retry')}</Button>
@@ -126,13 +123,3 @@ async function run(): Promise<void> {
     {/if}
   {/snippet}
 </WriteDialog>
-
-<style>
-  .tbl {
-    grid-template-columns: minmax(0, 1fr) auto;
-    column-gap: var(--s-4);
-  }
-  .tr {
-    padding: 0;
-  }
-</style>

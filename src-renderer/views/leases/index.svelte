@@ -8,6 +8,7 @@ import { useAccess } from '#lib/access.svelte.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { formatTtl, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { keepFields, usePlace } from '#lib/workspace/view-state.svelte.ts';
 import GrantDialog from './GrantDialog.svelte';
 import LeasesPane from './LeasesPane.svelte';
 import { LeasesModel } from './leases-model.svelte.ts';
@@ -18,7 +19,7 @@ import { leasesMessages } from './messages.ts';
 import RevokeDialog from './RevokeDialog.svelte';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
 
-const { cluster, client, params }: ViewProps = $props();
+const { cluster, client }: ViewProps = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 const model = untrack(() => new LeasesModel(client, cluster.id));
@@ -30,7 +31,7 @@ const locks = untrack(() => new LocksModel(client, cluster.id, isLive));
 table.isFrozen = !isLive;
 
 type Tab = 'leases' | 'locks';
-const tab: Tab = $derived(params.tab === 'locks' || params.lock !== undefined ? 'locks' : 'leases');
+let tab = $state<Tab>('leases');
 const canWrite = $derived(can(cluster, 'write') && access.canWriteSome());
 const isWritable = $derived(canWrite && !cluster.readOnly);
 /** The list of leases marks holders and waiters too, once it has shown the key of a lock. */
@@ -119,11 +120,29 @@ onMount(() => {
   };
 });
 
-// Another view can link to a lease by ID, even while this view is mounted.
-$effect(() => {
-  const { id, lock } = params;
-  if (lock !== undefined) locks.chosenId = lock;
-  if (id !== undefined) untrack(() => model.open(id));
+// The route has only the place within the shown tab.
+keepFields('leases', table, ['query', 'filter', 'chosenSort', 'descending', 'marked']);
+keepFields('locks', locks, ['query', 'chosenId']);
+usePlace({
+  read: () => {
+    if (tab === 'locks') return { tab, search: locks.query, lock: locks.chosenId };
+    const { query, filter, openId } = table;
+    return { search: query, filter: filter === 'all' ? null : filter, id: openId };
+  },
+  go: (params) => {
+    const { search = '', filter, id, lock } = params;
+    tab = params.tab === 'locks' || lock !== undefined ? 'locks' : 'leases';
+    if (tab === 'locks') {
+      locks.query = search;
+      locks.chosenId = lock ?? locks.chosenId;
+      return;
+    }
+    table.query = search;
+    table.filter = filter === 'expiring' || filter === 'noKeys' ? filter : 'all';
+    if (id === undefined) model.close();
+    else model.open(id);
+  },
+  steps: ['tab', 'id'],
 });
 
 // The browser does not restore the focus when an open dialog is removed from the DOM.
@@ -161,7 +180,7 @@ $effect(() =>
 );
 
 function show(next: Tab): void {
-  app.navigate('leases', next === 'locks' ? { tab: next } : {});
+  tab = next;
 }
 
 function grant(): void {

@@ -42,16 +42,16 @@ export class LeaseTable {
   query = $state('');
   filter = $state<Filter>('all');
   /** The default is remaining time, or ID if sorting by time would require reading thousands of leases. */
-  readonly sort = $derived.by(() => this.#chosenSort ?? (this.#areMany ? 'id' : 'ttl'));
+  readonly sort = $derived.by(() => this.chosenSort ?? (this.#areMany ? 'id' : 'ttl'));
   /** The leases of a snapshot never expire. */
   isFrozen = false;
+  chosenSort = $state<SortColumn | null>(null);
   descending = $state(false);
   marked = $state.raw<ReadonlySet<string>>(new Set());
   openId = $state<string | null>(null);
 
   /** The leases that have any key starting with the query. */
   readonly #found: () => ReadonlyMap<string, unknown>;
-  #chosenSort = $state<SortColumn | null>(null);
   #areMany = $state(false);
   /** In a large cluster only the visible leases are read, until the sort order or the filter needs all of them. */
   readonly read = $derived.by((): 'all' | 'seen' =>
@@ -134,7 +134,7 @@ export class LeaseTable {
 
   sortBy(column: SortColumn): void {
     this.descending = this.sort === column ? !this.descending : column === 'keys';
-    this.#chosenSort = column;
+    this.chosenSort = column;
   }
 
   /** Toggles the selection of a lease. Returns false at the selection limit. */

@@ -1,5 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { follow } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import { MAX_LOOKED_AT } from '#lib/limits.ts';
 import { whenVisible } from '#lib/visibility.ts';
 import { KeyLookup } from './key-lookup.svelte.ts';
@@ -35,7 +35,7 @@ export class LeasesModel {
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #nowMs: () => number;
-  #stream: StreamHandle | null = null;
+  #task = new Task();
   #pollTimer: ReturnType<typeof setTimeout> | undefined;
   #shown = { from: 0, to: 0 };
   #disposed = false;
@@ -53,21 +53,22 @@ export class LeasesModel {
 
   /** Streams updates until `dispose`. Call it again after an error, or when `table.read` changes. */
   follow(): void {
-    const before = this.#stream;
+    const before = this.#task;
+    this.#task = new Task();
     const input = { clusterId: this.#clusterId, read: this.table.read };
-    this.#stream = follow(this.#client, 'leases.follow', input, {
+    this.#task.follow(this.#client, 'leases.follow', input, {
       onItems: (changes) => {
         this.readAtMs = this.#nowMs();
         this.problem = null;
         this.table.takeAll(changes, this.readAtMs);
         this.#refreshKeys();
       },
-      onEnd: (error) => {
-        this.problem = error ?? new Error('the stream ended');
+      onEnd: () => {
+        this.problem = this.#task.error;
       },
     });
     // Close the old stream last, because the main process drops its cache when it has no subscribers.
-    before?.close();
+    before.cancel();
   }
 
   /** Sets the visible rows, which are polled from now on. */
@@ -147,9 +148,8 @@ export class LeasesModel {
   dispose(): void {
     this.#disposed = true;
     clearTimeout(this.#pollTimer);
-    this.#stream?.close();
-    this.#stream = null;
-    this.check.stop();
+    this.#task.cancel();
+    this.check.cancel();
     this.#keysAbort?.abort();
   }
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import { REOPEN_MS } from '#api/follow.ts';
+import { REOPEN_MS } from '#api/task.svelte.ts';
 import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { LeasesModel, POLL_INTERVAL_MS, SETTLE_MS } from './leases-model.svelte.ts';
@@ -145,15 +145,15 @@ test('scans for leases without keys until the scan finishes, fails or is stopped
   const first = fake.lastStream('leases.orphans');
   expect(fake.streams.filter((stream) => stream.name === 'leases.orphans')).toHaveLength(1);
   first.push({ checked: 2, total: 3, orphans: 1, isDone: false });
-  expect([model.check.running, model.check.progress?.orphans]).toEqual([true, 1]);
-  model.check.stop();
-  expect([model.check.running, first.closed, model.check.doneAtMs]).toEqual([false, true, null]);
+  expect([model.check.isRunning, model.check.latest?.orphans]).toEqual([true, 1]);
+  model.check.cancel();
+  expect([model.check.isRunning, first.closed, model.check.doneAtMs]).toEqual([false, true, null]);
   model.check.start();
   fake.lastStream('leases.orphans').push({ checked: 3, total: 3, orphans: 1, isDone: true });
   fake.lastStream('leases.orphans').end(null);
-  expect([model.check.running, model.check.doneAtMs]).toEqual([false, 1_000]);
+  expect([model.check.isRunning, model.check.doneAtMs]).toEqual([false, 1_000]);
   model.check.start();
   const failure = new ContractCallError('Unavailable', 'no leader');
   fake.lastStream('leases.orphans').end(failure);
-  expect([model.check.running, model.check.problem]).toEqual([false, failure]);
+  expect([model.check.isRunning, model.check.error]).toEqual([false, failure]);
 });

@@ -14,20 +14,21 @@ import Skeleton from '#components/Skeleton.svelte';
 import TextField from '#components/TextField.svelte';
 import VirtualList from '#components/VirtualList.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { LogLine } from '#contract/logs/logs.ts';
 import { displayText } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, formatClockMs } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { keepFields, usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import LineDrawer from './LineDrawer.svelte';
-import { fieldsText, LogBuffer, lineJson, type MinLevel } from './log-buffer.svelte.ts';
+import { fieldsText, LogBuffer, lineId, lineJson, type MinLevel } from './log-buffer.svelte.ts';
 import { LogStream } from './log-stream.svelte.ts';
 import { logsMessages } from './messages.ts';
 
-const { cluster, overview, client, params }: ViewProps = $props();
+const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(logsMessages);
+const scroll = useScroll('lines');
 
 const hasLogs = $derived(can(cluster, 'processes'));
 const buffer = new LogBuffer();
@@ -35,12 +36,13 @@ let stream = $state.raw<LogStream | null>(null);
 let list: VirtualList | undefined = $state();
 let search: HTMLInputElement | undefined = $state();
 let active = $state(-1);
-let open = $state.raw<LogLine | null>(null);
+let openId = $state<string | null>(null);
 
 /** Pasting more lines than this would freeze most editors. */
 const MAX_COPIED = 5_000;
 
 const nodes = $derived(overview?.nodes.map((node) => node.name) ?? []);
+const open = $derived(openId === null ? null : buffer.find(openId));
 const selected = $derived(open === null ? -1 : buffer.shown.indexOf(open));
 const sentence = $derived.by(() => {
   if (!buffer.loaded) return hasLogs ? w('reading') : '';
@@ -59,10 +61,24 @@ onMount(() => {
   return () => stream?.dispose();
 });
 
-// Another view can link to one node's logs, even while this view is mounted.
-$effect(() => {
-  buffer.node = params.node ?? '';
+keepFields('buffer', buffer, ['paused']);
+usePlace({
+  read: () => ({
+    search: buffer.query,
+    node: buffer.node,
+    level: buffer.minLevel === 'debug' ? null : buffer.minLevel,
+    line: openId,
+  }),
+  go: ({ search = '', node = '', level, line = null }) => {
+    buffer.query = search;
+    buffer.node = node;
+    buffer.minLevel = level === 'info' || level === 'warn' || level === 'error' ? level : 'debug';
+    openId = line;
+    if (line !== null) buffer.pause(Date.now());
+  },
+  steps: ['node', 'line'],
 });
+if (buffer.paused) buffer.startPaused(Date.now());
 
 $effect(() =>
   registerAll(app.shortcuts, [
@@ -93,7 +109,7 @@ function toggle(): void {
 }
 
 function follow(): void {
-  open = null;
+  openId = null;
   active = -1;
   buffer.resume();
   void tick().then(() => list?.reveal(buffer.shown.length - 1));
@@ -113,11 +129,11 @@ function openLine(index: number): void {
   if (line === undefined) return;
   // Pause, so that the list does not move while the user is reading.
   buffer.pause(Date.now());
-  open = line;
+  openId = lineId(line);
 }
 
 function close(): void {
-  open = null;
+  openId = null;
   list?.focus();
 }
 
@@ -231,6 +247,7 @@ const nodeOptions = $derived([
           {/if}
         {:else}
           <VirtualList
+            {scroll}
             bind:this={list}
             bind:active
             count={buffer.shown.length}

@@ -33,6 +33,8 @@ export class LogBuffer {
   dropped = $state(0);
   #lines: LogLine[] = [];
   #held: LogLine[] = [];
+  /** A batch with lines up to this time is listed even while paused. */
+  #tailUntilMs = Number.NEGATIVE_INFINITY;
   #version = $state(0);
   /** The sort time of each line. */
   readonly #times = new WeakMap<LogLine, number>();
@@ -85,7 +87,7 @@ export class LogBuffer {
   take(lines: readonly LogLine[]): void {
     this.loaded = true;
     if (lines.length === 0) return;
-    if (!this.paused) {
+    if (!this.paused || lines.some(({ atMs }) => atMs !== null && atMs <= this.#tailUntilMs)) {
       this.#merge(lines);
       return;
     }
@@ -102,6 +104,18 @@ export class LogBuffer {
     if (this.paused) return;
     this.paused = true;
     this.pausedAtMs = nowMs;
+  }
+
+  /** Pauses a buffer that is still empty. The existing lines are listed when they arrive, and only later ones are held. */
+  startPaused(nowMs: number): void {
+    this.paused = true;
+    this.pausedAtMs = nowMs;
+    this.#tailUntilMs = nowMs;
+  }
+
+  /** Returns the line with a `lineId`, whatever the filters. */
+  find(id: string): LogLine | null {
+    return this.#listed.find((line) => lineId(line) === id) ?? null;
   }
 
   resume(): void {
@@ -214,6 +228,11 @@ export class LogBuffer {
   #timeOf(line: LogLine): number {
     return this.#times.get(line) ?? 0;
   }
+}
+
+/** Includes the time, because sequence numbers start again with the app. */
+export function lineId({ node, seq, atMs }: LogLine): string {
+  return `${node}-${seq}-${atMs ?? 0}`;
 }
 
 function searchText(line: LogLine): string {

@@ -1,5 +1,5 @@
-import { type ContractClient, errorText, type StreamHandle } from '#api/client.ts';
-import { follow } from '#api/follow.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { LogLine } from '#contract/logs/logs.ts';
 import type { LogBuffer } from './log-buffer.svelte.ts';
 
@@ -14,7 +14,7 @@ export class LogStream {
   error = $state<string | null>(null);
   isReadingOlder = $state(false);
   readonly #buffer: LogBuffer;
-  readonly #stream: StreamHandle;
+  readonly #task = new Task();
 
   readonly #readOlder: (node: string, beforeSeq: number) => Promise<LogLine[]>;
 
@@ -24,7 +24,7 @@ export class LogStream {
       client.call('logs.older', { clusterId, node, beforeSeq, limit: OLDER_LINES });
     let isFirst = true;
     const input = { clusterId, tail: TAIL_LINES };
-    this.#stream = follow(client, 'logs.follow', input, {
+    this.#task.follow(client, 'logs.follow', input, {
       onItems: (items) => {
         // A new stream repeats the tail, so drop the lines already received.
         if (isFirst) buffer.restart();
@@ -52,6 +52,6 @@ export class LogStream {
   }
 
   dispose(): void {
-    this.#stream.close();
+    this.#task.cancel();
   }
 }

@@ -1,6 +1,10 @@
 <script lang="ts">
 // The page that the view opens on: one line per store, the questionnaire, and the results of the recorded tests.
+
+import { type Columns, grow } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import FitHelper from './FitHelper.svelte';
 import type { Answers } from './fit.ts';
 import { fitMarkdown } from './fit-markdown.ts';
@@ -18,15 +22,33 @@ interface Props {
 let { answers = $bindable(), rows, onrow }: Props = $props();
 const app = useApp();
 const w = useMessages(notesMessages);
+const scroll = useScroll('fit');
 const fitText = useMessages(fitMessages);
 const language = $derived(app.i18n.language);
 const tests = $derived(rows.flatMap(({ key, row }) => (row.test ? [{ key, ...row.test }] : [])));
 
 const markdown = (): string =>
   fitMarkdown(answers, rows, { language, text: fitText, testedTitle: w('tested') });
+
+type Test = (typeof tests)[number];
+
+const columns: Columns<Test> = $derived([
+  { label: w('colQuestion'), kind: 'name', width: grow(0), cell: question },
+  ...SYSTEMS.map((system) => ({
+    label: `${SYSTEM_NAMES[system]} ${tests[0]?.[system].version} ${tests[0]?.[system].date}`,
+    kind: 'prose' as const,
+    width: grow(0),
+    class: 'dim',
+    value: (test: Test) => test[system][language],
+  })),
+]);
 </script>
 
-<div class="page" data-testid="notes-fit">
+{#snippet question(test: Test)}
+  <button type="button" class="link" title={test.method[language]} onclick={() => onrow(test.key)}>{test.title[language]}</button>
+{/snippet}
+
+<div class="page" {@attach scroll.attach} data-testid="notes-fit">
   <dl class="short" data-testid="notes-short">
     {#each SYSTEMS as system (system)}
       <dt>{SYSTEM_NAMES[system]}</dt>
@@ -35,29 +57,8 @@ const markdown = (): string =>
   </dl>
   <FitHelper bind:answers {onrow} {markdown} />
   {#if tests[0] !== undefined}
-    <table aria-label={w('tested')} data-testid="notes-tested">
-      <thead>
-        <tr>
-          <th scope="col"><h2>{w('tested')}</h2></th>
-          {#each SYSTEMS as system (system)}
-            {@const { version, date } = tests[0][system]}
-            <th scope="col">{SYSTEM_NAMES[system]} {version} <time>{date}</time></th>
-          {/each}
-        </tr>
-      </thead>
-      <tbody>
-        {#each tests as test (test.key)}
-          <tr>
-            <th scope="row">
-              <button type="button" title={test.method[language]} onclick={() => onrow(test.key)}>{test.title[language]}</button>
-            </th>
-            {#each SYSTEMS as system (system)}
-              <td>{test[system][language]}</td>
-            {/each}
-          </tr>
-        {/each}
-      </tbody>
-    </table>
+    <h2>{w('tested')}</h2>
+    <Table label={w('tested')} {columns} rows={tests} testid="notes-tested" />
   {/if}
 </div>
 
@@ -78,50 +79,13 @@ const markdown = (): string =>
     border-bottom: 1px solid var(--line-1);
   }
   dt,
-  h2,
-  thead th {
+  h2 {
     font-weight: var(--weight-strong);
   }
-  dd,
-  td {
+  h2 {
+    padding: var(--s-4) var(--gutter) 0;
+  }
+  dd {
     color: var(--fg-2);
-  }
-  table {
-    width: 100%;
-    border-collapse: collapse;
-    table-layout: fixed;
-    font-size: var(--text-sm);
-    line-height: 17px;
-  }
-  th,
-  td {
-    padding: 6px var(--s-4) 7px 0;
-    border-bottom: 1px solid var(--line-1);
-    text-align: left;
-    vertical-align: top;
-  }
-  th:first-child {
-    padding-left: var(--gutter);
-  }
-  thead th {
-    padding-top: var(--s-4);
-    border-bottom-color: var(--line-2);
-  }
-  time {
-    display: block;
-    color: var(--fg-3);
-    font-weight: var(--weight-regular);
-  }
-  button {
-    padding: 0;
-    border: 0;
-    background: none;
-    color: var(--accent);
-    font-weight: var(--weight-regular);
-    text-align: left;
-    cursor: default;
-  }
-  button:hover {
-    text-decoration: underline;
   }
 </style>

@@ -1,4 +1,5 @@
-import { type ContractClient, errorText, type StreamHandle } from '#api/client.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { ExperimentItem } from '#contract/notes/experiments.ts';
 
 export type SentItem = Extract<ExperimentItem, { kind: 'sent' }>;
@@ -16,11 +17,14 @@ const MAX_ITEMS = 2_000;
 /** The state and results of one experiment run. */
 export class ExperimentRun {
   readonly experiment: string;
-  state = $state<'idle' | 'running' | 'ended'>('idle');
-  wasStopped = $state(false);
-  error = $state<string | null>(null);
+  readonly #task = new Task();
+  readonly state = $derived.by(() => {
+    const { state } = this.#task;
+    return state === 'idle' || state === 'running' ? state : 'ended';
+  });
+  readonly wasStopped = $derived(this.#task.state === 'cancelled');
+  readonly error = $derived(this.#task.error && errorText(this.#task.error));
   #items = $state.raw<readonly ExperimentItem[]>([]);
-  #stream: StreamHandle | null = null;
   readonly #client: Pick<ContractClient, 'open'>;
 
   readonly begin = $derived(this.#first('begin'));
@@ -44,30 +48,18 @@ export class ExperimentRun {
   start(clusterId?: string): void {
     if (this.state === 'running') return;
     this.#items = [];
-    this.error = null;
-    this.wasStopped = false;
-    this.state = 'running';
     const where = clusterId === undefined ? {} : { clusterId };
     const input = { ...where, experiment: this.experiment };
-    this.#stream = this.#client.open('notes.try', input, {
+    this.#task.run(this.#client, 'notes.try', input, {
       onItems: (items) => {
         this.#items = [...this.#items, ...items].slice(-MAX_ITEMS);
-      },
-      onEnd: (error) => {
-        this.#stream = null;
-        this.state = 'ended';
-        this.error = error === null ? null : errorText(error);
       },
     });
   }
 
   /** Closes the stream. The main process stops the experiment and cleans up, but sends no further items. */
   stop(): void {
-    if (this.#stream === null) return;
-    this.#stream.close();
-    this.#stream = null;
-    this.state = 'ended';
-    this.wasStopped = true;
+    this.#task.cancel();
   }
 
   #first<K extends ExperimentItem['kind']>(kind: K): Extract<ExperimentItem, { kind: K }> | null {

@@ -1,5 +1,6 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { NoteExperiment } from '#contract/notes/notes.ts';
@@ -7,12 +8,12 @@ import { ExperimentRun } from './experiment-run.svelte.ts';
 
 /** Tracks the latest run of each experiment while the view is open, and the cluster to run on. */
 export class ExperimentRunner {
-  clusters = $state.raw<readonly ClusterSummary[]>([]);
   /** The selected cluster. If it is not usable, the first usable cluster is used instead. */
   chosenId = $state<string | null>(null);
   readonly #runs = new SvelteMap<string, ExperimentRun>();
   readonly #client: Pick<ContractClient, 'open'>;
-  readonly #following: StreamHandle;
+  readonly #following = new Task<'clusters.follow'>();
+  readonly clusters = $derived(this.#following.latest ?? []);
 
   /** Local clusters that accept writes. Experiments never write to a remote cluster. */
   readonly usable: readonly ClusterSummary[] = $derived.by(() =>
@@ -29,15 +30,7 @@ export class ExperimentRunner {
   constructor(client: Pick<ContractClient, 'open'>, currentId: string | null) {
     this.#client = client;
     this.chosenId = currentId;
-    this.#following = client.open(
-      'clusters.follow',
-      {},
-      {
-        onItems: (items) => {
-          this.clusters = items.at(-1) ?? this.clusters;
-        },
-      },
-    );
+    this.#following.follow(client, 'clusters.follow', {});
   }
 
   runOf(experiment: string): ExperimentRun | null {
@@ -56,6 +49,6 @@ export class ExperimentRunner {
   /** Stops all runs when the view closes. The main process cleans up after them. */
   dispose(): void {
     for (const run of this.#runs.values()) run.stop();
-    this.#following.close();
+    this.#following.cancel();
   }
 }

@@ -9,6 +9,13 @@ import TextField from '#components/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
+import {
+  keepFields,
+  useKept,
+  useKeptState,
+  usePlace,
+  useScroll,
+} from '#lib/workspace/view-state.svelte.ts';
 import { ExperimentRunner } from './experiment-runner.svelte.ts';
 import FitPage from './FitPage.svelte';
 import type { Answers } from './fit.ts';
@@ -19,12 +26,12 @@ import { NotesModel, SYSTEM_NAMES, SYSTEMS } from './notes-model.svelte.ts';
 import { noteKey, OwnNotesModel } from './own-notes.svelte.ts';
 import RowDetail from './RowDetail.svelte';
 
-const { cluster, client, params }: Omit<ViewProps, 'cluster'> & { cluster: ClusterSummary | null } =
+const { cluster, client }: Omit<ViewProps, 'cluster'> & { cluster: ClusterSummary | null } =
   $props();
 const app = useApp();
 const w = useMessages(notesMessages);
 const fitText = useMessages(fitMessages);
-const own = untrack(() => new OwnNotesModel(client));
+const own = useKept('own notes', () => new OwnNotesModel(client));
 const model = untrack(() => new NotesModel(client, own));
 const runner = untrack(() => new ExperimentRunner(client, cluster?.id ?? null));
 
@@ -32,7 +39,8 @@ let search: HTMLInputElement | undefined = $state();
 let matrix: Matrix | undefined = $state();
 let detail: RowDetail | undefined = $state();
 let page = $state<'fit' | 'table'>('fit');
-let answers = $state<Answers>({});
+const fit = useKeptState<{ answers: Answers }>('fit', { answers: {} });
+const scroll = useScroll('matrix');
 
 const language = $derived(app.i18n.language);
 const shown = $derived(model.shown(language));
@@ -47,16 +55,31 @@ onMount(() => {
   };
 });
 
-// A link can select a topic and a row, even while this view is open.
-$effect(() => {
-  const { topic, row } = params;
-  if (topic === undefined) return;
-  untrack(() => {
-    page = 'table';
-    model.clearFilters();
+keepFields('runner', runner, ['chosenId']);
+usePlace({
+  read: () => {
+    if (page === 'fit') return {};
+    return {
+      page,
+      search: model.query,
+      topic: model.topicId,
+      system: model.system === 'all' ? null : model.system,
+      show: model.show === 'all' ? null : model.show,
+      open: model.openKey,
+    };
+  },
+  go: (params) => {
+    const { search = '', topic = '', system, show, row, open = null } = params;
+    page = params.page === 'table' || topic !== '' ? 'table' : 'fit';
+    model.query = search;
     model.topicId = topic;
-    if (row !== undefined) model.openKey = noteKey(topic, row);
-  });
+    model.system = SYSTEMS.find((one) => one === system) ?? 'all';
+    model.show = show === 'own' ? show : 'all';
+    // A link names a row within its topic.
+    model.openKey = row === undefined ? open : noteKey(topic, row);
+    if (row !== undefined) scroll.topPx = 0;
+  },
+  steps: ['page', 'open'],
 });
 // Search results are rows of the full comparison.
 $effect(() => {
@@ -101,6 +124,7 @@ $effect(() =>
 function showRow(key: string): void {
   model.clearFilters();
   model.openKey = key;
+  scroll.topPx = 0;
   page = 'table';
   void backToRow();
 }
@@ -157,7 +181,7 @@ async function backToRow(): Promise<void> {
   {:else if model.topics.length === 0}
     <EmptyState title={w('emptyTitle')} />
   {:else if page === 'fit'}
-    <FitPage bind:answers rows={model.rows} onrow={showRow} />
+    <FitPage bind:answers={fit.answers} rows={model.rows} onrow={showRow} />
   {:else}
     <div class="bar">
       <Select
@@ -208,6 +232,7 @@ async function backToRow(): Promise<void> {
           {model}
           {own}
           {shown}
+          {scroll}
           {open}
           onenter={() => detail?.focus()}
         />

@@ -7,9 +7,8 @@ import { useMessages } from '#lib/context.ts';
 import { rangeKindOf, usersWithAccess } from '#lib/permissions.ts';
 import { usersMessages } from './messages.ts';
 
-const { table }: { table: UserTable } = $props();
+let { table, typed = $bindable() }: { table: UserTable; typed: string } = $props();
 const w = useMessages(usersMessages);
-let typed = $state('');
 const matches = $derived(typed === '' ? [] : usersWithAccess(typedBytes(typed), table));
 const others = $derived(table.users.length - matches.length);
 </script>

@@ -11,6 +11,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import AuthToggleDialog from './AuthToggleDialog.svelte';
 import ChangeForm from './ChangeForm.svelte';
 import KeyAccess from './KeyAccess.svelte';
@@ -27,6 +28,8 @@ const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(usersMessages);
+const listScroll = useScroll('list');
+const detailScroll = useScroll('detail');
 const model = untrack(() => new UsersModel(client, cluster.id));
 const map = untrack(() => new KeyMap(client, cluster.id));
 
@@ -38,6 +41,7 @@ let subject = $state.raw<Chosen | null>(null);
 let tableAtOpen = $state.raw<UserTable | null>(null);
 let password = $state('');
 let selection = $state.raw<Chosen | null>(null);
+let checkedKey = $state('');
 
 const table = $derived(model.table);
 const all = $derived<Chosen[]>([
@@ -55,6 +59,16 @@ const others = $derived(
 );
 /** Falls back to the first entry if nothing is selected or the selection was deleted. */
 const chosen = $derived(all.find((one) => isSame(one, selection)) ?? all[0] ?? null);
+
+usePlace({
+  read: () => ({ key: checkedKey, ...(selection && { [selection.kind]: selection.name }) }),
+  go: ({ user, role, key = '' }) => {
+    checkedKey = key;
+    if (user !== undefined) selection = { kind: 'user', name: user };
+    else selection = role === undefined ? null : { kind: 'role', name: role };
+  },
+  steps: ['user', 'role'],
+});
 
 $effect(() => {
   const now = cluster;
@@ -184,7 +198,7 @@ function saved(kind: Chosen['kind'], name: string): void {
     <EmptyState title={w('noUsers')} text={w('noUsersText')} testid="users-empty" />
   {:else}
     <div class="panes">
-      <nav aria-label={w('title')}>
+      <nav {@attach listScroll.attach} aria-label={w('title')}>
         {#each ['user', 'role'] as const as kind (kind)}
           <h2 class="xs faint">{w(kind === 'user' ? 'users' : 'roles')}</h2>
           {#each all.filter((one) => one.kind === kind) as one (one.name)}
@@ -201,7 +215,7 @@ function saved(kind: Chosen['kind'], name: string): void {
           {/each}
         {/each}
       </nav>
-      <div class="main">
+      <div class="main" {@attach detailScroll.attach}>
         <PermissionsPane
           {table}
           {chosen}
@@ -211,7 +225,7 @@ function saved(kind: Chosen['kind'], name: string): void {
           onpassword={() => openDialog('password')}
           onremove={() => openDialog('remove')}
         />
-        {#if !table.isPartial}<KeyAccess {table} />{/if}
+        {#if !table.isPartial}<KeyAccess {table} bind:typed={checkedKey} />{/if}
       </div>
     </div>
   {/if}

@@ -1,8 +1,8 @@
 <script lang="ts">
-import { onDestroy, type Snippet } from 'svelte';
+import { onMount, type Snippet } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import ColumnHead from '#components/ColumnHead.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import type { MenuItem } from '#components/Menu.svelte';
 import StreamFoot from '#components/StreamFoot.svelte';
@@ -84,8 +84,10 @@ const hasRows = $derived(events.length > 0);
 $effect(() => {
   if (hasRows && document.activeElement === panel) list?.focus();
 });
-// Ends a reading hold when the pane is removed.
-onDestroy(() => session.leave());
+onMount(() => {
+  session.enter();
+  return () => session.leave();
+});
 
 export function focus(): void {
   if (!list?.focus() && panel) focusPart(panel);
@@ -141,6 +143,7 @@ function resume(): void {
     isOpen={detail !== undefined}
     isLive={session.hold.reason === null}
     filter={`${events.shownType} ${events.searchText}`}
+    scroll={session.scroll}
     testid="watch-list"
     onselect={select}
     onscrolled={(atEnd) => session.scrolled(atEnd)}
@@ -156,8 +159,7 @@ function resume(): void {
         />
       {:else if session.isOpen || session.status === 'lost'}
         <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
-          <p class="sm faint example">{w('waitingCommand')}</p>
-          <CommandLine command={example} />
+          <CommandButton text={w('waitingCommand')} command={example} />
         </EmptyState>
       {:else if session.isDenied}
         <div class="readable">{@render readable()}</div>
@@ -260,9 +262,6 @@ function resume(): void {
     .rate {
       display: none;
     }
-  }
-  .example {
-    margin-bottom: var(--s-1);
   }
   .readable {
     padding: var(--s-4) var(--gutter);

@@ -2,7 +2,7 @@
 import { tick, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import IconButton from '#components/IconButton.svelte';
 import type { MenuItem } from '#components/Menu.svelte';
@@ -17,7 +17,8 @@ import { etcdctl, toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import type { ViewProps } from '#lib/view.ts';
+import type { ViewParams, ViewProps } from '#lib/view.ts';
+import { useKept, useKeptState, usePlace } from '#lib/workspace/view-state.svelte.ts';
 import { saveEvents } from './event-export.ts';
 import { watchMessages } from './messages.ts';
 import RulesDialog from './RulesDialog.svelte';
@@ -31,16 +32,16 @@ import { keepWatchHost } from './watch-host.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { type Scope, targetEnd, targetText } from './watch-target.ts';
 
-const { cluster, overview, client, params }: ViewProps = $props();
+const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
 // The view is remounted when the cluster changes.
 const host = untrack(() => keepWatchHost(app, client, cluster));
 const { board } = host;
-const form = new WatchForm();
+const form = useKept('form', () => new WatchForm());
 
-let isFormOpen = $state(false);
+const formBar = useKeptState('form bar', { isOpen: false });
 let areRulesOpen = $state(false);
 let field: HTMLInputElement | undefined = $state();
 let pane: WatchPane | undefined = $state();
@@ -65,21 +66,41 @@ $effect(() => {
   if (overview?.revision != null) board.seen.observe(Date.now(), overview.revision);
 });
 
-// Another view can request a watch on a key or prefix, even while this view is open.
-$effect(() => {
-  const { key, prefix } = params;
-  if (key === undefined) return;
-  untrack(() => {
-    const bytes = typedBytes(key);
-    const scope: Scope = prefix === '1' ? 'prefix' : 'key';
-    form.show(bytes, scope);
-    const none = new Uint8Array();
-    const target = { scope, key: bytes, rangeEnd: none, startRevision: 0, only: null };
-    if (!isStopped && board.show(target) === null) {
-      app.toasts.failed(w('tooMany', { max: MAX_SESSIONS }));
-    }
-  });
+usePlace({
+  read: () => ({
+    watch: active && routeName(active),
+    search: active?.events.searchText,
+    type: active?.events.shownType === 'all' ? null : active?.events.shownType,
+  }),
+  go: (params) => {
+    if (params.key === undefined) showPlace(params);
+    else watchKey(typedBytes(params.key), params.prefix === '1' ? 'prefix' : 'key');
+  },
+  steps: ['watch'],
 });
+
+function routeName({ target }: WatchSession): string {
+  return targetText(target, '*');
+}
+
+/** Shows an open watch. Back must not start a watch again that the user has closed. */
+function showPlace({ watch, search = '', type }: ViewParams): void {
+  const session = [active, ...board.sessions].find((one) => one && routeName(one) === watch);
+  if (!session) return;
+  board.activeId = session.id;
+  const { events } = session;
+  const shown = type === 'put' || type === 'delete' ? type : 'all';
+  if (shown !== events.shownType || search !== events.searchText) events.narrow(shown, search);
+}
+
+/** Opens the watch that another view has requested. */
+function watchKey(key: Uint8Array, scope: Scope): void {
+  form.show(key, scope);
+  const target = { scope, key, rangeEnd: new Uint8Array(), startRevision: 0, only: null };
+  if (!isStopped && board.show(target) === null) {
+    app.toasts.failed(w('tooMany', { max: MAX_SESSIONS }));
+  }
+}
 
 const actions = {
   newWatch: openForm,
@@ -106,7 +127,7 @@ $effect(() => registerAll(app.shortcuts, watchShortcuts(board, actions, w)));
 $effect(() => app.offer(() => offeredActions(board, actions, w)));
 
 function openForm(): void {
-  isFormOpen = true;
+  formBar.isOpen = true;
   void tick().then(() => {
     field?.focus();
     field?.select();
@@ -118,7 +139,7 @@ function focusPane(): void {
 }
 
 function closeForm(): void {
-  isFormOpen = false;
+  formBar.isOpen = false;
   focusPane();
 }
 
@@ -235,18 +256,18 @@ function menuOf(session: WatchSession): MenuItem[] {
           onclick={actions.toggleAll}
         >{board.isAnyRunning ? w('pauseAll') : w('resumeAll')}</Button>
         <Button
-          variant={isFormOpen ? 'default' : 'primary'}
+          variant={formBar.isOpen ? 'default' : 'primary'}
           kbd="W"
           disabled={refusal !== null}
           title={refusal ?? ''}
-          expanded={isFormOpen}
+          expanded={formBar.isOpen}
           testid="watch-new"
           onclick={openForm}
         >{w('formLabel')}</Button>
       {/if}
     </div>
   </header>
-  {#if isEmpty || isFormOpen}
+  {#if isEmpty || formBar.isOpen}
     <WatchFormBar
       {form}
       {refusal}
@@ -284,8 +305,7 @@ function menuOf(session: WatchSession): MenuItem[] {
   {:else}
     <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="watch-empty">
       {#if cluster.user !== undefined}{@render readable()}{/if}
-      <p class="sm faint same">{w('emptyCommand')}</p>
-      <CommandLine command={etcdctl(cluster, 'watch', '--prefix', '--prev-kv', '')} />
+      <CommandButton text={t('common.sameAsCode')} command={etcdctl(cluster, 'watch', '--prefix', '--prev-kv', '')} />
     </EmptyState>
   {/if}
 </div>
@@ -309,9 +329,6 @@ function menuOf(session: WatchSession): MenuItem[] {
     min-width: 0;
     min-height: 0;
     overflow-y: auto;
-  }
-  .same {
-    margin-bottom: var(--s-1);
   }
   @container pane (max-width: 1132px) {
     .desk {

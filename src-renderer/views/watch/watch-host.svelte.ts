@@ -65,7 +65,7 @@ function createWatchHost(
   const notifier = new DesktopNotifier(messages, ({ sessionId }) => {
     void client.call('app.showWindow', {}).catch(() => {});
     if (board.sessions.some(({ id }) => id === sessionId)) board.activeId = sessionId;
-    app.goTo(clusterId, 'watch');
+    app.goTo(clusterId, 'watch', {});
   });
   const board = new WatchBoard({
     client,

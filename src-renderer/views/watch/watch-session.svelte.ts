@@ -1,4 +1,5 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { EventBatch } from '#contract/watch/batch.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
@@ -56,6 +57,7 @@ export class WatchSession {
   readonly hold = new Hold();
   readonly rate: RateHistory;
   readonly lag: Lag;
+  readonly scroll = { topPx: 0 };
 
   status = $state<WatchStatus>('opening');
   /** The member that serves the watch, once it is open. */
@@ -72,11 +74,12 @@ export class WatchSession {
 
   readonly #options: SessionOptions;
   readonly #position: StreamPosition;
-  #close: (() => void) | null = null;
+  #task = new Task();
   #cancelFrame: (() => void) | null = null;
   #incoming: Arrival[] = [];
   #waiting = 0;
   #atEnd = true;
+  #isHidden = false;
   /** The store's revision when the current stream opened. */
   #pastTo = 0;
 
@@ -133,10 +136,14 @@ export class WatchSession {
     if (this.hold.reason === 'reading' && this.#atEnd) this.resume();
   }
 
-  /** Called when the list is hidden. Ends a reading hold, but not a pause. */
+  enter(): void {
+    this.#isHidden = false;
+  }
+
+  /** Called when the list is hidden. It keeps the reader's place until the hold is full. */
   leave(): void {
-    this.selectedSeq = null;
-    if (this.hold.reason === 'reading') this.resume();
+    this.#isHidden = true;
+    if (this.hold.isFull) this.#onHoldFull();
   }
 
   pause(): void {
@@ -162,7 +169,7 @@ export class WatchSession {
 
   /** Closes the stream and keeps the events. */
   stop(): void {
-    this.#disconnect();
+    this.#task.cancel();
     this.#flush();
     this.status = 'stopped';
     this.tick();
@@ -203,7 +210,7 @@ export class WatchSession {
   }
 
   dispose(): void {
-    this.#disconnect();
+    this.#task.cancel();
     this.events.dispose();
     this.hold.end();
     this.#cancelFrame?.();
@@ -217,34 +224,26 @@ export class WatchSession {
   }
 
   #connect(startRevision: number): void {
-    this.#disconnect();
+    this.#task.cancel();
     this.status = 'opening';
     this.error = '';
     const { client, clusterId, target } = this.#options;
     const { key, only } = target;
     const rangeEnd = targetEnd(target);
-    let isCurrent = true;
-    const stream = client.open(
+    // An item can replace the stream, which discards the rest of its batch.
+    const task = new Task();
+    this.#task = task;
+    task.run(
+      client,
       'watch.open',
       { clusterId, key, rangeEnd, startRevision, only: only ?? undefined, packed: true },
       {
         onItems: (items) => {
-          for (const item of items) if (isCurrent) this.#take(item);
+          for (const item of items) if (task.isRunning) this.#take(item);
         },
-        onEnd: (error) => {
-          if (isCurrent) this.#ended(error);
-        },
+        onEnd: (error) => this.#ended(error),
       },
     );
-    this.#close = () => {
-      isCurrent = false;
-      stream.close();
-    };
-  }
-
-  #disconnect(): void {
-    this.#close?.();
-    this.#close = null;
   }
 
   /** Matches etcd's own error text, because a cancelled watch carries no status code. */
@@ -253,7 +252,6 @@ export class WatchSession {
   }
 
   #ended(error: unknown): void {
-    this.#close = null;
     if (this.status === 'compacted' || this.status === 'failed') return;
     this.status = error !== null && asCallError(error).code === 'Unavailable' ? 'lost' : 'failed';
     this.error = error === null ? '' : asCallError(error).message;
@@ -277,7 +275,7 @@ export class WatchSession {
       case 'compacted':
         this.status = 'compacted';
         this.compactRevision = item.compactRevision;
-        this.#disconnect();
+        this.#task.cancel();
         return;
       case 'replaced':
         this.replacedRevision = item.revision;
@@ -288,7 +286,7 @@ export class WatchSession {
       case 'failed':
         this.status = 'failed';
         this.error = item.error;
-        this.#disconnect();
+        this.#task.cancel();
         return;
       case 'batch':
         this.#arrived(new EventBatch(item.bytes));
@@ -317,8 +315,7 @@ export class WatchSession {
   #keep(arrival: Arrival): void {
     if (this.hold.reason !== null) {
       this.hold.take(arrival);
-      // A full hold closes the stream, which later resumes from the store's history.
-      if (this.hold.isFull) this.#disconnect();
+      if (this.hold.isFull) this.#onHoldFull();
       return;
     }
     this.#incoming.push(arrival);
@@ -328,6 +325,12 @@ export class WatchSession {
       this.#cancelFrame = null;
       this.#flush();
     });
+  }
+
+  /** Closes the stream, which later resumes from the store's history. A list that nobody is reading must keep notifying. */
+  #onHoldFull(): void {
+    if (this.#isHidden && this.hold.reason === 'reading') this.resume();
+    else this.#task.cancel();
   }
 
   #flush(): void {

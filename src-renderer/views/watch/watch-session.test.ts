@@ -96,6 +96,20 @@ describe('a watch', () => {
     expect(session.events.length).toBe(MAX_HELD_EVENTS + 2);
   });
 
+  test('keeps the selected event while hidden, and resumes when the hold is full', () => {
+    const bench = new Bench();
+    const session = bench.session();
+    bench.send(opened, events(11, 12));
+    session.select(1);
+    session.leave();
+    bench.send(events(13, 13));
+    expect(session.selected?.modRevision).toBe(11);
+    bench.send(events(14, 13 + MAX_HELD_EVENTS));
+    expect(session.hold.reason).toBeNull();
+    expect(session.events.length).toBe(MAX_HELD_EVENTS + 3);
+    expect(bench.opened.at(-1)?.closed).toBe(false);
+  });
+
   test('holds new events while an event is selected, and stays paused after the detail closes', () => {
     const bench = new Bench();
     const session = bench.session();

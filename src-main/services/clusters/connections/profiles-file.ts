@@ -3,7 +3,7 @@
  *
  *     { "raftdeckProfiles": 1, "clusters": [{ "name": "prod", "endpoints": ["https://a:2379"],
  *       "tls": { "ca": { "kind": "file", "path": "/etc/ca.pem" }, "skipVerify": false },
- *       "user": "root" }] }
+ *       "user": "root", "readOnly": true, "guarded": true }] }
  */
 import { z } from 'zod';
 import { errorMessage } from '#base/errors.ts';
@@ -21,14 +21,17 @@ const profile = PROFILE_CALLS['clusters.addRemote'].input
     user: z.string().min(1).max(256).optional(),
     /** The parts that were pasted. Their text is not exported. */
     pasted: z.array(z.enum(PEM_PARTS)).optional(),
+    readOnly: z.boolean().optional(),
+    guarded: z.boolean().optional(),
   });
 const fileSchema = z.object({
   raftdeckProfiles: z.literal(1),
   clusters: z.array(profile).max(200),
 });
 type FileProfile = z.input<typeof profile>;
+type Protected<T> = T & Pick<FileProfile, 'readOnly' | 'guarded'>;
 
-export function profilesAsFile(profiles: readonly RemoteProfile[]): string {
+export function profilesAsFile(profiles: readonly Protected<RemoteProfile>[]): string {
   const clusters = profiles.map(({ id: _, passwordIn: __, tls, ...rest }): FileProfile => {
     if (tls === undefined) return rest;
     const pasted = PEM_PARTS.filter((part) => tls[part]?.kind === 'kept');
@@ -44,10 +47,10 @@ export function profilesAsFile(profiles: readonly RemoteProfile[]): string {
 export function profilesFromFile(
   text: string,
   taken: ReadonlySet<string>,
-): { profiles: ProfileInput[]; incomplete: string[] } {
+): { profiles: Protected<ProfileInput>[]; incomplete: string[] } {
   const names = new Set(taken);
   const incomplete: string[] = [];
-  const profiles = read(text).clusters.map(({ user, pasted = [], ...rest }): ProfileInput => {
+  const profiles = read(text).clusters.map(({ user, pasted = [], ...rest }) => {
     const name = freeName(rest.name, names);
     names.add(name);
     if (user !== undefined || pasted.length > 0) incomplete.push(name);

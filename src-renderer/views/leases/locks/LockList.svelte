@@ -5,6 +5,7 @@ import TruncatedKey from '#components/TruncatedKey.svelte';
 import VirtualList from '#components/VirtualList.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatTtl } from '#lib/format.ts';
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { wholeSeconds } from '../countdown.ts';
 import { contenderName } from './contender-name.ts';
 import type { LockItem, LocksModel } from './locks-model.svelte.ts';
@@ -13,6 +14,7 @@ import { locksMessages } from './messages.ts';
 const { model, nowMs }: { model: LocksModel; nowMs: number } = $props();
 const app = useApp();
 const w = useMessages(locksMessages);
+const scroll = useScroll('locks');
 const ID_CHARS = 6;
 let list: VirtualList | undefined = $state();
 
@@ -41,6 +43,7 @@ function expiry(lock: LockItem): string {
 </script>
 
 <VirtualList
+  {scroll}
   bind:this={list}
   count={rows.length}
   label={w('title')}

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -44,7 +44,7 @@ const { list } = $derived(model);
     text={isExample ? w('emptyText') : w(list.isPartial ? 'partial' : 'method')}
     testid="locks-empty"
   >
-    {#if isExample}<CommandLine command={etcdctl(cluster, 'lock', '/locks/demo')} />{/if}
+    {#if isExample}<CommandButton text={w('example')} command={etcdctl(cluster, 'lock', '/locks/demo')} />{/if}
   </EmptyState>
 {:else}
   {#if model.problem !== null}

@@ -1,5 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { estimateEnd, remainingMs } from '../countdown.ts';
@@ -21,17 +21,17 @@ export interface LockRole {
 
 /** The locks and elections of one cluster. */
 export class LocksModel {
+  readonly #task = new Task<'leases.locks'>();
   /** Null until the first update. */
-  list = $state.raw<LockList | null>(null);
+  readonly list = $derived(this.#task.latest);
   items = $state.raw<readonly LockItem[]>([]);
-  problem = $state.raw<unknown>(null);
+  readonly problem = $derived(this.#task.error);
   query = $state('');
   chosenId = $state<string | null>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #isLive: boolean;
   readonly #nowMs: () => number;
-  #stream: StreamHandle | null = null;
 
   constructor(client: ContractClient, clusterId: string, isLive: boolean, nowMs = Date.now) {
     this.#client = client;
@@ -70,20 +70,14 @@ export class LocksModel {
 
   /** Streams updates until `stop`. Call it again after an error. */
   follow(): void {
-    this.#stream?.close();
     const input = { clusterId: this.#clusterId };
-    this.#stream = followNewest(this.#client, 'leases.locks', input, {
-      onState: (list) => this.#take(list),
-      onEnd: (error) => {
-        this.problem = error;
-      },
+    this.#task.follow(this.#client, 'leases.locks', input, {
+      onLatest: (list) => this.#take(list),
     });
   }
 
   stop(): void {
-    this.#stream?.close();
-    this.#stream = null;
-    this.list = null;
+    this.#task.reset();
     this.items = [];
   }
 
@@ -94,8 +88,6 @@ export class LocksModel {
   #take(list: LockList): void {
     const nowMs = this.#nowMs();
     const before = new Map(this.items.map((item) => [item.id, item.endMs]));
-    this.list = list;
-    this.problem = null;
     this.items = list.locks.map((lock) => {
       const id = displayBytes(lock.name);
       const lease = this.#isLive ? lock.lease : null;

@@ -107,7 +107,7 @@ describe('reading a bbolt file', () => {
     const tree = Number(bytes.readBigUInt64LE(value));
     // The first child of the bucket's root is the root itself.
     bytes.writeBigUInt64LE(BigInt(tree), tree * PAGE_BYTES + 16 + 8);
-    await expect(readAll(bytes)).rejects.toThrow('the tree is too deep');
+    await expect(readAll(bytes)).rejects.toThrow('a page is referenced twice');
   });
 
   it('fails with BoltNoBucket for a missing bucket', async () => {
@@ -164,25 +164,38 @@ describe('snapshot validation', () => {
     await expect(check(wrong)).rejects.toThrow('digest does not match');
   });
 
-  it('rejects a page that is referenced twice, instead of walking 2^28 paths', async () => {
-    // Both children of each page point to the next page, which gives 2^28 paths to the empty leaf.
-    const levels = 28;
-    const root = 2;
-    const pages = root + levels + 1;
-    const bytes = Buffer.alloc(pages * PAGE_BYTES);
-    const meta = { pageBytes: PAGE_BYTES, rootPage: root, freelistPage: 0, pages, transaction: 1 };
-    for (const page of [0, 1]) encodeMetaPage(page, meta).copy(bytes, page * PAGE_BYTES);
-    for (let id = root; id < root + levels; id++) {
-      const page = bytes.subarray(id * PAGE_BYTES, (id + 1) * PAGE_BYTES);
-      writePageHeader(page, { id, flags: BRANCH_PAGE, count: 2, overflow: 0 });
-      for (const at of [16, 32]) {
-        page.writeUInt32LE(48 - at, at);
-        page.writeUInt32LE(1, at + 4);
-        page.writeBigUInt64LE(BigInt(id + 1), at + 8);
+  it.each([
+    { levels: 28, count: 2, reason: 'a page is referenced twice' },
+    { levels: 1, count: 100, reason: 'a page is referenced twice' },
+    { levels: 40, count: 1, reason: 'the tree is too deep' },
+    { levels: 1, count: 0, reason: 'page 2 has 0 elements' },
+  ])(
+    'rejects $levels nested branches with $count identical children each',
+    async ({ levels, count, reason }) => {
+      // All children of a page point to the next page, which gives count ** levels paths to the empty leaf.
+      const root = 2;
+      const pages = root + levels + 1;
+      const bytes = Buffer.alloc(pages * PAGE_BYTES);
+      const meta = {
+        pageBytes: PAGE_BYTES,
+        rootPage: root,
+        freelistPage: 0,
+        pages,
+        transaction: 1,
+      };
+      for (const page of [0, 1]) encodeMetaPage(page, meta).copy(bytes, page * PAGE_BYTES);
+      for (let id = root; id < root + levels; id++) {
+        const page = bytes.subarray(id * PAGE_BYTES, (id + 1) * PAGE_BYTES);
+        writePageHeader(page, { id, flags: BRANCH_PAGE, count, overflow: 0 });
+        for (let at = 16; at <= 16 * count; at += 16) {
+          page.writeUInt32LE(PAGE_BYTES - 1 - at, at);
+          page.writeUInt32LE(1, at + 4);
+          page.writeBigUInt64LE(BigInt(id + 1), at + 8);
+        }
       }
-    }
-    const leaf = { id: root + levels, flags: LEAF_PAGE, count: 0, overflow: 0 };
-    writePageHeader(bytes.subarray(leaf.id * PAGE_BYTES), leaf);
-    await expect(readAll(bytes)).rejects.toThrow(/a page is referenced twice/);
-  });
+      const leaf = { id: root + levels, flags: LEAF_PAGE, count: 0, overflow: 0 };
+      writePageHeader(bytes.subarray(leaf.id * PAGE_BYTES), leaf);
+      await expect(readAll(bytes)).rejects.toThrow(reason);
+    },
+  );
 });

@@ -1,53 +1,35 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
+import { assert } from '#base/assert.ts';
 import { compareBytes } from '#base/bytes.ts';
 import { boltInvalid, noBucket } from './errors.ts';
+import { type Meta, MIN_PAGE_BYTES } from './format.ts';
 import {
-  BRANCH_PAGE,
-  BUCKET_BYTES,
-  BUCKET_FLAG,
-  ELEMENT_BYTES,
-  LEAF_PAGE,
-  META_BYTES,
-  META_POSITIONS,
-  type Meta,
-  MIN_PAGE_BYTES,
-  newestMeta,
-  PAGE_HEADER_BYTES,
-  readPageHeader,
-  readPageNumber,
-} from './format.ts';
+  type Bucket,
+  bucketOf,
+  type Page,
+  PageReader,
+  ROW_BEYOND_PAGE,
+  type RowSpan,
+  readMeta,
+  rowOf,
+} from './pages.ts';
 import type { BoltRow } from './tree-writer.ts';
 
-/** A page whose overflow makes it larger than this is rejected as corrupt before memory is allocated. */
-const MAX_NODE_BYTES = 256 * 1024 * 1024;
-/** Far deeper than any real tree. */
-const MAX_DEPTH = 32;
-/** The number of rows between yields to the event loop. */
-const ROWS_PER_TICK = 1_000;
 const DIGEST_BYTES = 32;
+/** This much is read between yields to the event loop. */
 const READ_BYTES = 256 * 1024;
 
-/** A page, or the inline page in the value of a small bucket. */
-interface Node {
-  bytes: Buffer;
-  isLeaf: boolean;
-  count: number;
-}
-
-interface Element {
-  flags: number;
+interface LeafRow {
+  page: Page;
+  row: RowSpan;
   key: Buffer;
-  /** Set for a leaf element. */
-  value: Buffer;
-  /** Set for a branch element. */
-  child: number;
 }
 
 /**
- * Reads a bbolt database, with or without a trailing snapshot digest. It reads page by page, and validates each page
- * before returning any of its data.
+ * Reads a bbolt database, with or without a trailing snapshot digest. It rejects the file at the first damaged page,
+ * whereas the snapshot server skips such pages.
  */
 export class BoltFile {
   readonly path: string;
@@ -67,7 +49,8 @@ export class BoltFile {
     const file = await open(path, 'r');
     try {
       const { size } = await file.stat();
-      const meta = await readMeta(file, path);
+      const meta = readMeta(file.fd);
+      if (meta === undefined) throw boltInvalid(path, 'it is not a bbolt database');
       if (!(meta.pages * meta.pageBytes <= size)) throw boltInvalid(path, 'it is truncated');
       return new BoltFile(path, file, size, meta);
     } catch (error) {
@@ -100,115 +83,61 @@ export class BoltFile {
   /** Returns the bucket names in order. */
   async buckets(): Promise<string[]> {
     const names: string[] = [];
-    for await (const { flags, key } of this.#walk(await this.#page(this.#meta.rootPage))) {
-      if ((flags & BUCKET_FLAG) !== 0) names.push(key.toString());
+    for await (const { row, key } of this.#walk(this.#meta.rootPage)) {
+      if (row.isBucket) names.push(key.toString());
     }
     return names;
   }
 
   /** Yields a bucket's rows in order. Throws BoltNoBucket, or BoltInvalid on corruption. */
   async *rows(bucket: string): AsyncGenerator<BoltRow, undefined> {
-    let rows = 0;
-    for await (const { flags, key, value } of this.#walk(await this.#root(bucket))) {
-      if ((flags & BUCKET_FLAG) !== 0) continue;
-      yield { key, value };
-      if (++rows % ROWS_PER_TICK === 0) await nextTurn();
+    for await (const { page, row, key } of this.#walk(await this.#root(bucket))) {
+      if (!row.isBucket) yield { key, value: page.bytes.subarray(row.valueAt, row.end) };
     }
     return undefined;
   }
 
-  async #root(bucket: string): Promise<Node> {
+  async #root(bucket: string): Promise<Bucket> {
     const name = Buffer.from(bucket);
-    for await (const { flags, key, value } of this.#walk(await this.#page(this.#meta.rootPage))) {
-      if ((flags & BUCKET_FLAG) === 0 || !key.equals(name)) continue;
-      if (value.length < BUCKET_BYTES)
-        throw boltInvalid(this.path, `bucket "${bucket}" is truncated`);
-      const page = readPageNumber(value, 0);
-      return page === 0 ? this.#inline(value.subarray(BUCKET_BYTES)) : this.#page(page);
+    for await (const { page, row, key } of this.#walk(this.#meta.rootPage)) {
+      if (!row.isBucket || !key.equals(name)) continue;
+      return bucketOf(page, row) ?? this.#reject(`bucket "${bucket}" is damaged`);
     }
     throw noBucket(this.path, bucket);
   }
 
   /**
-   * Yields all rows of a tree, depth first. Ascending keys prove that no page with rows is visited twice. A few shared
-   * pages without rows could still make the walk exponential, so visited pages are also counted.
+   * Yields all rows of a tree. Ascending keys prove that no leaf with rows is visited twice. An empty leaf could still
+   * be visited very often, so the bytes that were read are also counted.
    */
-  async *#walk(root: Node): AsyncGenerator<Element, undefined> {
-    const path: { node: Node; next: number }[] = [{ node: root, next: 0 }];
+  async *#walk(root: Bucket): AsyncGenerator<LeafRow, undefined> {
+    const reader = new PageReader(this.#file.fd, this.#meta, (reason) => this.#reject(reason));
+    const maxBytes = this.#meta.pages * this.#meta.pageBytes;
     let last: Buffer | undefined;
-    let pages = 0;
-    for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
-      if (top.next === top.node.count) {
-        path.pop();
-        continue;
+    let yieldAtBytes = READ_BYTES;
+    for (const leaf of reader.leaves(root)) {
+      assert(leaf !== null, 'a damaged page has been rejected');
+      if (reader.readBytes > maxBytes) this.#reject('a page is referenced twice');
+      // The reader reuses its buffer, but callers keep the rows.
+      const bytes = Buffer.from(leaf.bytes.subarray(leaf.start, leaf.end));
+      const page = { ...leaf, bytes, start: 0, end: bytes.length };
+      for (let i = 0; i < page.count; i++) {
+        const row = rowOf(page, i) ?? this.#reject(ROW_BEYOND_PAGE);
+        const key = bytes.subarray(row.keyAt, row.valueAt);
+        if (last !== undefined && compareBytes(key, last) <= 0) this.#reject('keys out of order');
+        last = key;
+        yield { page, row, key };
       }
-      const element = this.#element(top.node, top.next++);
-      if (top.node.isLeaf) {
-        if (last !== undefined && compareBytes(element.key, last) <= 0) {
-          throw boltInvalid(this.path, 'keys out of order');
-        }
-        last = element.key;
-        yield element;
-        continue;
+      if (reader.readBytes >= yieldAtBytes) {
+        yieldAtBytes = reader.readBytes + READ_BYTES;
+        await setImmediate();
       }
-      if (path.length >= MAX_DEPTH) throw boltInvalid(this.path, 'the tree is too deep');
-      const node = await this.#page(element.child);
-      pages += Math.ceil(node.bytes.length / this.#meta.pageBytes);
-      if (pages > this.#meta.pages) throw boltInvalid(this.path, 'a page is referenced twice');
-      path.push({ node, next: 0 });
     }
     return undefined;
   }
 
-  async #page(id: number): Promise<Node> {
-    const { pageBytes, pages } = this.#meta;
-    // The negated form also rejects NaN.
-    if (!(id >= 2 && id < pages)) throw boltInvalid(this.path, `page ${id} of ${pages}`);
-    const first = await this.#read(id * pageBytes, pageBytes);
-    const header = readPageHeader(first);
-    const { flags, overflow } = header;
-    if (header.id !== id || (flags !== LEAF_PAGE && flags !== BRANCH_PAGE)) {
-      throw boltInvalid(this.path, `page ${id} has an invalid header`);
-    }
-    const length = (overflow + 1) * pageBytes;
-    if (id + overflow >= pages || length > MAX_NODE_BYTES) {
-      throw boltInvalid(this.path, `page ${id} is larger than the file`);
-    }
-    const bytes = overflow === 0 ? first : await this.#read(id * pageBytes, length);
-    return this.#node(bytes, flags, header.count, `page ${id}`);
-  }
-
-  #inline(bytes: Buffer): Node {
-    if (bytes.length < PAGE_HEADER_BYTES)
-      throw boltInvalid(this.path, 'an inline bucket is truncated');
-    const { flags, count } = readPageHeader(bytes);
-    if (flags !== LEAF_PAGE) throw boltInvalid(this.path, 'an inline bucket is not a leaf');
-    return this.#node(bytes, flags, count, 'an inline bucket');
-  }
-
-  #node(bytes: Buffer, flags: number, count: number, what: string): Node {
-    const isLeaf = flags === LEAF_PAGE;
-    if (PAGE_HEADER_BYTES + count * ELEMENT_BYTES > bytes.length || (!isLeaf && count === 0)) {
-      throw boltInvalid(this.path, `${what} has ${count} elements`);
-    }
-    return { bytes, isLeaf, count };
-  }
-
-  #element({ bytes, isLeaf }: Node, i: number): Element {
-    const at = PAGE_HEADER_BYTES + i * ELEMENT_BYTES;
-    const flags = isLeaf ? bytes.readUInt32LE(at) : 0;
-    const start = at + bytes.readUInt32LE(isLeaf ? at + 4 : at);
-    const middle = start + bytes.readUInt32LE(isLeaf ? at + 8 : at + 4);
-    const end = isLeaf ? middle + bytes.readUInt32LE(at + 12) : middle;
-    if (end > bytes.length || start === middle) {
-      throw boltInvalid(this.path, 'a row extends beyond its page');
-    }
-    return {
-      flags,
-      key: bytes.subarray(start, middle),
-      value: bytes.subarray(middle, end),
-      child: isLeaf ? 0 : readPageNumber(bytes, at + 8),
-    };
+  #reject(reason: string): never {
+    throw boltInvalid(this.path, reason);
   }
 
   async #read(position: number, length: number): Promise<Buffer> {
@@ -217,18 +146,6 @@ export class BoltFile {
     if (got < length) throw boltInvalid(this.path, 'it is truncated');
     return bytes;
   }
-}
-
-async function readMeta(file: FileHandle, path: string): Promise<Meta> {
-  const heads: Buffer[] = [];
-  for (const position of META_POSITIONS) {
-    const bytes = Buffer.alloc(PAGE_HEADER_BYTES + META_BYTES);
-    await readFull(file, bytes, position);
-    heads.push(bytes);
-  }
-  const meta = newestMeta(heads);
-  if (meta === undefined) throw boltInvalid(path, 'it is not a bbolt database');
-  return meta;
 }
 
 async function readFull(file: FileHandle, bytes: Buffer, position: number): Promise<number> {

@@ -1,7 +1,6 @@
 // Verifies every page in use. A snapshot's checksum proves only the transfer, because etcd hashes what it sends.
 import type { CheckedSnapshot } from '#base/snapshot-reports.ts';
-import { ELEMENT_BYTES, PAGE_HEADER_BYTES, readPageNumber } from '../bolt/format.ts';
-import { type Bucket, type Page, PageReader, rowOf } from './pages.ts';
+import { type Bucket, branchOf, type Page, PageReader, rowOf } from '../bolt/pages.ts';
 import { type Scanned, scanDatabase, scanFailure } from './scan.ts';
 import { SnapshotStore } from './store.ts';
 
@@ -48,9 +47,6 @@ function elementOf(page: Page, index: number): { key: string; child?: number } {
     const row = rowOf(page, index);
     return { key: row === null ? '' : bytes.toString('latin1', row.keyAt, row.valueAt) };
   }
-  const at = page.start + PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
-  const keyAt = at + bytes.readUInt32LE(at);
-  const end = keyAt + bytes.readUInt32LE(at + 4);
-  const key = end > page.end ? '' : bytes.toString('latin1', keyAt, end);
-  return { key, child: readPageNumber(bytes, at + 8) };
+  const { key, child } = branchOf(page, index);
+  return { key: key?.toString('latin1') ?? '', child };
 }

@@ -13,7 +13,7 @@ import { firstIndex } from '#base/first-index.ts';
 import type { SnapshotFailure } from '#base/snapshot-reports.ts';
 import { etcdRevision } from '../bolt/etcd-rows.ts';
 import type { Meta } from '../bolt/format.ts';
-import { type Bucket, type Page, PageReader, readMeta, rowOf } from './pages.ts';
+import { type Bucket, type Page, PageReader, readMeta, rowOf } from '../bolt/pages.ts';
 import { KEY_BUCKET, readSmallBuckets, type SmallBuckets } from './small-buckets.ts';
 import { mainRevision, Versions } from './versions.ts';
 

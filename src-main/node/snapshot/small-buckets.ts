@@ -5,8 +5,8 @@ import type { StoredMember } from '#base/snapshot-reports.ts';
 import { Role, User } from '#proto/etcd/authpb.ts';
 import { AlarmMember, AlarmType } from '#proto/etcd/rpc.ts';
 import { LeaseRecord } from '#proto/raftdeck/internal.ts';
+import type { Bucket, PageReader } from '../bolt/pages.ts';
 import { readU64 } from '../storage/schema/numbers.ts';
-import type { Bucket, PageReader } from './pages.ts';
 
 export const KEY_BUCKET = 'key';
 

@@ -1,8 +1,8 @@
 import { MAX_VARINT_BYTES } from '#base/varint.ts';
 import { ETCD_REVISION_BYTES } from '../bolt/etcd-rows.ts';
+import type { RowSpan } from '../bolt/pages.ts';
 import { Column, indexes } from './column.ts';
 import { KeyTable } from './key-table.ts';
-import type { RowSpan } from './pages.ts';
 
 const SEPARATOR = 0x5f;
 const TOMBSTONE = 0x74;

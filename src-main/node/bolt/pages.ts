@@ -1,4 +1,4 @@
-// Reads the pages of a bbolt file that may be damaged. Unlike bolt/reader.ts, it reports a bad page and continues.
+// Reads and validates the pages of a bbolt file that may be damaged.
 import { readSync } from 'node:fs';
 import {
   BRANCH_PAGE,
@@ -12,7 +12,7 @@ import {
   newestMeta,
   PAGE_HEADER_BYTES,
   readPageNumber,
-} from '../bolt/format.ts';
+} from './format.ts';
 
 /** Consecutive pages are read in blocks of this size. */
 const READ_AHEAD_BYTES = 256 * 1024;
@@ -20,6 +20,8 @@ const READ_AHEAD_BYTES = 256 * 1024;
 const MAX_PAGE_BYTES = 256 * 1024 * 1024;
 const MAX_DEPTH = 32;
 const TWO_TO_32 = 2 ** 32;
+
+export const ROW_BEYOND_PAGE = 'a row extends beyond its page';
 
 /** A page in `bytes`, from `start` to `end`. It is valid only until the next page is read. */
 export interface Page {
@@ -53,6 +55,27 @@ export function rowOf({ bytes, start, end: pageEnd }: Page, index: number): RowS
   return { keyAt, valueAt, end, isBucket: ((bytes[at] as number) & BUCKET_FLAG) !== 0 };
 }
 
+/** Returns a child of a branch and its first key, which is null if it is empty or extends beyond the page. */
+export function branchOf(page: Page, index: number): { key: Buffer | null; child: number } {
+  const { bytes } = page;
+  const at = page.start + PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
+  const keyAt = at + bytes.readUInt32LE(at);
+  const end = keyAt + bytes.readUInt32LE(at + 4);
+  const key = end > page.end || end === keyAt ? null : bytes.subarray(keyAt, end);
+  return { key, child: readPageNumber(bytes, at + 8) };
+}
+
+/** Returns the bucket in a row's value, or null if it is damaged. An inline page is copied, and must be a leaf. */
+export function bucketOf(page: Page, { valueAt, end }: RowSpan): Bucket | null {
+  const inlineAt = valueAt + BUCKET_BYTES;
+  if (inlineAt > end) return null;
+  const root = readPageNumber(page.bytes, valueAt);
+  if (root !== 0) return Number.isNaN(root) ? null : root;
+  const bytes = Buffer.from(page.bytes.subarray(inlineAt, end));
+  const inline = pageIn(bytes, 0, bytes.length, page.position + inlineAt - page.start);
+  return inline?.isLeaf ? inline : null;
+}
+
 /** Returns the newer valid meta page, or undefined if the file is not a bbolt database. */
 export function readMeta(fd: number): Meta | undefined {
   const heads = META_POSITIONS.map((position) => {
@@ -69,13 +92,16 @@ export class PageReader {
   /** The total size of the pages that were read. */
   readBytes = 0;
   readonly #fd: number;
+  readonly #onDamage: ((reason: string) => void) | undefined;
   #block = Buffer.allocUnsafeSlow(READ_AHEAD_BYTES);
   #blockStart = 0;
   #blockEnd = 0;
 
-  constructor(fd: number, meta: Meta) {
+  /** `onDamage` receives the reason for each damaged page. Unless it throws, the reader continues with the rest. */
+  constructor(fd: number, meta: Meta, onDamage?: (reason: string) => void) {
     this.#fd = fd;
     this.meta = meta;
+    this.#onDamage = onDamage;
   }
 
   /** Returns null for anything but a complete leaf or branch. */
@@ -83,18 +109,22 @@ export class PageReader {
     const { pageBytes, pages } = this.meta;
     const position = id * pageBytes;
     // The negated form also rejects NaN.
-    if (!(id >= 2 && id < pages) || !this.#load(position, pageBytes)) return null;
+    if (!(id >= 2 && id < pages)) return this.#damaged(`page ${id} of ${pages}`);
+    if (!this.#load(position, pageBytes)) return this.#damaged('it is truncated');
     const at = position - this.#blockStart;
     if (this.#block.readUInt32LE(at) + this.#block.readUInt32LE(at + 4) * TWO_TO_32 !== id) {
-      return null;
+      return this.#damaged(`page ${id} has an invalid header`);
     }
     const overflow = this.#block.readUInt32LE(at + 12);
     const length = (overflow + 1) * pageBytes;
-    if (id + overflow >= pages || length > MAX_PAGE_BYTES) return null;
-    if (!this.#load(position, length)) return null;
+    if (id + overflow >= pages || length > MAX_PAGE_BYTES) {
+      return this.#damaged(`page ${id} is larger than the file`);
+    }
+    if (!this.#load(position, length)) return this.#damaged('it is truncated');
     this.readBytes += length;
     const start = position - this.#blockStart;
-    return pageIn(this.#block, start, start + length, position);
+    const page = pageIn(this.#block, start, start + length, position);
+    return page ?? this.#damaged(`page ${id} has an invalid header`);
   }
 
   /** Yields the leaves of a bucket in order, and null for each unreadable subtree. `from` skips earlier leaves. */
@@ -109,10 +139,12 @@ export class PageReader {
       }
       const page = typeof next === 'number' ? this.page(next) : next;
       if (page === null || page.isLeaf) yield page;
-      else if (branches.has(next) || path.length >= MAX_DEPTH || page.count === 0) yield null;
+      else if (branches.has(next)) yield this.#damaged('a page is referenced twice');
+      else if (path.length >= MAX_DEPTH) yield this.#damaged('the tree is too deep');
+      else if (page.count === 0) yield this.#damaged(`page ${next} has 0 elements`);
       else {
         branches.add(next);
-        path.push(childrenOf(page, from).reverse());
+        path.push(this.#childrenOf(page, from).reverse());
       }
     }
     return undefined;
@@ -122,13 +154,8 @@ export class PageReader {
   buckets(): { buckets: Map<string, Bucket>; skipped: number } {
     const buckets = new Map<string, Bucket>();
     const skipped = this.eachRow(this.meta.rootPage, (page, row) => {
-      const { keyAt, valueAt, end } = row;
-      if (!row.isBucket || end - valueAt < BUCKET_BYTES) return false;
-      const inlineAt = valueAt + BUCKET_BYTES;
-      const inline = Buffer.from(page.bytes.subarray(inlineAt, end));
-      const bucket =
-        readPageNumber(page.bytes, valueAt) ||
-        pageIn(inline, 0, inline.length, page.position + inlineAt - page.start);
+      const { keyAt, valueAt, isBucket } = row;
+      const bucket = isBucket ? bucketOf(page, row) : null;
       if (bucket !== null) buckets.set(page.bytes.toString('latin1', keyAt, valueAt), bucket);
       return bucket !== null;
     });
@@ -146,6 +173,23 @@ export class PageReader {
       }
     }
     return skipped;
+  }
+
+  /** Returns the children that can hold keys at or after `from`. A child with a damaged key can still be read. */
+  #childrenOf(page: Page, from: Buffer | undefined): number[] {
+    const children: number[] = [];
+    for (let i = 0; i < page.count; i++) {
+      const { key, child } = branchOf(page, i);
+      if (key === null) this.#damaged(ROW_BEYOND_PAGE);
+      else if (from !== undefined && key.compare(from) <= 0) children.length = 0;
+      children.push(child);
+    }
+    return children;
+  }
+
+  #damaged(reason: string): null {
+    this.#onDamage?.(reason);
+    return null;
   }
 
   /** Returns false if the file ends too early. */
@@ -168,19 +212,4 @@ function pageIn(bytes: Buffer, start: number, end: number, position: number): Pa
   if (flags !== LEAF_PAGE && flags !== BRANCH_PAGE) return null;
   if (start + PAGE_HEADER_BYTES + count * ELEMENT_BYTES > end) return null;
   return { bytes, start, end, position, isLeaf: flags === LEAF_PAGE, count };
-}
-
-/** Returns the children that can hold keys at or after `from`. */
-function childrenOf({ bytes, start, count }: Page, from: Buffer | undefined): number[] {
-  const children: number[] = [];
-  for (let i = 0; i < count; i++) {
-    const at = start + PAGE_HEADER_BYTES + i * ELEMENT_BYTES;
-    if (from !== undefined) {
-      const keyAt = at + bytes.readUInt32LE(at);
-      const firstKey = bytes.subarray(keyAt, keyAt + bytes.readUInt32LE(at + 4));
-      if (firstKey.compare(from) <= 0) children.length = 0;
-    }
-    children.push(readPageNumber(bytes, at + 8));
-  }
-  return children;
 }

@@ -1,7 +1,7 @@
 // CBOR as Kubernetes writes it: text is in byte strings, and binary data is tagged for conversion to base64.
 import { decode, type TagDecoder } from 'cborg';
+import { bufferOf } from './buffers.ts';
 import { exactInteger, type Json, MAX_DEPTH } from './json.ts';
-import { bufferOf } from './wire.ts';
 
 const BASE64_TAG = 22;
 const SELF_DESCRIBED_TAG = 55799;

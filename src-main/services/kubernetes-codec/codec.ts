@@ -1,4 +1,7 @@
 // Decodes the values that a Kubernetes API server stores into the objects that it serves.
+
+import { findField, LENGTH, payloadOf, type WireField } from '#base/protobuf-fields.ts';
+import { textOf } from './buffers.ts';
 import { isObject, type JsonObject } from './json.ts';
 import { DAMAGED_BYTES, type Problem, unknownFieldName } from './problems.ts';
 import { ProtobufDecoder } from './protobuf.ts';
@@ -13,7 +16,6 @@ import {
 } from './recognize.ts';
 import { type MessageType, Schema } from './schema.ts';
 import { convertToServed } from './served.ts';
-import { findField, LENGTH, payloadOf, textOf, type WireField } from './wire.ts';
 
 export interface DecodedObject extends ObjectSummary {
   /** Includes `managedFields`, and is not masked. */

@@ -7,9 +7,9 @@ import { CodedError } from '#base/errors.ts';
 import type { Message } from '#base/message.ts';
 import { duplicateKeyAt } from '#base/yaml-keys.ts';
 import { kubernetesCodecMessage as message } from '#messages/kubernetes-codec.ts';
+import { bufferOf } from './buffers.ts';
 import { isObject, type Json } from './json.ts';
 import { recognize } from './recognize.ts';
-import { bufferOf } from './wire.ts';
 
 export interface KeyName {
   /** `aescbc`, `aesgcm`, `secretbox` or `kms`. */

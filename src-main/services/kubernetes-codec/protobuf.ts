@@ -1,5 +1,19 @@
 // Decodes a protobuf message into the JSON that Go would write for the same struct.
 import { isUtf8 } from 'node:buffer';
+import {
+  FIXED64,
+  findField,
+  integerOf,
+  isIntact,
+  LENGTH,
+  payloadOf,
+  readMessage,
+  type Span,
+  unpackVarints,
+  VARINT,
+  type WireField,
+} from '#base/protobuf-fields.ts';
+import { bufferOf, textOf } from './buffers.ts';
 import { CUSTOM_TYPES } from './custom-types.ts';
 import { isObject, type Json, type JsonObject, MAX_DEPTH } from './json.ts';
 import {
@@ -17,20 +31,6 @@ import {
   type Schema,
   withoutSuffix,
 } from './schema.ts';
-import {
-  FIXED64,
-  findField,
-  integerOf,
-  isIntact,
-  LENGTH,
-  payloadOf,
-  readMessage,
-  type Span,
-  textOf,
-  unpackVarints,
-  VARINT,
-  type WireField,
-} from './wire.ts';
 
 const MAX_PROBLEMS = 20;
 /** Limit on the nesting that is guessed inside an unknown field. */
@@ -67,7 +67,7 @@ export class ProtobufDecoder {
     }
     if (rest !== null) {
       this.report('damaged', DAMAGED_BYTES);
-      object[DAMAGED_BYTES] = rest.toString('base64');
+      object[DAMAGED_BYTES] = bufferOf(rest).toString('base64');
     }
     return object;
   }
@@ -132,7 +132,7 @@ export class ProtobufDecoder {
       case 'int64':
         return integerOf(field);
       case 'double':
-        return field.start === field.end ? 0 : field.bytes.readDoubleLE(field.start);
+        return field.start === field.end ? 0 : bufferOf(field.bytes).readDoubleLE(field.start);
       default:
         return this.#struct(type, field);
     }
@@ -184,11 +184,12 @@ function guess(field: WireField, depth: number): Json {
   if (field.wireType === VARINT) return integerOf(field);
   const payload = payloadOf(field);
   if (field.wireType !== LENGTH) return `0x${Buffer.from(payload).reverse().toString('hex')}`;
-  const text = isUtf8(payload) ? payload.toString() : null;
+  const text = isUtf8(payload) ? textOf(field) : null;
   // A message often starts with 0x0a, which is also a line break.
   if (text !== null && !/^\n|[^\P{Cc}\t\n\r]/u.test(text)) return text;
   const message = readMessage(field);
-  if (depth === MAX_GUESS_DEPTH || !isIntact(message)) return text ?? payload.toString('base64');
+  if (depth === MAX_GUESS_DEPTH || !isIntact(message))
+    return text ?? bufferOf(payload).toString('base64');
   const groups = [...byNumber(message.fields)];
   return Object.fromEntries(groups.map(([number, same]) => [number, guessAll(same, depth + 1)]));
 }

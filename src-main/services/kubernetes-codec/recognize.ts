@@ -1,8 +1,9 @@
 // Recognizes Kubernetes values and reads their identity. Nothing here needs the schema table.
 import { startsWith } from '#base/bytes.ts';
+import { findField, readMessage, type WireMessage } from '#base/protobuf-fields.ts';
+import { bufferOf, textOf } from './buffers.ts';
 import { isCbor, parseCbor } from './cbor.ts';
 import { isObject, type Json, type JsonObject, parseJson } from './json.ts';
-import { bufferOf, findField, readMessage, textOf, type WireMessage } from './wire.ts';
 
 export type Encoding = 'protobuf' | 'json' | 'cbor';
 

@@ -1,13 +1,18 @@
 /**
- * Decodes protocol buffers without a schema, from the wire format (protobuf.dev, "Encoding"). A length-delimited field
- * can be text, a message or bytes. Its type is guessed from the content, and `bytes` always holds the raw data.
+ * Prints protocol buffers without a schema. A length-delimited field can be text, a message or bytes, so its type is
+ * guessed from the content.
  */
+import {
+  FIXED64,
+  isIntact,
+  LENGTH,
+  payloadOf,
+  readMessage,
+  unsignedOf,
+  VARINT,
+  type WireField,
+} from '#base/protobuf-fields.ts';
 import { isPlainText, toHex, utf8Decode } from '#lib/bytes.ts';
-
-export type WireField =
-  | { number: number; kind: 'varint'; value: bigint }
-  | { number: number; kind: 'fixed64' | 'fixed32'; bytes: Uint8Array }
-  | { number: number; kind: 'length'; bytes: Uint8Array };
 
 export type Guess =
   | { kind: 'message'; fields: WireField[] }
@@ -19,62 +24,16 @@ export const MAX_FIELDS = 50_000;
 export const MAX_DEPTH = 32;
 /** The number of bytes printed for a field that is neither text nor a message. */
 const MAX_SHOWN_BYTES = 64;
-const MAX_FIELD_NUMBER = 2 ** 29 - 1;
-const MAX_VARINT_BYTES = 10;
 const LINE_FEED = 0x0a;
 
 /** Returns the fields of a message, or null if the bytes are not a valid message. */
 export function decodeWire(bytes: Uint8Array): WireField[] | null {
-  const fields: WireField[] = [];
-  let at = 0;
-  while (at < bytes.length) {
-    const tag = readVarint(bytes, at);
-    if (tag === null || fields.length >= MAX_FIELDS) return null;
-    at = tag.end;
-    const number = Number(tag.value >> 3n);
-    if (number < 1 || number > MAX_FIELD_NUMBER) return null;
-    const read = readField(bytes, at, number, Number(tag.value & 7n));
-    if (read === null) return null;
-    fields.push(read.field);
-    at = read.end;
-  }
-  return fields;
+  const message = readMessage({ bytes, start: 0, end: bytes.length }, MAX_FIELDS);
+  return isIntact(message) && !message.fields.some(overflows) ? message.fields : null;
 }
 
-function readField(
-  bytes: Uint8Array,
-  at: number,
-  number: number,
-  wireType: number,
-): { field: WireField; end: number } | null {
-  if (wireType === 0) {
-    const read = readVarint(bytes, at);
-    if (read === null) return null;
-    return { field: { number, kind: 'varint', value: read.value }, end: read.end };
-  }
-  if (wireType === 1 || wireType === 5) {
-    const end = at + (wireType === 1 ? 8 : 4);
-    if (end > bytes.length) return null;
-    const kind = wireType === 1 ? 'fixed64' : 'fixed32';
-    return { field: { number, kind, bytes: bytes.subarray(at, end) }, end };
-  }
-  // Groups (wire types 3 and 4) are long deprecated and are not supported.
-  if (wireType !== 2) return null;
-  const length = readVarint(bytes, at);
-  if (length === null || length.value > BigInt(bytes.length - length.end)) return null;
-  const end = length.end + Number(length.value);
-  return { field: { number, kind: 'length', bytes: bytes.subarray(length.end, end) }, end };
-}
-
-function readVarint(bytes: Uint8Array, start: number): { value: bigint; end: number } | null {
-  let value = 0n;
-  for (let i = 0; i < MAX_VARINT_BYTES; i++) {
-    const byte = bytes[start + i];
-    if (byte === undefined) return null;
-    value |= BigInt(byte & 0x7f) << BigInt(7 * i);
-    if (byte < 0x80) return value < 1n << 64n ? { value, end: start + i + 1 } : null;
-  }
-  return null;
+function overflows(field: WireField): boolean {
+  return field.wireType === VARINT && unsignedOf(field) >= 1n << 64n;
 }
 
 /** Guesses the type of a length-delimited field. */
@@ -112,17 +71,18 @@ function printFields(fields: readonly WireField[], depth: number, lines: string[
       lines.push(`${indent}# …`);
       return;
     }
-    if (field.kind !== 'length') {
+    if (field.wireType !== LENGTH) {
       lines.push(`${indent}${field.number}: ${printScalar(field)}`);
       continue;
     }
-    const guess = guessOf(field.bytes, depth + 1);
+    const bytes = payloadOf(field);
+    const guess = guessOf(bytes, depth + 1);
     if (guess.kind === 'message') {
       lines.push(`${indent}${field.number} {`);
       printFields(guess.fields, depth + 1, lines);
       lines.push(`${indent}}`);
     } else {
-      const value = guess.kind === 'text' ? JSON.stringify(guess.text) : printBytes(field.bytes);
+      const value = guess.kind === 'text' ? JSON.stringify(guess.text) : printBytes(bytes);
       lines.push(`${indent}${field.number}: ${value}`);
     }
   }
@@ -130,16 +90,17 @@ function printFields(fields: readonly WireField[], depth: number, lines: string[
 
 /** Prints a scalar as an unsigned number, followed by its signed or floating-point interpretation. */
 function printScalar(field: WireField): string {
-  if (field.kind === 'varint') {
-    const signed = BigInt.asIntN(64, field.value);
-    return signed < 0n ? `${field.value}  # ${signed}` : String(field.value);
+  if (field.wireType === VARINT) {
+    const value = unsignedOf(field);
+    const signed = BigInt.asIntN(64, value);
+    return signed < 0n ? `${value}  # ${signed}` : String(value);
   }
-  if (field.kind === 'length') return printBytes(field.bytes);
-  const view = new DataView(field.bytes.buffer, field.bytes.byteOffset, field.bytes.length);
-  if (field.kind === 'fixed64') {
-    return `0x${hexBigEndian(field.bytes)}  # ${view.getFloat64(0, true)}`;
+  const bytes = payloadOf(field);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (field.wireType === FIXED64) {
+    return `0x${hexBigEndian(bytes)}  # ${view.getFloat64(0, true)}`;
   }
-  return `0x${hexBigEndian(field.bytes)}  # ${view.getFloat32(0, true)}`;
+  return `0x${hexBigEndian(bytes)}  # ${view.getFloat32(0, true)}`;
 }
 
 function hexBigEndian(bytes: Uint8Array): string {

@@ -1,17 +1,18 @@
-// Splits a protobuf message into its fields, without a schema.
+// Splits a protobuf message into its fields, without a schema (protobuf.dev, "Encoding"). Groups are long deprecated
+// and are not supported. The renderer uses this file too, so it must not use Buffer.
+import { MAX_VARINT_BYTES } from './varint.ts';
 
 export const VARINT = 0;
 export const FIXED64 = 1;
 export const LENGTH = 2;
 const FIXED32 = 5;
 const MAX_FIELD_NUMBER = 2 ** 29 - 1;
-const MAX_VARINT_BYTES = 10;
 
 /** The payload of a field is `bytes[start, end)`. */
 export interface WireField {
   number: number;
   wireType: number;
-  bytes: Buffer;
+  bytes: Uint8Array;
   start: number;
   end: number;
   /** The input ended inside the payload. Only the last field of a message can be truncated. */
@@ -21,28 +22,24 @@ export interface WireField {
 export interface WireMessage {
   fields: WireField[];
   /** The bytes from the first one that is not part of a field, or null if there are none. */
-  rest: Buffer | null;
-}
-
-export function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  rest: Uint8Array | null;
 }
 
 /** Returns the offset after the varint at `start`, or -1 if it does not end in time. */
-function varintEnd(bytes: Buffer, start: number, end: number): number {
+function varintEnd(bytes: Uint8Array, start: number, end: number): number {
   const limit = Math.min(end, start + MAX_VARINT_BYTES);
   for (let at = start; at < limit; at++) if ((bytes[at] as number) < 0x80) return at + 1;
   return -1;
 }
 
 /** Exact up to 2^53. */
-function varintValue(bytes: Buffer, start: number, end: number): number {
+function varintValue(bytes: Uint8Array, start: number, end: number): number {
   let value = 0;
   for (let at = end - 1; at >= start; at--) value = value * 128 + ((bytes[at] as number) & 0x7f);
   return value;
 }
 
-function readField(bytes: Buffer, at: number, limit: number): WireField | null {
+function readField(bytes: Uint8Array, at: number, limit: number): WireField | null {
   let start = varintEnd(bytes, at, limit);
   if (start < 0) return null;
   const tag = varintValue(bytes, at, start);
@@ -63,10 +60,11 @@ function readField(bytes: Buffer, at: number, limit: number): WireField | null {
 
 export type Span = Pick<WireField, 'bytes' | 'start' | 'end'>;
 
-export function readMessage({ bytes, start, end }: Span): WireMessage {
+/** Fields beyond `maxFields` are left in `rest`. */
+export function readMessage({ bytes, start, end }: Span, maxFields = Infinity): WireMessage {
   const fields: WireField[] = [];
   for (let at = start; at < end; ) {
-    const field = readField(bytes, at, end);
+    const field = fields.length < maxFields ? readField(bytes, at, end) : null;
     if (field === null) return { fields, rest: bytes.subarray(at, end) };
     fields.push(field);
     at = field.end;
@@ -90,22 +88,24 @@ export function unpackVarints(field: WireField): WireField[] | null {
   return items;
 }
 
-/** Reads a varint as an int64. It is a number if that is exact. */
-export function integerOf({ bytes, start, end }: Span): number | bigint {
-  if (end - start <= 7) return varintValue(bytes, start, end);
+/** Reads all bits of a varint. A damaged one can have more than 64. */
+export function unsignedOf({ bytes, start, end }: Span): bigint {
   let value = 0n;
   for (let at = end - 1; at >= start; at--) {
     value = (value << 7n) | BigInt((bytes[at] as number) & 0x7f);
   }
-  const signed = BigInt.asIntN(64, value);
+  return value;
+}
+
+/** Reads a varint as an int64. It is a number if that is exact. */
+export function integerOf(span: Span): number | bigint {
+  const { bytes, start, end } = span;
+  if (end - start <= 7) return varintValue(bytes, start, end);
+  const signed = BigInt.asIntN(64, unsignedOf(span));
   return Number.isSafeInteger(Number(signed)) ? Number(signed) : signed;
 }
 
-export function textOf(field: Span | undefined, encoding: BufferEncoding = 'utf8'): string {
-  return field === undefined ? '' : field.bytes.toString(encoding, field.start, field.end);
-}
-
-export function payloadOf({ bytes, start, end }: Span): Buffer {
+export function payloadOf({ bytes, start, end }: Span): Uint8Array {
   return bytes.subarray(start, end);
 }
 

@@ -1,10 +1,14 @@
 // Translatable messages. The main process reports English text together with an id and parameters, and the renderer
 // looks the id up in the same catalogue (src-main/messages), so rewording one language never affects the other.
+// The renderer's own catalogues use the same templates and formatter.
 
-/** A message in each language. `{name}` is replaced by the parameter of that name. */
+/** A text, or its singular and plural forms, selected by the parameter `n`. `{name}` is a parameter. */
+export type Template = string | { readonly one: string; readonly other: string };
+
+/** A message in each language. */
 export interface Templates {
-  readonly en: string;
-  readonly zh: string;
+  readonly en: Template;
+  readonly zh: Template;
 }
 
 /** Identifies a message across a process boundary. */
@@ -17,11 +21,13 @@ export interface MessageRef {
 /** Text for a user: a catalogue message, or a string that is never translated, such as etcd's own error. */
 export type Text = string | Message;
 
-type ParamNames<S extends string> = S extends `${string}{${infer Name}}${infer Rest}`
-  ? Name | ParamNames<Rest>
-  : never;
+/** The parameters of a template. One with plural forms requires `n` even if its texts do not use it. */
+export type ParamNames<T> = T extends { one: infer One; other: infer Other }
+  ? 'n' | NamesIn<One | Other>
+  : NamesIn<T>;
+type NamesIn<S> = S extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never;
 type ParamValue = Text | number | bigint;
-type Params<S extends string> = [ParamNames<S>] extends [never]
+type Params<S extends Template> = [ParamNames<S>] extends [never]
   ? []
   : [params: Readonly<Record<ParamNames<S>, ParamValue>>];
 
@@ -30,7 +36,7 @@ export class Message {
   readonly text: string;
   readonly ref: MessageRef;
 
-  constructor(id: string, template: string, params?: Readonly<Record<string, ParamValue>>) {
+  constructor(id: string, template: Template, params?: Readonly<Record<string, ParamValue>>) {
     this.text = fillTemplate(template, (name) => String(params?.[name]));
     const entries = Object.entries(params ?? {}).map(([name, value]) => [
       name,
@@ -62,7 +68,14 @@ export function defineMessages<const C extends Record<string, Templates>>(
   return Object.assign(create, { templates }) as Catalogue<C>;
 }
 
-/** Replaces each `{name}` once, so braces inside a value stay as they are. */
-export function fillTemplate(template: string, valueFor: (name: string) => string): string {
-  return template.replace(/\{(\w+)\}/g, (_, name: string) => valueFor(name));
+/** Returns the texts of a template. */
+export function formsOf(template: Template): string[] {
+  return typeof template === 'string' ? [template] : [template.one, template.other];
+}
+
+/** Selects the form and replaces each `{name}` once, so braces inside a value stay as they are. */
+export function fillTemplate(template: Template, valueFor: (name: string) => string): string {
+  const text =
+    typeof template === 'string' ? template : template[valueFor('n') === '1' ? 'one' : 'other'];
+  return text.replace(/\{(\w+)\}/g, (_, name: string) => valueFor(name));
 }

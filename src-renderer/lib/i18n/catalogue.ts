@@ -1,29 +1,16 @@
+import { fillTemplate, type ParamNames, type Template } from '#base/message.ts';
 import { formatInteger } from '../format.ts';
 
-/** A message, or its singular and plural forms, selected by `n`. `{name}` is a parameter. */
-export type Message = string | { readonly one: string; readonly other: string };
+export type Message = Template;
 export type Catalogue = Readonly<Record<string, Message>>;
 export type Params = Readonly<Record<string, string | number>>;
 
-type TextOf<M> = M extends { one: infer A extends string; other: infer B extends string }
-  ? A | B
-  : M extends string
-    ? M
-    : never;
-type NamesIn<S extends string> = S extends `${string}{${infer P}}${infer R}`
-  ? P | NamesIn<R>
-  : never;
-
-/** A plural message requires `n` even if its text does not use it. */
-type NumberOf<M> = M extends { one: string } ? 'n' : never;
-
 /** The parameters that a message requires. A catalogue that is not `as const` accepts any parameters. */
-export type ParamsOf<M> =
-  string extends TextOf<M>
+export type ParamsOf<M> = string extends (M extends { other: infer Other } ? Other : M)
+  ? [params?: Params]
+  : [ParamNames<M>] extends [never]
     ? [params?: Params]
-    : [NamesIn<TextOf<M>>] extends [never]
-      ? [params?: Params]
-      : [params: Readonly<Record<NamesIn<TextOf<M>> | NumberOf<M>, string | number>>];
+    : [params: Readonly<Record<ParamNames<M>, string | number>>];
 
 /** A translation, which must have every key of its catalogue. */
 export type Translation<C> = { readonly [K in keyof C]: Message };
@@ -36,10 +23,9 @@ export interface Messages<C> {
 
 /** Substitutes the parameters. Numbers get thousands separators, so pass a port or a pid as a string. */
 export function fill(message: Message, params: Params = {}): string {
-  const text = typeof message === 'string' ? message : params.n === 1 ? message.one : message.other;
-  return text.replace(/\{(\w+)\}/g, (whole, name: string) => {
+  return fillTemplate(message, (name) => {
     const value = params[name];
-    if (value === undefined) return whole;
+    if (value === undefined) return `{${name}}`;
     return typeof value === 'number' ? formatNumber(value) : value;
   });
 }

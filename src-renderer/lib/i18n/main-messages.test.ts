@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { defineMessages, fillTemplate } from '#base/message.ts';
+import { defineMessages, fillTemplate, formsOf } from '#base/message.ts';
 import { TEMPLATES } from '#messages/index.ts';
 import { refInChinese, textInChinese } from './main-messages.ts';
 
-const entries = Object.entries(TEMPLATES);
+const entries = Object.entries(TEMPLATES).flatMap(([id, templates]) =>
+  formsOf(templates.en).flatMap((en) =>
+    formsOf(templates.zh).map((zh) => [id, { en, zh }] as const),
+  ),
+);
 const namesIn = (template: string) => [...new Set(template.match(/\{\w+\}/g))].sort();
 
 describe('messages of the main process', () => {
@@ -31,6 +35,15 @@ describe('messages of the main process', () => {
       id: 'test.outer',
       params: { n: '2', cause: { id: 'test.inner', params: { key: '{n}' } } },
     });
+  });
+
+  it('select the singular or the plural by n, under one id', () => {
+    const message = defineMessages('test', {
+      keys: { en: { one: '{n} key', other: '{n} keys' }, zh: '{n} 个键' },
+    });
+    const texts = [0, 1, 1n, 1000].map((n) => message('keys', { n }).text);
+    expect(texts).toEqual(['0 keys', '1 key', '1 key', '1000 keys']);
+    expect(message('keys', { n: 1 }).ref).toEqual({ id: 'test.keys', params: { n: '1' } });
   });
 
   it("leave etcd's own errors and unknown ids untranslated", () => {

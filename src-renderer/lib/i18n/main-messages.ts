@@ -1,5 +1,5 @@
 // Translates messages of the main process into Chinese.
-import { fillTemplate, type MessageRef } from '#base/message.ts';
+import { fillTemplate, formsOf, type MessageRef } from '#base/message.ts';
 import { inChinese, TEMPLATES } from '#messages/index.ts';
 
 /** Parameters with these names hold another message. All others, such as keys and user names, are never translated. */
@@ -32,8 +32,9 @@ export function textInChinese(text: string): string {
 
 /** Returns whether the first letter may be capitalised. Names of keys, hosts and programs must keep their case. */
 export function startsWithOwnWord(text: string, ref = identify(text)): boolean {
-  const template = ref && TEMPLATES[ref.id]?.en;
-  if (template === undefined) return COMMON_OPENING.test(text);
+  const en = ref && TEMPLATES[ref.id]?.en;
+  if (en === undefined) return COMMON_OPENING.test(text);
+  const [template = ''] = formsOf(en);
   const first = /^\{(\w+)\}/.exec(template)?.[1];
   if (first === undefined) return /^(?!etcd|raftdeck|ssh|kube|gRPC)[a-z]+[ ,:]/.test(template);
   const inner = ref?.params?.[first] ?? '';
@@ -59,9 +60,10 @@ function compilePatterns(): { id: string; pattern: RegExp }[] {
   const rank = (template: string): number =>
     (/^\{(cause|step)\}/.test(template) ? 1_000 : 0) + template.replace(/\{\w+\}/g, '').length;
   return Object.entries(TEMPLATES)
-    .filter(([, { en }]) => /[a-z]/i.test(en.replace(/\{\w+\}/g, '')))
-    .sort(([, a], [, b]) => rank(b.en) - rank(a.en))
-    .map(([id, { en }]) => {
+    .flatMap(([id, templates]) => formsOf(templates.en).map((en) => ({ id, en })))
+    .filter(({ en }) => /[a-z]/i.test(en.replace(/\{\w+\}/g, '')))
+    .sort((a, b) => rank(b.en) - rank(a.en))
+    .map(({ id, en }) => {
       const seen = new Set<string>();
       const source = fillTemplate(en.replace(/[.*+?^$()|[\]\\]|\{(?!\w+\})/g, '\\$&'), (name) => {
         if (seen.has(name)) return `\\k<${name}>`;

@@ -3,7 +3,7 @@
 const main = (...paths) => paths.map((path) => `src-main/${path}`);
 const renderer = (...paths) => paths.map((path) => `src-renderer/${path}`);
 
-const ANYWHERE = main('messages/', 'base/message.ts', 'base/yaml-keys.ts', 'base/postgres/');
+const ANYWHERE = main('messages/', 'base/message.ts', 'base/yaml-keys.ts', 'postgres/');
 const NODE = main('node/', 'base/', 'proto/');
 const HOST = main('hosts/', 'services/', 'supervisor/', 'contract/', 'base/');
 const SHARED_UI = [...renderer('api/', 'lib/', 'stores/', 'components/'), ...main('contract/')];
@@ -15,6 +15,7 @@ const SHARED_UI = [...renderer('api/', 'lib/', 'stores/', 'components/'), ...mai
 const FOLDERS = [
   ['src-main/messages/', main('base/'), []],
   ['src-main/base/', main('base/'), ['node:*']],
+  ['src-main/postgres/', main('base/errors.ts'), []],
   ['src-main/proto/', main('proto/'), ['@bufbuild/protobuf', '@grpc/grpc-js']],
   ['src-main/certificates/', main('certificates/'), ['node:*', '@peculiar']],
   ['src-main/start/', main('start/', 'node/main.ts'), ['node:*']],
@@ -107,7 +108,7 @@ const FOLDERS = [
   // The editor and its languages are large, so they are only loaded when a value is edited.
   [
     'src-renderer/views/keys/detail/',
-    [...SHARED_UI, ...renderer('views/keys/')],
+    [...SHARED_UI, ...renderer('views/keys/'), ...main('base/protobuf-fields.ts')],
     ['svelte', '@codemirror', '@lezer', 'yaml', 'xml-formatter', '@msgpack/msgpack', 'node-diff3'],
   ],
 ];
@@ -230,6 +231,12 @@ export default {
     forbid('no-cycles', {}, { circular: true }),
     // No other rule would see an import that cannot be resolved.
     forbid('unresolved', {}, { path: '^[.#]', couldNotResolve: true }),
+    // This overrides ANYWHERE, whose folders build on base/.
+    forbid(
+      'base-imports-nothing-above',
+      { path: '^src-main/base/', pathNot: TESTS },
+      { path: SOURCES, pathNot: '^src-main/base/' },
+    ),
     ...FOLDERS.flatMap(folderRules),
     ...Object.entries(LAYERS).flatMap(layerRules),
     // Every node loads the codecs, and must not load gRPC with them.

@@ -1,6 +1,6 @@
 /** Separates the passwords from a connection string. The string without them is displayed and stored in the cluster definition. */
-import { parseConnectionString, withParameter } from '#base/postgres/connection-string.ts';
-import { ConnectionStringError } from '#base/postgres/parameters.ts';
+import { parseConnectionString, withParameter } from '#postgres/connection-string.ts';
+import { ConnectionStringError } from '#postgres/parameters.ts';
 
 export interface DatabaseUrl {
   /** A URL, or keyword=value pairs. */

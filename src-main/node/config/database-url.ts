@@ -1,5 +1,5 @@
-import { parseConnectionString } from '#base/postgres/connection-string.ts';
-import { ConnectionStringError } from '#base/postgres/parameters.ts';
+import { parseConnectionString } from '#postgres/connection-string.ts';
+import { ConnectionStringError } from '#postgres/parameters.ts';
 import { ConfigError } from './errors.ts';
 
 /** Throws ConfigError for an invalid connection string. The message omits the string, which may contain a password. */

@@ -2,12 +2,12 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { connectionStringMessage as message } from '#messages/connection-string.ts';
 import {
   type ConnectionParameters,
   ConnectionStringError,
   checkParameters,
-} from '#base/postgres/parameters.ts';
-import { connectionStringMessage as message } from '#messages/connection-string.ts';
+} from '#postgres/parameters.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 const GROUP_AND_OTHERS = 0o077;

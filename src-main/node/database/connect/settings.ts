@@ -2,14 +2,14 @@
 import { isIP } from 'node:net';
 import { userInfo } from 'node:os';
 import type { SecureVersion } from 'node:tls';
-import { parseConnectionString } from '#base/postgres/connection-string.ts';
+import { connectionStringMessage as message } from '#messages/connection-string.ts';
+import { parseConnectionString } from '#postgres/connection-string.ts';
 import {
   type ConnectionParameters,
   ConnectionStringError,
   TLS_VERSIONS,
   withEnvironment,
-} from '#base/postgres/parameters.ts';
-import { connectionStringMessage as message } from '#messages/connection-string.ts';
+} from '#postgres/parameters.ts';
 import { pathInUrl, readService, TLS_FILES, userFile } from './files.ts';
 import { sslModeOf } from './ssl-mode.ts';
 

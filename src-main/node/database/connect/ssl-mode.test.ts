@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import pg from 'pg';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { SSL_MODES } from '#base/postgres/parameters.ts';
 import { splitDatabaseUrl, withPassword } from '#contract/clusters/database-url.ts';
+import { SSL_MODES } from '#postgres/parameters.ts';
 import { resolveSettings } from './settings.ts';
 
 const BASE = 'postgres://me@db/keys?';

@@ -1,11 +1,12 @@
 /* Chooses the `sslmode` of a connection: libpq's, unless the string asks for TLS in a way that libpq does not enforce. */
-import type { ConnectionString } from '#base/postgres/connection-string.ts';
+
+import { connectionStringMessage as message } from '#messages/connection-string.ts';
+import type { ConnectionString } from '#postgres/connection-string.ts';
 import {
   type ConnectionParameters,
   ConnectionStringError,
   SSL_MODES,
-} from '#base/postgres/parameters.ts';
-import { connectionStringMessage as message } from '#messages/connection-string.ts';
+} from '#postgres/parameters.ts';
 
 interface Sources {
   query: ConnectionString['query'];

@@ -1,7 +1,8 @@
 /* The connection parameters of libpq, and which of their values a node can honour. */
+
+import { CodedError } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
 import { connectionStringMessage as message } from '#messages/connection-string.ts';
-import { CodedError } from '../errors.ts';
-import type { Text } from '../message.ts';
 
 export class ConnectionStringError extends CodedError<'InvalidConfig'> {
   constructor(text: Text, hint?: Text) {

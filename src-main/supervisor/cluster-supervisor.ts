@@ -1,5 +1,6 @@
 import { type Clock, settlesWithin, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { type Logger, silentLogger } from '#base/logger.ts';
 import { type Random, seededRandom } from '#base/prng.ts';
@@ -14,7 +15,6 @@ import {
   writeDefinition,
 } from './definition.ts';
 import { isDiskFull } from './disk-full.ts';
-import { Emitter } from './emitter.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { restoreWithEtcd } from './etcd-restore.ts';
 import { BUNDLED_NODE_ENTRY, ChildProcessLauncher, type Launcher } from './launcher.ts';

@@ -1,10 +1,10 @@
 /** Tracks recently viewed clusters for the dock menu and the Windows jump list. */
 import { join } from 'node:path';
 import { z } from 'zod';
+import { Emitter } from '#base/emitter.ts';
 import type { Logger } from '#base/logger.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { JsonFile } from '#services/shared/json-file.ts';
-import { Signal } from '#services/shared/signal.ts';
 import type { MenuItem } from './menus.ts';
 import type { NativeMessages } from './messages.ts';
 
@@ -23,7 +23,7 @@ function labelOf({ name, skipsTlsVerification }: Named, messages: NativeMessages
 
 export class RecentClusters {
   readonly #file: JsonFile<z.infer<typeof schema>>;
-  readonly #changes = new Signal<void>();
+  readonly #changes = new Emitter<void>();
   #ids: readonly string[];
 
   private constructor(file: JsonFile<z.infer<typeof schema>>, ids: readonly string[]) {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { z } from 'zod';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { Settings } from '#contract/app/app.ts';
@@ -8,7 +9,6 @@ import { settingsInput } from '#contract/app/app.ts';
 import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { JsonFile } from '../shared/json-file.ts';
-import { Signal } from '../shared/signal.ts';
 
 const FILE = 'settings.json';
 
@@ -19,7 +19,7 @@ const schema: z.ZodType<Settings> = settingsInput
 
 export class SettingsService {
   readonly #file: JsonFile<Settings>;
-  readonly #changes = new Signal<Settings>();
+  readonly #changes = new Emitter<Settings>();
   /** Each change starts from the result of the previous one. */
   readonly #queue = new Sequencer();
   #settings: Settings;

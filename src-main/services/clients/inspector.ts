@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type {
   ClientDetail,
@@ -15,7 +16,6 @@ import { findConnectionOwners } from '#supervisor/ports/port-clients.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';
-import { Signal } from '../shared/signal.ts';
 import { clientDetail } from './client-detail.ts';
 import { ClientDirectory, type NodeClients, type Sighting } from './directory.ts';
 import { NodeCalls, type NodeSource } from './node-calls.ts';
@@ -49,8 +49,8 @@ export class ClientInspector implements Disposable {
   readonly #reports = new Map<string, NodeClients>();
   readonly #clientPoller: Poller;
   readonly #requestPoller: Poller;
-  readonly #onRequests = new Signal<void>();
-  readonly #onDispose = new Signal<void>();
+  readonly #onRequests = new Emitter<void>();
+  readonly #onDispose = new Emitter<void>();
   /** Keeps the last requests of a recording in order with those of a round that is still running. */
   readonly #appends = new Sequencer();
   #hasMembers = false;

@@ -1,8 +1,8 @@
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure } from '../shared/errors.ts';
-import { Signal } from '../shared/signal.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterAppearances } from './cluster-appearances.ts';
 import { StoreConnection } from './store-connection.ts';
@@ -12,7 +12,7 @@ export type Connection = Cluster | StoreConnection;
 /** The clusters that are open in the app, by id. It notifies followers when the list changes. */
 export class ClusterSet {
   readonly #clusters = new Map<string, Connection>();
-  readonly #changes = new Signal<void>();
+  readonly #changes = new Emitter<void>();
   readonly #looks: ClusterAppearances;
 
   constructor(looks: ClusterAppearances) {

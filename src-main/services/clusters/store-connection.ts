@@ -1,5 +1,6 @@
 import { systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import type { EndpointTest } from '#contract/clusters/profiles.ts';
 import type { StoreAddress } from '#contract/clusters/store-address.ts';
@@ -14,7 +15,6 @@ import { parseStoreAddress, StoreOpener } from '#remote/stores/open-store.ts';
 import { StoreKeys } from '../keys/store-keys.ts';
 import { etcdOnly } from '../session/protection.ts';
 import { Poller } from '../shared/poller.ts';
-import { Signal } from '../shared/signal.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import type { Times } from './cluster.ts';
 import { checkPath, EndpointFailure } from './connections/endpoint-path.ts';
@@ -42,7 +42,7 @@ export class StoreConnection implements Disposable {
     follow: (listener: (overview: ClusterOverview) => void): Disposable => this.follow(listener),
   };
   readonly #traits: () => ClusterTraits;
-  readonly #changes = new Signal<void>();
+  readonly #changes = new Emitter<void>();
   readonly #poller: Poller;
   #address: StoreAddress;
   #opener: StoreOpener;

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type {
   ClusterKind,
   ClusterSummary,
@@ -17,7 +18,6 @@ import type {
   Comparison,
   Observations,
 } from '../diagnosis/rules/observations.ts';
-import { Signal } from '../shared/signal.ts';
 import { availabilityOf, snapshotOf } from './cluster-snapshot.ts';
 import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
@@ -56,11 +56,11 @@ export class ClusterMonitor implements Disposable {
   readonly #schedule: PollSchedule;
   readonly #collector: Collector;
   readonly #sources: OverviewSources;
-  readonly #followers: Record<Interest, Signal<ClusterOverview>> = {
-    full: new Signal(),
-    background: new Signal(),
+  readonly #followers: Record<Interest, Emitter<ClusterOverview>> = {
+    full: new Emitter(),
+    background: new Emitter(),
   };
-  readonly #observers = new Signal<ClusterOverview>();
+  readonly #observers = new Emitter<ClusterOverview>();
   #cancelPublish: (() => void) | null = null;
   #disposed = false;
 
@@ -177,6 +177,11 @@ export class ClusterMonitor implements Disposable {
   /** Receives every published overview without causing any polling. */
   observe(listener: (overview: ClusterOverview) => void): Disposable {
     return this.#observers.on(listener);
+  }
+
+  /** False while the overview repeats old responses, because the members are not being polled. */
+  get isCurrent(): boolean {
+    return this.#state.isComplete;
   }
 
   /** Publishes and polls immediately. Call it after a process or a trait has changed. */

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { Emitter } from '#base/emitter.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { NodeFaults } from '#contract/raft/raft.ts';
 import { FaultSet } from '#proto/raftdeck/inspect.ts';
-import { Signal } from '../shared/signal.ts';
 import { FAULTS_POLL_MS, InjectedFaults } from './injected-faults.ts';
 
 const NONE = FaultSet.create();
@@ -12,7 +12,7 @@ const SLOW = FaultSet.fromPartial({ disk: { syncDelayMs: 200 } });
 /** Follows two running nodes, whose reads stay pending until the test responds. */
 function follow() {
   const clock = new FakeClock();
-  const changes = new Signal<void>();
+  const changes = new Emitter<void>();
   const pids = new Map<string, number | null>([
     ['n1', 1],
     ['n2', 2],

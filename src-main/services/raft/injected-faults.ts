@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { FaultsView, NodeFaults } from '#contract/raft/raft.ts';
 import type { FaultSet } from '#proto/raftdeck/inspect.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';
-import { Signal } from '../shared/signal.ts';
 import { faultsOf, namesOf } from './raft-model.ts';
 
 /** Polling only finds the changes of other clients, and the expiry of faults. */
@@ -34,7 +34,7 @@ interface Reading {
 export class InjectedFaults implements Disposable {
   readonly #options: InjectedFaultsOptions;
   readonly #poller: Poller;
-  readonly #changes = new Signal<void>();
+  readonly #changes = new Emitter<void>();
   readonly #readings = new Map<string, Reading>();
   /** The nodes with a read in flight. */
   readonly #pending = new Set<string>();

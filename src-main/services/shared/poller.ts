@@ -1,13 +1,13 @@
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
-import { Signal } from './signal.ts';
+import { Emitter } from '#base/emitter.ts';
 
 /** Calls `read` repeatedly while there are listeners, so that any number of views share one poll. */
 export class Poller implements Disposable {
   readonly #read: () => Promise<void>;
   readonly #intervalMs: () => number;
   readonly #clock: Clock;
-  readonly #rounds = new Signal<unknown>();
+  readonly #rounds = new Emitter<unknown>();
   #cancelTimer: (() => void) | null = null;
   #running = false;
   #again = false;

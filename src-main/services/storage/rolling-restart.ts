@@ -1,12 +1,12 @@
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type { Text } from '#base/message.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { failure } from '../shared/errors.ts';
-import { Signal } from '../shared/signal.ts';
 
 /** If a node is not back in this time, the restart stops and the remaining nodes are left running. */
 const BACK_WITHIN_MS = 60_000;
@@ -30,7 +30,7 @@ export class RollingRestart implements Disposable {
   /** The nodes that are not done yet, starting with the one being restarted. */
   waiting: string[] = [];
   /** Emits the name of each node before it is restarted. */
-  readonly restarting = new Signal<string>();
+  readonly restarting = new Emitter<string>();
   readonly #options: RollingOptions;
   #disposed = false;
 

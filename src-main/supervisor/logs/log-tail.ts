@@ -3,9 +3,9 @@ import { type FileHandle, open, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import { systemErrorCode } from '#base/errors.ts';
 import type { LogLine } from '#contract/logs/logs.ts';
-import { Emitter } from '../emitter.ts';
 import { parseLogLine } from './log-line.ts';
 import { type LogQuery, LogRing, type LogRingLimits } from './log-ring.ts';
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import { errorMessage } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
@@ -7,7 +8,6 @@ import type { CallParsed } from '#contract/calls.ts';
 import type { Keeping, SecretsState } from '#contract/clusters/secrets.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure } from '../../shared/errors.ts';
-import { Signal } from '../../shared/signal.ts';
 import { publicPart, type Secrets, SecretsFiles, type StoredSecrets } from './secrets-files.ts';
 import { type Keychain, newLock, openLock, type PassphraseLock, type Vault } from './vault.ts';
 
@@ -30,7 +30,7 @@ export interface SecretsOptions {
 export class ProfileSecrets {
   readonly #files: SecretsFiles;
   readonly #options: SecretsOptions;
-  readonly #changes = new Signal<SecretsState>();
+  readonly #changes = new Emitter<SecretsState>();
   #keeping: Keeping;
   /** The keychain is checked when it is first needed, because that may prompt the user. */
   #keychainState: SecretsState['keychain'];

@@ -2,6 +2,7 @@
 
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { Emitter } from '#base/emitter.ts';
 import type {
   BulkAction,
   BulkCheck,
@@ -17,7 +18,6 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
-import { Signal } from '../../shared/signal.ts';
 import type { AppliedEdit } from '../key-edit.ts';
 import type { BulkChange } from './bulk-change.ts';
 import { checkBulk, type PlanEtcd } from './bulk-plan.ts';
@@ -62,7 +62,7 @@ export class BulkOperations implements Disposable {
   readonly #etcd: EtcdConnection;
   readonly #folder: OperationFolder;
   readonly #retry: { retryForMs?: number; clock: Clock };
-  readonly #changes = new Signal<void>();
+  readonly #changes = new Emitter<void>();
   #running: { id: string; controller: AbortController } | null = null;
   #isDisposed = false;
 
@@ -75,11 +75,11 @@ export class BulkOperations implements Disposable {
 
   /** Streams a preview of an operation. Each item holds the totals so far. */
   check(
-    input: { scope: BulkScope; action: BulkAction },
+    input: { scope: BulkScope; action: BulkAction; sampleSize?: number | undefined },
     sink: StreamSink<BulkCheck>,
   ): StreamSource {
-    const { scope, action } = input;
-    return pausable(sink, (signal) => checkBulk(this.#etcd, scope, action, signal));
+    const { scope, action, sampleSize } = input;
+    return pausable(sink, (signal) => checkBulk(this.#etcd, scope, action, signal, sampleSize));
   }
 
   /** Streams a preview of a staged import. Each item holds the totals so far. Throws NotFound. */
@@ -167,9 +167,9 @@ export class BulkOperations implements Disposable {
     return checkUndo(etcd, steps, (before ?? undone).now.uncertain, signal);
   }
 
-  /** Records a change to one key, even while an operation is running, and returns the id that undoes it. */
-  async recordEdit(edit: AppliedEdit): Promise<string> {
-    const id = await this.#folder.addEdit(edit);
+  /** Records the edits of one save, even while an operation is running, and returns the id that undoes it. */
+  async recordEdit(...edits: [AppliedEdit, ...AppliedEdit[]]): Promise<string> {
+    const id = await this.#folder.addEdit(...edits);
     this.#changes.emit();
     return id;
   }
@@ -227,6 +227,12 @@ export class BulkOperations implements Disposable {
     const push = () => void publish().catch((error: unknown) => sink.end(error));
     push();
     return this.#changes.on(push);
+  }
+
+  /** Passes the journal of an operation to `read`, which must not write to it. Throws NotFound or DataDir. */
+  async readJournal<T>(id: string, read: (journal: OperationFile) => Promise<T>): Promise<T> {
+    const journal = await this.#folder.open(id);
+    return read(journal).finally(() => journal.close());
   }
 
   skippedKeys(id: string, sink: StreamSink<LeftKey[]>): StreamSource {

@@ -1,4 +1,4 @@
-import type { Disposable } from '#base/disposable.ts';
+import type { Disposable } from './disposable.ts';
 
 /** Notifies listeners in the order in which they subscribed. */
 export class Emitter<T> implements Disposable {

@@ -18,7 +18,7 @@ const ETCD_API = [
 test.each<[ConnectionType, Capability[]]>([
   [
     { kind: 'local', engine: 'bundled' },
-    ['processes', 'members', 'raft', 'faults', 'leasePause', 'clients'],
+    ['processes', 'members', 'raft', 'faults', 'ownStorage', 'leasePause', 'clients'],
   ],
   [{ kind: 'local', engine: 'binary' }, ['processes', 'members', 'raft']],
   [{ kind: 'local', engine: 'database' }, ['processes', 'database', 'leasePause', 'clients']],

@@ -1,5 +1,5 @@
-// The capabilities of each connection type. Handlers and views call `can`; only this file checks
-// the kind and engine.
+// The capabilities of each connection type. Handlers and views call `can` to decide whether a feature is
+// available. Code that creates, starts or labels a connection still checks its kind and engine.
 import type { ClusterKind, ClusterTraits } from './summary.ts';
 
 export type Capability =
@@ -31,6 +31,8 @@ export type Capability =
   | 'processes'
   /** The nodes run Raftdeck's own Raft, which can be inspected and given injected faults. */
   | 'faults'
+  /** The nodes use Raftdeck's own storage, whose size in use is exact and whose history is cheap to scan. */
+  | 'ownStorage'
   /** The nodes are Raftdeck's own and run on this machine, so that lease expiry can be paused. */
   | 'leasePause'
   /** The nodes are known to be Raftdeck's, which report their clients and record requests. */
@@ -92,7 +94,7 @@ export function capabilitiesOf({
   if (kind === 'local') capabilities.push('processes');
   if (engine === 'database' || store === 'database') capabilities.push('database');
   else capabilities.push('members', 'raft');
-  if (engine === 'bundled') capabilities.push('faults');
+  if (engine === 'bundled') capabilities.push('faults', 'ownStorage');
   if (engine === 'bundled' || engine === 'database') capabilities.push('leasePause');
   if (engine === 'bundled' || hasOwnNodes || capabilities.includes('database'))
     capabilities.push('clients');

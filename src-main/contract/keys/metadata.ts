@@ -37,13 +37,4 @@ export interface ConsulMetadata {
   session: string | null;
 }
 
-export interface EtcdMetadata {
-  store: 'etcd';
-  createRevision: number;
-  modRevision: number;
-  version: number;
-  /** The lease ID in hex, if any. */
-  lease: string | null;
-}
-
-export type KeyMetadata = ZooKeeperMetadata | ConsulMetadata | EtcdMetadata;
+export type KeyMetadata = ZooKeeperMetadata | ConsulMetadata;

@@ -1,16 +1,10 @@
 /** The behaviour that every KeyStore shares, on the real servers. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
-import { startMember } from '#test/support/cluster.ts';
 import { hasConsul, TestConsul } from '#test/support/consul.ts';
-import { inFull } from '#test/support/full.ts';
 import { hasZooKeeper, TestZooKeeper } from '#test/support/zookeeper.ts';
-import { EtcdConnection } from '../connection.ts';
-import { hasEtcd } from '../testing/etcd.ts';
 import { ConsulStore } from './consul.ts';
-import { EtcdStore } from './etcd.ts';
 import type { KeyStore } from './key-store.ts';
-import { groupsOf } from './store-link.ts';
 import { closedAfterTest, listed, optionsFor, signal, values } from './testing/helpers.ts';
 import { ZooKeeperStore } from './zookeeper.ts';
 
@@ -54,25 +48,6 @@ const SUBJECTS: Subject[] = [
     },
     open: (...addresses) => new ConsulStore(optionsFor(...addresses)),
   },
-  {
-    name: 'etcd',
-    isInstalled: hasEtcd,
-    root: '/',
-    async start() {
-      const member = await startMember('etcd');
-      const put = async (keys: Keys) => {
-        const success = Object.entries(keys).map(([key, value]) => ({
-          request: {
-            $case: 'requestPut' as const,
-            value: { key: Buffer.from(key), value: Buffer.from(value) },
-          },
-        }));
-        for (const group of groupsOf(success, 128)) await member.client.txn({ success: group });
-      };
-      return { address: member.address, put, dispose: () => member.dispose() };
-    },
-    open: (...addresses) => new EtcdStore(new EtcdConnection(addresses)),
-  },
 ];
 
 const ALL_BYTES = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
@@ -108,7 +83,7 @@ const TREE: Keys = {
 };
 
 for (const { name, isInstalled, root, start, open } of SUBJECTS) {
-  describe.skipIf(!isInstalled)(name, name === 'etcd' ? inFull : {}, () => {
+  describe.skipIf(!isInstalled)(name, () => {
     let server: Awaited<ReturnType<typeof start>>;
     const rooted = (...keys: string[]) => keys.map((key) => root + key);
     const store = () => closedAfterTest(open(server.address));

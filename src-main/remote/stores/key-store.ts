@@ -1,5 +1,5 @@
 /**
- * Read-only access to the keys of ZooKeeper, Consul or etcd.
+ * Read-only access to the keys of ZooKeeper or Consul.
  *
  * Keys are bytes, as the store names them. A ZooKeeper key is the path of a node below the chroot, such as "/app/db".
  * Every node is a key, even if it has children or no data, except for the root "/" without data and the server's own

@@ -12,8 +12,6 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { ELECTION_WAIT_MS } from '#remote/election-wait.ts';
 import { parseEndpoint } from '#remote/endpoint.ts';
 import { KINE_CLUSTER_ID } from '#remote/kine/kine.ts';
-import { EtcdStore } from '#remote/stores/etcd.ts';
-import type { KeyStore } from '#remote/stores/key-store.ts';
 import { surveyAddresses } from '#remote/survey.ts';
 import { isSecure } from '#supervisor/certificates.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
@@ -21,6 +19,7 @@ import { clientUrl } from '#supervisor/layout.ts';
 import { ClientInspector } from '../clients/inspector.ts';
 import { OwnNodes } from '../clients/own-nodes.ts';
 import { DatabaseInspector } from '../database/database.ts';
+import { RevisionTimes } from '../history/revision-times.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { PageEnds } from '../keys/page-ends.ts';
 import { hasV2Keys } from '../keys/v2-keys.ts';
@@ -75,6 +74,7 @@ export class Cluster implements Disposable {
   readonly times: Times;
   readonly members: MemberAdmin;
   readonly bulk: BulkOperations;
+  readonly revisionTimes: RevisionTimes;
   readonly values: ValueDecoder;
   readonly pageEnds = new PageEnds();
   readonly kubernetes: StoreFinder;
@@ -164,6 +164,14 @@ export class Cluster implements Disposable {
       }),
     );
     const { monitor } = this;
+    this.revisionTimes = this.#disposables.add(
+      new RevisionTimes(join(operationsDir, 'revision-times.json'), times.wallClockMs),
+    );
+    this.#disposables.add(
+      monitor.observe((overview) => {
+        if (monitor.isCurrent) this.revisionTimes.observe(overview);
+      }),
+    );
     this.raft = this.#disposables.add(
       new RaftInspector({ endpoints, access, monitor, supervisor, ...times }),
     );
@@ -273,10 +281,6 @@ export class Cluster implements Disposable {
     const { tls, via } = this.description;
     const endpoints = this.supervisor === null ? this.#endpoints : runningNodes(this.supervisor);
     return { endpoints, access: this.#access, tls, via };
-  }
-
-  async keyStore(): Promise<KeyStore> {
-    return new EtcdStore(this.etcd);
   }
 
   async hasV2Keys(): Promise<boolean> {

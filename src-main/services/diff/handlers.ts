@@ -15,7 +15,7 @@ import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers
 import { pausable } from '../session/pausable.ts';
 import { failure } from '../shared/errors.ts';
 import { type ComparedSide, Comparison, comparisonClosed, otherSide } from './comparison.ts';
-import { findObstacles } from './obstacles.ts';
+import { etcdSource, findObstacles } from './obstacles.ts';
 import { explained, locate } from './scan.ts';
 import type { Decoder } from './summary.ts';
 
@@ -23,10 +23,9 @@ type Compared = {
   name: string;
   values: Decoder;
   description: { snapshot?: SnapshotInfo | undefined };
-  keyStore(): Promise<KeyStore>;
 } & (
   | { etcd: EtcdConnection; monitor: ClusterMonitor }
-  | { storeKeys: StoreKeys; unsupported(): Error }
+  | { storeKeys: StoreKeys; keyStore(): Promise<KeyStore>; unsupported(): Error }
 );
 
 export function diffHandlers(
@@ -92,7 +91,8 @@ export function diffHandlers(
       'diff.obstacles': {
         mode: 'latest',
         open: async (input, sink) => {
-          const store = await connection(input).keyStore();
+          const of = connection(input);
+          const store = 'storeKeys' in of ? await of.keyStore() : etcdSource(of.etcd);
           return pausable(sink, (signal) => findObstacles(store, input.scope, signal));
         },
       },

@@ -2,11 +2,14 @@
 import { compareBytes, startsWith } from '#base/bytes.ts';
 import type { ObstacleKind, Obstacles } from '#contract/diff/obstacles.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
-import type { ZooKeeperAcl } from '#contract/keys/metadata.ts';
-import type { KeyStore, StoreEntry } from '#remote/stores/key-store.ts';
+import type { KeyMetadata, ZooKeeperAcl } from '#contract/keys/metadata.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import type { KeyStore, ReadOptions } from '#remote/stores/key-store.ts';
 import { scopeTest } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { nameOf } from '../keys/key-lookup.ts';
+import { scanPages } from '../keys/paged-scan.ts';
 import { coveringPrefix, READ_KEYS } from '../keys/store-keys.ts';
 
 const MAX_SAMPLE = 20;
@@ -15,9 +18,39 @@ const MAX_REQUEST_BYTES = 1.5 * 1024 * 1024 - 256;
 /** ZooKeeper does not record that a node is sequential, but appends a counter of ten digits to its name. */
 const SEQUENCE = /[01]\d{9}$/;
 
+interface Entry {
+  value: Buffer;
+  metadata?: KeyMetadata;
+}
+
+interface Source extends Pick<KeyStore, 'list'> {
+  read(keys: readonly Buffer[], options: ReadOptions): Promise<(Entry | 'missing' | 'denied')[]>;
+}
+
+/** A key of etcd can only be too large or unreadable. */
+export function etcdSource(etcd: EtcdConnection): Source {
+  const readKey = async (key: Buffer, signal: AbortSignal) => {
+    try {
+      return (await etcd.range({ key }, { signal })).kvs[0] ?? 'missing';
+    } catch (error) {
+      if (error instanceof RemoteError && error.code === 'PermissionDenied') return 'denied';
+      throw error;
+    }
+  };
+  return {
+    async *list(prefix, signal) {
+      const options = { prefix, keysOnly: true, revision: 0, mayMix: true };
+      for await (const { rows } of scanPages(etcd, options, signal)) {
+        yield { keys: rows.map(({ key }) => key), unreadable: [] };
+      }
+    },
+    read: (keys, { signal }) => Promise.all(keys.map((key) => readKey(key, signal))),
+  };
+}
+
 /** Reads every key of the scope, and yields the totals so far after each chunk. */
 export async function* findObstacles(
-  store: KeyStore,
+  store: Source,
   scope: BulkScope,
   signal: AbortSignal,
 ): AsyncGenerator<Obstacles, undefined> {
@@ -43,7 +76,7 @@ export async function* findObstacles(
 
 /** Returns the keys of a scope in order, and the names of the subtrees that cannot be listed. */
 async function listScope(
-  store: KeyStore,
+  store: Source,
   scope: BulkScope,
   signal: AbortSignal,
 ): Promise<{ keys: Buffer[]; hidden: Set<string> }> {
@@ -62,14 +95,14 @@ async function listScope(
   return { keys: [...names].map((name) => Buffer.from(name, 'latin1')).sort(compareBytes), hidden };
 }
 
-function* obstaclesOf(key: Buffer, { value, metadata }: StoreEntry): Generator<ObstacleKind> {
+function* obstaclesOf(key: Buffer, { value, metadata }: Entry): Generator<ObstacleKind> {
   // The transaction names the key in its condition, its write and its read on failure.
   if (3 * key.length + value.length > MAX_REQUEST_BYTES) yield 'oversized';
-  if (metadata.store === 'zookeeper') {
+  if (metadata?.store === 'zookeeper') {
     if (metadata.ephemeralOwner !== null) yield 'ephemeral';
     if (SEQUENCE.test(nameOf(key))) yield 'sequential';
     if (!metadata.acl?.some(isOpenToAll)) yield 'acl';
-  } else if (metadata.store === 'consul') {
+  } else if (metadata?.store === 'consul') {
     if (metadata.session !== null) yield 'session';
     if (metadata.flags !== '0') yield 'flags';
   }

@@ -2,8 +2,9 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import { pausable } from '../session/pausable.ts';
 import { openSnapshot, weighSnapshotItem } from './snapshot-download.ts';
-import { openSpaceScan } from './space-scan.ts';
+import { scanSpace } from './space-scan.ts';
 import type { StorageInspector } from './storage.ts';
 import { compactionEffect, compareHashes } from './storage-checks.ts';
 
@@ -41,8 +42,10 @@ export function storageHandlers(
       },
       'storage.space': {
         mode: 'latest',
-        open: ({ clusterId, prefix }, sink) =>
-          openSpaceScan(readerOf(cluster({ clusterId })), prefix, sink),
+        open: ({ clusterId, prefix }, sink) => {
+          const etcd = readerOf(cluster({ clusterId }));
+          return pausable(sink, (signal) => scanSpace(etcd, prefix, signal));
+        },
       },
       'storage.snapshot': {
         mode: 'queue',

@@ -1,7 +1,6 @@
 import type { SpaceGroup, SpaceReport } from '#contract/storage/storage.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { type RangeReader, scanPages } from '../keys/paged-scan.ts';
-import type { StreamSink, StreamSource } from '../session/stream.ts';
 
 /** The maximum number of groups in a report. */
 export const MAX_GROUPS = 200;
@@ -23,24 +22,6 @@ export async function* scanSpace(
     for (const row of page.rows) tally.add(row);
     yield tally.report(page.isLast);
   }
-}
-
-/** Streams the reports of a scan. */
-export function openSpaceScan(
-  etcd: RangeReader,
-  prefix: Uint8Array,
-  sink: StreamSink<SpaceReport>,
-): StreamSource {
-  const controller = new AbortController();
-  const run = async () => {
-    for await (const report of scanSpace(etcd, prefix, controller.signal)) {
-      if (controller.signal.aborted) return;
-      sink.push(report);
-    }
-    sink.end();
-  };
-  run().catch((error: unknown) => sink.end(error));
-  return { dispose: () => controller.abort() };
 }
 
 /** Sums key sizes by folder. Keys arrive in order, so a group is complete when the next one starts. */

@@ -209,10 +209,12 @@ export class StorageInspector implements Disposable {
     if (member === undefined)
       throw failure('NotFound', featuresMessage('unknownMember', { name: node }));
     const committed = Math.max(...nodes.map(({ commitIndex }) => commitIndex ?? 0));
+    const { compactRevision } = this.#view();
     const work = this.work.begin('defragment', member);
     const silence = this.#monitor.defragmenting(node);
     try {
       const detail = { ...(await defragment(this.#etcd, member, committed, this.#clock)) };
+      this.#inUseLag.defragmented(node, compactRevision ?? 0);
       const text = `${node} was defragmented`;
       this.#monitor.record({ node, kind: 'defragmented', text, detail });
       return unverified.length === 0 ? detail : { ...detail, unverified };
@@ -246,8 +248,10 @@ export class StorageInspector implements Disposable {
   /** Raftdeck's own nodes and snapshot files report an exact size. */
   #isInUseStale(bounds: ScanBounds): boolean {
     const cluster = this.#monitor.summary();
-    const mayLag = can(cluster, 'raft') && !can(cluster, 'faults');
-    return mayLag && this.#inUseLag.isStale(bounds);
+    const mayLag = can(cluster, 'raft') && !can(cluster, 'ownStorage');
+    const sized = this.#monitor.overview().nodes.filter(({ dbSizeBytes }) => dbSizeBytes !== null);
+    const members = sized.map(({ name }) => name);
+    return mayLag && this.#inUseLag.isStale(bounds, members);
   }
 
   #readSoon(): void {

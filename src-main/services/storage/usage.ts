@@ -64,7 +64,7 @@ export class UsageInspector {
       revisions,
       maxBytes: largest?.dbSizeInUseBytes || null,
       bytesPerSecond: isLive ? PACE_BYTES_PER_SECOND : null,
-      isHeavy: isLive && revisions > HEAVY_REVISIONS && !can(cluster, 'faults'),
+      isHeavy: isLive && revisions > HEAVY_REVISIONS && !can(cluster, 'ownStorage'),
     };
   }
 

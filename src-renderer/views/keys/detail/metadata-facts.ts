@@ -20,7 +20,6 @@ export function metadataFacts(
   const number = (label: string, value: number) => ({ label, text: formatInteger(value) });
   const code = (label: string, text: string | null | undefined, otherwise = w('none')) =>
     text ? { label, text: displayText(text), isCode: true } : { label, text: otherwise };
-  if (metadata.store === 'etcd') return [];
   if (metadata.store === 'consul') {
     return [
       number(w('createIndex'), metadata.createIndex),

@@ -20,6 +20,9 @@ const shared = {
 /** Colocated tests that start etcd or a Raftdeck node. */
 const SERVER_TESTS = 'src-*/**/*.server.test.ts';
 
+/** Tests that mount Svelte components. They need Svelte's browser build, in which effects run. */
+const COMPONENT_TESTS = 'src-renderer/**/*.dom.test.ts';
+
 /** Projects that start servers form one group, which shares its workers and runs after the unit tests. */
 const onServers = {
   ...shared,
@@ -61,7 +64,7 @@ export default defineConfig({
         test: {
           ...shared,
           name: 'unit',
-          exclude: [SERVER_TESTS],
+          exclude: [COMPONENT_TESTS, SERVER_TESTS],
           include: [
             '{src-main,resources}/**/*.test.ts',
             'src-renderer/**/*.test.ts',
@@ -73,6 +76,17 @@ export default defineConfig({
             'test/releases/promises.test.ts',
             'test/releases/transcripts/coverage.test.ts',
           ],
+          maxWorkers: 3,
+        },
+      },
+      {
+        plugins: plugins(),
+        resolve: { conditions: ['browser'] },
+        test: {
+          ...shared,
+          name: 'component',
+          environment: 'happy-dom',
+          include: [COMPONENT_TESTS],
           maxWorkers: 3,
         },
       },

@@ -11,6 +11,9 @@ export interface EventLine {
 </script>
 
 <script lang="ts">
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
+import { type Columns, grow } from './table/column.ts';
+import Table from './table/Table.svelte';
 import { formatClockMs, formatDateTime } from '#lib/format.ts';
 
 interface Props {
@@ -23,25 +26,32 @@ interface Props {
 
 /** Lists a cluster's events, one per line. */
 const { events, label, none, testid }: Props = $props();
+const scroll = useScroll('events');
+
+const columns: Columns<EventLine> = [
+{ cell: time },
+{ width: 'minmax(40px, auto)', value: (event) => event.node },
+{ width: grow(0), value: (event) => event.text, class: ({ tone }) => (tone ? `t-${tone}` : 'dim') },
+];
 </script>
+
+{#snippet time({ atMs }: EventLine)}
+  <time class="faint" datetime={new Date(atMs).toISOString()} title={formatDateTime(atMs)}>{formatClockMs(atMs)}</time>
+{/snippet}
 
 {#if events.length === 0}
   <p class="none">{none}</p>
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (a scrolling region has to take the focus) -->
-  <div class="scroll" role="log" aria-label={label} tabindex="0" data-testid={testid}>
-    <ul class="tbl">
-      {#each events as event (event.id)}
-        <li class="tr" data-kind={event.kind}>
-          <time
-            class="faint"
-            datetime={new Date(event.atMs).toISOString()}
-            title={formatDateTime(event.atMs)}>{formatClockMs(event.atMs)}</time>
-          <span class="node">{event.node}</span>
-          <span class={['text', event.tone]} title={event.text}>{event.text}</span>
-        </li>
-      {/each}
-    </ul>
+  <div class="scroll" role="log" aria-label={label} tabindex="0" data-testid={testid} {@attach scroll.attach}>
+    <Table
+      {label}
+      {columns}
+      rows={events}
+      key={({ id }) => id}
+      rowAttributes={({ kind }) => ({ 'data-kind': kind })}
+      head="none"
+    />
   </div>
 {/if}
 
@@ -53,21 +63,6 @@ const { events, label, none, testid }: Props = $props();
   }
   .scroll:focus-visible {
     outline-offset: -2px;
-  }
-  .tbl {
-    grid-template-columns: auto minmax(40px, auto) minmax(0, 1fr);
-  }
-  .tr {
-    column-gap: var(--s-3);
-  }
-  .text {
-    color: var(--fg-2);
-  }
-  .danger {
-    color: var(--danger);
-  }
-  .leader {
-    color: var(--leader);
   }
   .none {
     padding: 0 var(--gutter);

@@ -64,7 +64,7 @@ $effect(() => {
     keepAssigned,
   };
   untrack(() => run.start(client, input));
-  return () => run.cancel();
+  return () => run.reset();
 });
 
 function subject(): string[] {
@@ -76,7 +76,7 @@ function subject(): string[] {
 function save(): void {
   const words = [...subject(), has('clearSecret') ? 'with-secrets' : 'manifests'];
   savedName = fileName(words, 'yaml', app.nowMs);
-  saveBlob(savedName, run.file());
+  saveBlob(savedName, run.file);
 }
 </script>
 

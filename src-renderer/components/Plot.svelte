@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { Snippet } from 'svelte';
 import { linePath, lonePoints, type PlotPoint, ticks } from './plot.ts';
 
 interface Props {
@@ -19,6 +20,9 @@ interface Props {
   /** Use 1024 for byte sizes. */
   base?: 1000 | 1024 | undefined;
   height?: number | undefined;
+  /** Draws other SVG shapes than lines, with values up to `highest`. */
+  shapes?: { highest: number; draw: Snippet<[maxY: number, width: number]> } | undefined;
+  testid?: string | undefined;
 }
 
 const {
@@ -32,21 +36,28 @@ const {
   xLabels,
   base = 1000,
   height = 132,
+  shapes,
+  testid,
 }: Props = $props();
 
 /** The minimum width for the `before` text. */
 const MIN_UNSEEN_PX = 150;
+const MIN_LABEL_PX = 16;
 
 let width = $state(0);
 
 const values = $derived(series.flatMap((s) => s.points.map((p) => p.y ?? 0)));
 const steps = $derived(
   ticks(
-    values.reduce((a, b) => Math.max(a, b), limit?.value ?? 0),
+    values.reduce((a, b) => Math.max(a, b), Math.max(limit?.value ?? 0, shapes?.highest ?? 0)),
     base,
   ),
 );
 const maxY = $derived(steps[steps.length - 1] ?? 1);
+/** A low plot labels every second grid line. */
+const labelled = $derived(
+  steps.filter((_, i) => i % 2 === 0 || height / (steps.length - 1) >= MIN_LABEL_PX),
+);
 const xs = $derived(series.flatMap((s) => s.points.map((p) => p.x)));
 const domain = $derived({
   fromX: fromX ?? xs.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY),
@@ -62,9 +73,9 @@ const unseenPx = $derived.by(() => {
 const limitTop = $derived(limit === null ? 0 : height - (limit.value / maxY) * height);
 </script>
 
-<figure class="plot" role="img" aria-label={label}>
+<figure class="plot" role="img" aria-label={label} data-testid={testid}>
   <div class="y" style:height="{height}px" aria-hidden="true">
-    {#each steps as step (step)}
+    {#each labelled as step (step)}
       <span style:bottom="{(step / maxY) * height}px">{formatY(step)}</span>
     {/each}
   </div>
@@ -74,6 +85,7 @@ const limitTop = $derived(limit === null ? 0 : height - (limit.value / maxY) * h
         {@const y = Math.round(height - (step / maxY) * height) + 0.5}
         <line class="grid" class:base={step === 0} x1="0" x2={width} y1={y} y2={y} />
       {/each}
+      {@render shapes?.draw(maxY, width)}
       {#if limit}
         <line class="limit" x1="0" x2={width} y1={limitTop} y2={limitTop} />
       {/if}

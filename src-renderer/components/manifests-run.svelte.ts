@@ -1,5 +1,6 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import type { ManifestItem, ManifestReport } from '#contract/kubernetes/manifests.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Download } from '#api/download.svelte.ts';
+import type { ManifestReport } from '#contract/kubernetes/manifests.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 
@@ -7,15 +8,16 @@ const MAX_PREVIEW_CHARS = 40_000;
 const SECRET_MARK = `# ${kubernetesMessage('clearSecret')}.\n`;
 
 /** Collects an export as manifests, so that it can be reviewed before it is saved. */
-export class ManifestsRun {
+export class ManifestsRun extends Download<'kubernetesStore.manifests'> {
   objects = $state(0);
-  /** Null until the export is complete. */
-  report = $state.raw<ManifestReport | null>(null);
-  error = $state.raw<unknown>(null);
   /** The start of the file. */
   #head = $state('');
-  #parts: Blob[] = [];
-  #stream: StreamHandle | null = null;
+  file = new Blob();
+
+  /** Null until the export is complete. */
+  get report(): ManifestReport | null {
+    return this.state === 'done' && this.latest?.kind === 'done' ? this.latest.report : null;
+  }
 
   get isCut(): boolean {
     return this.#head.length >= MAX_PREVIEW_CHARS;
@@ -34,40 +36,19 @@ export class ManifestsRun {
       .join('---\n');
   }
 
-  file(): Blob {
-    return new Blob(this.#parts, { type: 'application/yaml' });
-  }
-
   start(client: ContractClient, input: StreamInput<'kubernetesStore.manifests'>): void {
-    this.cancel();
-    this.#stream = client.open('kubernetesStore.manifests', input, {
-      onItems: (items) => {
-        for (const item of items) this.#take(item);
-      },
-      onEnd: (error) => {
-        this.error = error;
-      },
-    });
-  }
-
-  cancel(): void {
-    this.#stream?.close();
-    this.#stream = null;
-    this.#parts = [];
     this.#head = '';
     this.objects = 0;
-    this.report = null;
-    this.error = null;
-  }
-
-  #take(item: ManifestItem): void {
-    if (item.kind === 'done') {
-      this.report = item.report;
-      return;
-    }
-    // The browser can move a Blob out of the JavaScript heap.
-    this.#parts.push(new Blob([item.text]));
-    this.#head += item.text.slice(0, MAX_PREVIEW_CHARS - this.#head.length);
-    this.objects = item.objects;
+    this.collect(client, 'kubernetesStore.manifests', input, {
+      type: 'application/yaml',
+      onItem: (item) => {
+        if (item.kind === 'done') return;
+        this.#head += item.text.slice(0, MAX_PREVIEW_CHARS - this.#head.length);
+        this.objects = item.objects;
+      },
+      onFile: (file) => {
+        this.file = file;
+      },
+    });
   }
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { removeDir, TestCluster, tempDir } from '../support/cluster.ts';
@@ -21,7 +21,9 @@ test(
       const state = page.getByTestId('backup-state');
       await expect(state).toContainText('No backup');
       await page.getByTestId('backup-folder').fill(join(dir, 'my backups'));
+      await page.getByTestId('backup-schedule-show').click();
       const line = await page.getByTestId('backup-schedule').locator('code').innerText();
+      await page.keyboard.press('Escape');
       // cron provides almost no environment.
       execFileSync('/bin/sh', ['-c', line.replace('0 * * * * ', '')], { env: {} });
       await expect(state).toContainText('The last good backup is');
@@ -51,5 +53,35 @@ test(
       await etcd.dispose();
       removeDir(dir);
     }
+  },
+);
+
+test(
+  '"Back up now" reports a failure, saves a backup, and deletes no older one',
+  inFull,
+  async ({ page, target }, info) => {
+    await target.client.put('/kept', 'yes');
+    await goTo(page, 'storage');
+    const state = page.getByTestId('backup-state');
+    const [file, folder] = [info.outputPath('file'), info.outputPath('my backups')];
+    writeFileSync(file, '');
+    await page.getByTestId('backup-folder').fill(file);
+    await page.getByTestId('backup-now').click();
+    await expect(state).toContainText('cannot write to');
+
+    await page.getByTestId('backup-folder').fill(folder);
+    await page.getByTestId('backup-keep').fill('1');
+    await page.getByTestId('backup-now').click();
+    await expect(state).toContainText('The last good backup is');
+    await expect(state).not.toContainText('failed');
+
+    await goTo(page, 'overview');
+    await goTo(page, 'storage');
+    await expect(page.getByTestId('backup-keep')).toHaveValue('1');
+    await expect(page.getByTestId('backup-now')).toBeInViewport();
+    const first = await state.locator('.mono').innerText();
+    await page.getByTestId('backup-now').click();
+    await expect(state).not.toContainText(first);
+    expect(readdirSync(folder).filter((name) => name.endsWith('.db'))).toHaveLength(2);
   },
 );

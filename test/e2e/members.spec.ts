@@ -166,8 +166,10 @@ test.describe('a remote etcd of three members', inFull, () => {
     await page.getByTestId('member-add').click();
     await page.getByTestId('member-name').fill('m3');
     await page.getByTestId('member-urls').fill(added.peerUrl);
+    await page.getByTestId('member-start-command-show').click();
     await expect(page.getByTestId('member-start-command')).toContainText(`m3=${added.peerUrl}`);
     await screenshots(page, 'members-add-remote');
+    await page.keyboard.press('Escape');
     await submit(page);
     await expect(page.getByTestId('member-state')).toHaveCount(4);
     const peers = [

@@ -110,7 +110,7 @@ test('stopping the leader is listed before the election, and both views report t
   await expect(row).toHaveCount(1);
   const leader = ((await row.getAttribute('data-testid')) ?? '').replace('node-', '');
   await withNode(page, leader, 'stop');
-  const events = page.getByTestId('events').getByRole('listitem');
+  const events = page.getByTestId('events').getByRole('row');
   await expect(events.filter({ hasText: 'Stopped' })).toHaveCount(1);
   const won = events.filter({ hasText: /after [\d.]+ m?s without a leader/ });
   await expect(won).toHaveCount(1);
@@ -166,6 +166,10 @@ test('link and disk faults can be healed individually', {
     await active.getByRole('listitem').filter({ hasText: text }).getByRole('button').click();
     await expect(active).not.toContainText(text);
     await expect(active.getByRole('listitem')).toHaveCount(faults.length - i - 1);
+  }
+  const events = page.getByTestId('raft-events');
+  for (const text of ['had a fault injected', 'but others remain', 'was healed']) {
+    await expect(events).toContainText(text);
   }
   await choose(page, 'cutOut', a);
   await page.getByTestId('fault-peer').selectOption(leader);

@@ -1,6 +1,6 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, startMember, TestCluster, type TestMember } from '../support/cluster.ts';
@@ -99,6 +99,14 @@ async function compactTo(page: Page, nodes: string[]): Promise<void> {
   expect(etcdctl(nodes, 'get', '/config/0', '--rev=60').stderr).toContain('compacted');
 }
 
+/** Opens the command of a step or dialog, checks it, and closes it again. */
+async function expectCommand(within: Locator, text: string): Promise<void> {
+  await expect(within.getByTestId('command')).toBeHidden();
+  await within.getByTestId('command-show').click();
+  await expect(within.getByTestId('command')).toContainText(text);
+  await within.page().keyboard.press('Escape');
+}
+
 /** Checks that a corrupt snapshot is rejected, and that an intact one restores to a cluster with all its data. */
 async function restore(page: Page, file: string): Promise<void> {
   const damaged = `${file}.damaged`;
@@ -181,15 +189,15 @@ async function leadOut(page: Page, culprit: string, reclaims: string): Promise<v
   await expect(page.getByTestId('space-outlook')).toHaveAttribute('data-futile', 'false');
   await expect(step('compact')).toHaveAttribute('data-state', 'next');
   expect(await stumbles(page, '[data-testid=storage-view]')).toEqual([]);
-  await expect(step('compact')).toContainText('etcdctl');
+  await expectCommand(step('compact'), 'etcdctl');
   await screenshots(page, 'storage-full');
   await step('compact')
     .getByRole('button', { name: /^Choose/ })
     .click();
-  await expect(page.getByTestId('compact-dialog')).toContainText('--physical');
+  await expectCommand(page.getByTestId('compact-dialog'), '--physical');
   await page.getByTestId('compact-submit').click();
   await expect(step('defragment')).toHaveAttribute('data-state', 'next');
-  await expect(step('defragment')).toContainText('defrag');
+  await expectCommand(step('defragment'), 'defrag');
   await step('defragment')
     .getByRole('button', { name: /^Defragment/ })
     .click();
@@ -199,7 +207,8 @@ async function leadOut(page: Page, culprit: string, reclaims: string): Promise<v
   await expect(page.locator('[data-testid="defrag-row"][data-state="done"]')).toHaveCount(1);
   await page.getByTestId('defrag-dialog').getByRole('button', { name: 'Close' }).click();
   await expect(step('disarm')).toHaveAttribute('data-state', 'next');
-  await expect(step('disarm')).toContainText('alarm disarm');
+  await expectCommand(step('disarm'), 'alarm disarm');
+  await expect(page.getByTestId('storage-view')).not.toContainText('not reported since');
   await expect(step('disarm').getByRole('button', { name: /^Disarm/ })).toBeInViewport();
   await step('disarm')
     .getByRole('button', { name: /^Disarm/ })

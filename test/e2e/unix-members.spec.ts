@@ -15,6 +15,7 @@ test('manages a cluster whose members advertise Unix sockets', inFull, async ({ 
     await page.getByTestId('member-add').click();
     await page.getByTestId('member-name').fill('m3');
     await page.getByTestId('member-urls').fill('unix://m3:2380');
+    await page.getByTestId('member-start-command-show').click();
     const command = page.getByTestId('member-start-command');
     await expect(command).toContainText('--listen-peer-urls=unix://m3:2380');
   } finally {

@@ -19,7 +19,14 @@ function run(tool, ...args) {
 if (files.length === 0) console.log(`Nothing differs from ${since}.`);
 else {
   run('biome', 'check', '--no-errors-on-unmatched', ...files);
-  run('vitest', 'run', '--project', 'unit', `--changed=${since}`, '--passWithNoTests');
+  run(
+    'vitest',
+    'run',
+    '--project=unit',
+    '--project=component',
+    `--changed=${since}`,
+    '--passWithNoTests',
+  );
   const servers = `npx vitest run --project integration --changed=${since} server.test`;
   console.log(
     `\nLeft out: tests beside the sources that start an etcd. Those that depend on it:\n  ${servers}`,

@@ -167,7 +167,7 @@ async function test() {
   const isReady = await provide(GATE_PROGRAMS);
   // Some tests of the gate compare with the newest etcd. It takes minutes to build, so they are otherwise skipped.
   const newestEtcd = isReady && flags['require-programs'] && buildEtcds(BUILT_VERSIONS.at(-1));
-  if (isReady) await vitest(['unit'], '!full');
+  if (isReady) await vitest(['unit', 'component'], '!full');
   await newestEtcd;
   if ((await build) && isReady) {
     await vitest(ON_SERVERS, '!full');
@@ -189,7 +189,7 @@ async function testRest() {
   if (!(await buildIfNeeded()) || !(await provide(ALL_PROGRAMS))) return;
   const before = etcdVersions().map(({ version }) => version);
   const etcds = buildEtcds();
-  await vitest(['unit'], 'full');
+  await vitest(['unit', 'component'], 'full');
   await playwright('end-to-end tests', 'full', [...ONLY_FULL, '--grep-invert', LOADS]);
   await etcds;
   const added = etcdVersions().filter(({ version }) => !before.includes(version));

@@ -1,4 +1,4 @@
-/** The state of a cluster's backups. `raftdeck backup` makes them; the app only reports. */
+/** The state of a cluster's backups. `raftdeck backup` makes them, also when the app requests one. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
@@ -47,6 +47,12 @@ export interface BackupContents {
 
 export const BACKUP_CALLS = {
   'backups.status': { input: inCluster({}), output: gives<BackupStatus>(), effect: 'app' },
+  /** Backs up to an absolute path and deletes nothing. `backups.status` then has the result, which may be a failure. */
+  'backups.run': {
+    input: inCluster({ folder: z.string().min(1).max(4_096) }),
+    output: gives<Record<string, never>>(),
+    effect: 'read',
+  },
   /** Verifies the file at an absolute path. It needs no cluster. */
   'backups.inspect': {
     input: z.object({ path: z.string().min(1).max(4_096) }).strict(),

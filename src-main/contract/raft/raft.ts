@@ -123,6 +123,8 @@ export interface RaftEventView {
   /** The leader, or the recipient of a snapshot; null if neither applies. */
   member: string | null;
   index: number;
+  /** For `faults`: what changed, if the node reports it. `reduced` leaves other faults active. */
+  faultChange?: 'injected' | 'reduced' | 'healed';
   /** For a won election: the preceding time without a leader, as in the overview. */
   noLeaderMs?: number;
   /** For a won election: an upper bound for the time without a leader, if that was not measured. */

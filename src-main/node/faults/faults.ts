@@ -1,5 +1,11 @@
 import type { Clock } from '#base/clock.ts';
-import { DiskError, type DiskFault, FaultSet, type LinkFault } from '#proto/raftdeck/inspect.ts';
+import {
+  DiskError,
+  type DiskFault,
+  FaultChange,
+  FaultSet,
+  type LinkFault,
+} from '#proto/raftdeck/inspect.ts';
 
 /** Larger values are rejected as mistakes, because they would make the member unreachable. */
 export const MAX_DELAY_MS = 60_000;
@@ -14,7 +20,7 @@ const NO_DISK_FAULT: DiskFault = { syncDelayMs: 0, error: DiskError.NONE };
  */
 export class Faults {
   readonly #clock: Clock;
-  readonly #listeners: (() => void)[] = [];
+  readonly #listeners: ((change: FaultChange) => void)[] = [];
   #links = new Map<bigint, LinkFault>();
   #disk = NO_DISK_FAULT;
   #endsAtMs: number | undefined;
@@ -46,6 +52,7 @@ export class Faults {
 
   /** Replaces all active faults. */
   set({ links, disk, durationMs }: FaultSet): void {
+    const before = this.#describe();
     this.#cancelEnd();
     this.#cancelEnd = () => {};
     this.#endsAtMs = undefined;
@@ -55,7 +62,9 @@ export class Faults {
       this.#endsAtMs = this.#clock.nowMs() + durationMs;
       this.#cancelEnd = this.#clock.setTimer(durationMs, () => this.heal());
     }
-    for (const listener of this.#listeners) listener();
+    const after = this.#describe();
+    if (before.length + after.length === 0) return;
+    for (const listener of this.#listeners) listener(changeOf(before, after));
   }
 
   heal(): void {
@@ -63,9 +72,25 @@ export class Faults {
   }
 
   /** Registers a listener for changes to the active faults. */
-  onChange(listener: () => void): void {
+  onChange(listener: (change: FaultChange) => void): void {
     this.#listeners.push(listener);
   }
+
+  /** Returns one string for each active fault, for comparison. */
+  #describe(): string[] {
+    return [...this.#links.values(), { peer: 'disk', ...this.#disk }].flatMap(
+      ({ peer, ...settings }) =>
+        Object.entries(settings).flatMap(([name, value]) =>
+          value ? `${peer} ${name} ${value}` : [],
+        ),
+    );
+  }
+}
+
+function changeOf(before: readonly string[], after: readonly string[]): FaultChange {
+  if (after.length === 0) return FaultChange.HEALED;
+  if (after.some((fault) => !before.includes(fault))) return FaultChange.INJECTED;
+  return after.length < before.length ? FaultChange.REDUCED : FaultChange.UNSPECIFIED;
 }
 
 /** Returns an error message if the faults are invalid. */

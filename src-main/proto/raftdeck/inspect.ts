@@ -63,6 +63,24 @@ export namespace EventKind {
   export type FAULTS = typeof EventKind.FAULTS;
 }
 
+export const FaultChange = {
+  /** UNSPECIFIED - Only the duration changed, or the node is too old to report the change. */
+  UNSPECIFIED: 0,
+  INJECTED: 1,
+  /** REDUCED - Some faults were removed, and others remain. */
+  REDUCED: 2,
+  HEALED: 3,
+} as const;
+
+export type FaultChange = typeof FaultChange[keyof typeof FaultChange];
+
+export namespace FaultChange {
+  export type UNSPECIFIED = typeof FaultChange.UNSPECIFIED;
+  export type INJECTED = typeof FaultChange.INJECTED;
+  export type REDUCED = typeof FaultChange.REDUCED;
+  export type HEALED = typeof FaultChange.HEALED;
+}
+
 export const DiskError = {
   NONE: 0,
   /** FULL - Writes fail with ENOSPC. */
@@ -209,6 +227,8 @@ export interface Event {
   index: number;
   /** For LEADER_LOST, the last contact with the leader in Unix milliseconds; 0 if this member was the leader. */
   heardMs: number;
+  /** Set for FAULTS. */
+  faultChange?: FaultChange | undefined;
 }
 
 export interface FaultGetRequest {
@@ -1139,7 +1159,7 @@ export const Log: MessageFns<Log> = {
 };
 
 function createBaseEvent(): Event {
-  return { number: 0, atMs: 0, kind: 0, term: 0, role: 0, member: 0n, index: 0, heardMs: 0 };
+  return { number: 0, atMs: 0, kind: 0, term: 0, role: 0, member: 0n, index: 0, heardMs: 0, faultChange: undefined };
 }
 
 export const Event: MessageFns<Event> = {
@@ -1185,6 +1205,9 @@ export const Event: MessageFns<Event> = {
         throw new globalThis.Error("value provided for field BigInt(message.heardMs) of type uint64 too large");
       }
       writer.uint32(64).uint64(BigInt(message.heardMs));
+    }
+    if (message.faultChange !== undefined) {
+      writer.uint32(72).int32(message.faultChange);
     }
     return writer;
   },
@@ -1266,6 +1289,14 @@ export const Event: MessageFns<Event> = {
             message.heardMs = longToNumber(reader.uint64());
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.faultChange = reader.int32() as any;
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1291,6 +1322,7 @@ export const Event: MessageFns<Event> = {
     message.member = (object.member !== undefined && object.member !== null) ? BigInt(object.member) : 0n;
     message.index = object.index ?? 0;
     message.heardMs = object.heardMs ?? 0;
+    message.faultChange = object.faultChange ?? undefined;
     return message;
   },
 };

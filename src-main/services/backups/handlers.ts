@@ -5,6 +5,7 @@ import { outlivesApp } from '#supervisor/node-runtime.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { checkSnapshotFile } from '../snapshots/check.ts';
 import { backupRecordFile, readBackupRecord } from './backup-record.ts';
+import { runBackup } from './run-backup.ts';
 import { stableNodePath } from './stable-node-path.ts';
 
 /** `root` is the folder of package.json. */
@@ -19,6 +20,10 @@ export function backupHandlers(
         ...(await checkSnapshotFile(path, signal)),
         modifiedMs: Math.floor((await stat(path)).mtimeMs),
       }),
+      'backups.run': async (input) => {
+        await runBackup({ root, dataDir, clusterId: cluster(input).id, folder: input.folder });
+        return {};
+      },
       'backups.status': async (input) => {
         const record = await readBackupRecord(backupRecordFile(dataDir, cluster(input).id));
         const { last } = record;

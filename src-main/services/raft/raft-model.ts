@@ -13,6 +13,7 @@ import {
   DiskError,
   type Event,
   EventKind,
+  FaultChange,
   FaultSet,
   ProgressState,
   type RaftResponse,
@@ -47,6 +48,11 @@ const KINDS: Readonly<Record<EventKind, RaftEventView['kind']>> = {
   [EventKind.SNAPSHOT_INSTALLED]: 'snapshotInstalled',
   [EventKind.FAULTS]: 'faults',
 };
+const FAULT_CHANGES = {
+  [FaultChange.INJECTED]: 'injected',
+  [FaultChange.REDUCED]: 'reduced',
+  [FaultChange.HEALED]: 'healed',
+} as const;
 const DISK_ERRORS: Readonly<Record<DiskError, FaultsView['disk']['error']>> = {
   [DiskError.NONE]: 'none',
   [DiskError.FULL]: 'full',
@@ -170,6 +176,7 @@ export function eventOf(event: Event, startMs: number, node: string): RaftEventV
     role: ROLES[role],
     member: member === 0n ? null : idToHex(member),
     index,
+    ...(event.faultChange ? { faultChange: FAULT_CHANGES[event.faultChange] } : {}),
   };
 }
 

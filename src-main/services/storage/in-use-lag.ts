@@ -7,9 +7,17 @@ const SETTLING_WRITES = 2;
 export class InUseLag {
   /** The last compaction, and the revision at which the app first saw it. */
   #seen: ScanBounds = { compactRevision: 0, revision: 0 };
+  /** The compact revision at which each member was last defragmented, which makes its size exact. */
+  readonly #defragmentedAt = new Map<string, number>();
 
-  isStale({ compactRevision, revision }: ScanBounds): boolean {
+  defragmented(member: string, compactRevision: number): void {
+    this.#defragmentedAt.set(member, compactRevision);
+  }
+
+  isStale({ compactRevision, revision }: ScanBounds, members: readonly string[] = []): boolean {
     if (compactRevision > this.#seen.compactRevision) this.#seen = { compactRevision, revision };
+    const isExact = (member: string) => this.#defragmentedAt.get(member) === compactRevision;
+    if (members.length > 0 && members.every(isExact)) return false;
     return compactRevision > 0 && revision <= this.#seen.revision + SETTLING_WRITES;
   }
 }

@@ -117,3 +117,14 @@ it('warns from 80% of a known quota, or within an hour of reaching it', () => {
   expect(quotaWarning(1_120, 10_000, growing(10))).toBeNull();
   expect([quotaWarning(2 ** 31, null, []), quotaWarning(2 ** 31, -1, [])]).toEqual([null, null]);
 });
+
+it('the size in use is exact once every member is defragmented, until the next compaction', () => {
+  const lag = new InUseLag();
+  const isStale = (compactRevision: number) =>
+    lag.isStale({ compactRevision, revision: 9 }, ['a', 'b']);
+  lag.defragmented('a', 5);
+  expect(isStale(5)).toBe(true);
+  lag.defragmented('b', 5);
+  expect(isStale(5)).toBe(false);
+  expect(isStale(9)).toBe(true);
+});

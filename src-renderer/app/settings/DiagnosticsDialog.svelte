@@ -3,6 +3,8 @@ import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import Dialog from '#components/Dialog.svelte';
 import Notice from '#components/Notice.svelte';
+import { type Columns, grow } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import type { Diagnostics } from '#contract/app/app.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { formatBytes, joinSentences } from '#lib/format.ts';
@@ -45,6 +47,11 @@ function save(): void {
 function close(): void {
   if (app.dialog === 'diagnostics') app.dialog = null;
 }
+
+const columns: Columns<Diagnostics['files'][number]> = $derived([
+  { label: w('diagFile'), width: grow(0), class: 'mono', value: (file) => file.path },
+  { label: w('diagSize'), kind: 'number', value: (file) => formatBytes(file.bytes) },
+]);
 </script>
 
 <Dialog
@@ -59,18 +66,13 @@ function close(): void {
   {:else if found === null}
     <p class="dim" role="status">{w('diagCollecting')}</p>
   {:else}
-    <table>
-      <thead>
-        <tr><th>{w('diagFile')}</th><th class="num">{w('diagSize')}</th></tr>
-      </thead>
-      <tbody>
-        {#each found.files as { path, bytes } (path)}
-          <tr data-testid="diagnostics-file">
-            <td class="mono">{path}</td><td class="num">{formatBytes(bytes)}</td>
-          </tr>
-        {/each}
-      </tbody>
-    </table>
+    <Table
+      label={w('diagTitle')}
+      {columns}
+      rows={found.files}
+      rowAttributes={() => ({ 'data-testid': 'diagnostics-file' })}
+      flush
+    />
     <p class="dim">{joinSentences(w('diagRedacted', { n: found.redactions }), w('diagStill'))}</p>
   {/if}
   {#snippet footer()}
@@ -82,27 +84,3 @@ function close(): void {
       onclick={save}>{w('diagSave')}</Button>
   {/snippet}
 </Dialog>
-
-<style>
-  table {
-    width: 100%;
-    border-collapse: collapse;
-    font-size: var(--text-sm);
-  }
-  th {
-    font-size: var(--text-xs);
-    font-weight: var(--weight-regular);
-    color: var(--fg-3);
-    text-align: left;
-  }
-  th,
-  td {
-    height: 26px;
-    padding: 0;
-    border-bottom: 1px solid var(--line-1);
-  }
-  .num {
-    text-align: right;
-    font-variant-numeric: tabular-nums;
-  }
-</style>

@@ -69,7 +69,7 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   <div class="ruler" bind:clientWidth={widthPx}></div>
   {#if head !== 'none'}
     <div class="line heads" class:sticky={head === 'sticky'} role="row">
-      {#each shown as { id, label, hint, kind, sorted, onsort } (id)}
+      {#each shown as { id, label = '', hint, kind, sorted, onsort } (id)}
         {#if kind === 'actions'}
           <span role="columnheader"><span class="sr-only">{label}</span></span>
         {:else}
@@ -187,8 +187,11 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   .cell:focus-within {
     overflow: visible;
   }
-  .prose {
-    align-self: start;
+  /* A row that wraps aligns its first lines. */
+  .body:has(> .prose) {
+    align-items: start;
+  }
+  .body:has(> .prose) > .cell {
     padding-block: 5px;
     line-height: 18px;
     white-space: normal;

@@ -3,7 +3,8 @@ import type { ClassValue } from 'svelte/elements';
 
 /** One column of a `Table`. Its content comes from either `value` or `cell`. */
 export interface Column<Row> {
-  label: string;
+  /** Only a table without headings omits it. */
+  label?: string;
   /** The heading's tooltip. */
   hint?: string;
   /**
@@ -38,4 +39,13 @@ export type Columns<Row> = readonly (Column<Row> | false)[];
 /** Returns a `width` that takes `share` parts of the free space. */
 export function grow(minPx: number, share = 1): string {
   return `minmax(${minPx}px, ${share}fr)`;
+}
+
+/** Returns a column of numbers. */
+export function numeric<Row>(
+  label: string,
+  value: NoInfer<NonNullable<Column<Row>['value']>>,
+  options: NoInfer<Column<Row>> = {},
+): Column<Row> {
+  return { label, kind: 'number', value, ...options };
 }

@@ -1,9 +1,11 @@
 <script lang="ts">
 import Button from '#components/Button.svelte';
 import CodeLine from '#components/CodeLine.svelte';
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import type { DatabaseView } from '#contract/database/database.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes, formatInteger } from '#lib/format.ts';
+import { formatBytes } from '#lib/format.ts';
 import { databaseMessages } from './messages.ts';
 import { isKnown, isVacuumBehind, vacuumCommand } from './tables.ts';
 
@@ -32,6 +34,18 @@ const remedy = (name: string) => {
   const key = GROWING[name as keyof typeof GROWING] as 'grows_live' | undefined;
   return key === undefined || isShortLog(name) ? '' : w(key);
 };
+
+const columns: Columns<DatabaseView['tables'][number]> = $derived([
+  { label: w('colTable'), kind: 'name', class: 'mono', value: (table) => table.name },
+  { label: w('colHolds'), width: grow(0, 1.2), value: (table) => holds(table.name) },
+  numeric(w('colSize'), (table) => formatBytes(table.bytes)),
+  numeric(w('colRows'), (table) => table.rows),
+  numeric(w('colDead'), (table) => table.deadRows, {
+    hint: w('colDeadTitle'),
+    class: (table) => ({ 't-warn': isVacuumBehind(table) }),
+  }),
+  { label: w('colGrows'), width: grow(0), class: 'dim', value: (table) => remedy(table.name) },
+]);
 </script>
 
 <section aria-labelledby="database-tables" data-testid="database-tables">
@@ -57,28 +71,12 @@ const remedy = (name: string) => {
     </div>
   {/if}
   {#if view.tables.length > 0}
-    <div class="tbl" role="table" aria-labelledby="database-tables">
-      <div class="tr th" role="row">
-        <span role="columnheader">{w('colTable')}</span>
-        <span role="columnheader">{w('colHolds')}</span>
-        <span role="columnheader" class="num">{w('colSize')}</span>
-        <span role="columnheader" class="num">{w('colRows')}</span>
-        <span role="columnheader" class="num" title={w('colDeadTitle')}>{w('colDead')}</span>
-        <span role="columnheader" class="grows">{w('colGrows')}</span>
-      </div>
-      {#each view.tables as table (table.name)}
-        <div class="tr" role="row" data-testid="database-table-{table.name}">
-          <span role="rowheader" class="mono">{table.name}</span>
-          <span role="cell" title={holds(table.name)}>{holds(table.name)}</span>
-          <span role="cell" class="num">{formatBytes(table.bytes)}</span>
-          <span role="cell" class="num">{table.rows === null ? '' : formatInteger(table.rows)}</span>
-          <span role="cell" class="num" class:t-warn={isVacuumBehind(table)}>
-            {formatInteger(table.deadRows)}
-          </span>
-          <span role="cell" class="grows dim" title={remedy(table.name)}>{remedy(table.name)}</span>
-        </div>
-      {/each}
-    </div>
+    <Table
+      label={w('tables')}
+      {columns}
+      rows={view.tables}
+      rowAttributes={({ name }) => ({ 'data-testid': `database-table-${name}` })}
+    />
   {/if}
 </section>
 
@@ -94,14 +92,5 @@ const remedy = (name: string) => {
     display: grid;
     gap: var(--s-1);
     padding: var(--s-2) var(--gutter);
-  }
-  .tbl {
-    grid-template-columns: auto minmax(0, 1.2fr) repeat(3, auto) minmax(0, 1fr);
-  }
-  .tr {
-    column-gap: var(--s-4);
-  }
-  .grows {
-    padding-left: var(--s-3);
   }
 </style>

@@ -1,9 +1,11 @@
 <script lang="ts">
 import CodeLine from '#components/CodeLine.svelte';
 import Meter from '#components/Meter.svelte';
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import type { DatabaseWorker } from '#contract/database/database.ts';
 import { useMessages } from '#lib/context.ts';
-import { formatBytes, formatInteger } from '#lib/format.ts';
+import { formatBytes } from '#lib/format.ts';
 import { databaseMessages } from './messages.ts';
 
 const { workers }: { workers: readonly DatabaseWorker[] } = $props();
@@ -15,40 +17,51 @@ const hasEmptyWorker = $derived(
     workers.some(({ shards }) => shards === 0) &&
     workers.some(({ shards }) => shards > 0),
 );
+
+const lastKnown = {
+  class: ({ isUp }: DatabaseWorker) => ({ dim: !isUp }),
+  title: ({ isUp }: DatabaseWorker) => (isUp ? undefined : w('lastKnown')),
+};
+const columns: Columns<DatabaseWorker> = $derived([
+  {
+    label: w('colWorker'),
+    kind: 'name',
+    width: grow(120, 1.4),
+    class: 'mono',
+    value: (worker) => worker.address,
+  },
+  {
+    label: w('colWorkerState'),
+    width: grow(96),
+    value: ({ isUp }) => w(isUp ? 'stateServing' : 'stateWaiting'),
+    class: ({ isUp }) => ({ 't-danger': !isUp }),
+  },
+  numeric(w('colShards'), (worker) => worker.shards),
+  numeric(w('colKeys'), (worker) => worker.keys, lastKnown),
+  numeric(w('colSize'), (worker) => worker.bytes, { ...lastKnown, format: formatBytes }),
+  { label: w('colShare'), kind: 'inline', width: grow(140), cell: share },
+]);
 </script>
+
+{#snippet share({ bytes, isUp }: DatabaseWorker)}
+  {#if bytes !== null}
+    {@const percent = Math.round((100 * bytes) / (allBytes || 1))}
+    <Meter value={percent / 100} label={w('colShare')} tone={isUp ? 'plot' : 'plain'} width="100%" />
+    <span class="num percent">{percent}%</span>
+  {/if}
+{/snippet}
 
 <section aria-labelledby="database-workers" data-testid="database-workers">
   <div class="section-head">
     <h2 id="database-workers">{w('workers')}</h2>
     <span class="note">{w('workersNote')}</span>
   </div>
-  <div class="tbl" role="table" aria-labelledby="database-workers">
-    <div class="tr th" role="row">
-      <span role="columnheader">{w('colWorker')}</span>
-      <span role="columnheader">{w('colWorkerState')}</span>
-      <span role="columnheader" class="num">{w('colShards')}</span>
-      <span role="columnheader" class="num">{w('colKeys')}</span>
-      <span role="columnheader" class="num">{w('colSize')}</span>
-      <span role="columnheader" class="share">{w('colShare')}</span>
-    </div>
-    {#each workers as { address, isUp, shards, keys, bytes } (address)}
-      {@const percent = Math.round((100 * (bytes ?? 0)) / (allBytes || 1))}
-      {@const title = isUp ? undefined : w('lastKnown')}
-      <div class="tr" role="row" data-testid="database-worker-{address}">
-        <span role="rowheader" class="mono" title={address}>{address}</span>
-        <span role="cell" class:t-danger={!isUp}>{w(isUp ? 'stateServing' : 'stateWaiting')}</span>
-        <span role="cell" class="num">{formatInteger(shards)}</span>
-        <span role="cell" class="num" class:dim={!isUp} {title}>{keys === null ? '' : formatInteger(keys)}</span>
-        <span role="cell" class="num" class:dim={!isUp} {title}>{bytes === null ? '' : formatBytes(bytes)}</span>
-        <div role="cell" class="share">
-          {#if bytes !== null}
-            <Meter value={percent / 100} label={w('colShare')} tone={isUp ? 'plot' : 'plain'} width="100%" />
-            <span class="num percent">{percent}%</span>
-          {/if}
-        </div>
-      </div>
-    {/each}
-  </div>
+  <Table
+    label={w('workers')}
+    {columns}
+    rows={workers}
+    rowAttributes={({ address }) => ({ 'data-testid': `database-worker-${address}` })}
+  />
   {#if hasEmptyWorker}
     <div class="advice" data-testid="database-rebalance">
       <p>{w('rebalance')}</p>
@@ -64,18 +77,6 @@ const hasEmptyWorker = $derived(
   .section-head {
     padding: 0 var(--gutter);
     margin-bottom: 0;
-  }
-  .tbl {
-    grid-template-columns: minmax(120px, 1.4fr) minmax(96px, 1fr) repeat(3, auto) minmax(140px, 1fr);
-  }
-  .tr {
-    column-gap: var(--s-4);
-  }
-  .share {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-    padding-left: var(--s-3);
   }
   .percent {
     flex: none;

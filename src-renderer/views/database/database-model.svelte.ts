@@ -1,20 +1,17 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
-import type {
-  DatabaseNodeView,
-  DatabaseSample,
-  DatabaseView,
-} from '#contract/database/database.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
+import type { DatabaseNodeView, DatabaseSample } from '#contract/database/database.ts';
 
 /** Matches the number of samples that the main process keeps. */
 const MAX_SAMPLES = 600;
 
 /** Current and recent activity of a cluster whose nodes store their keys in a database. */
 export class DatabaseModel {
-  view = $state.raw<DatabaseView | null>(null);
+  readonly #task = new Task<'database.follow'>();
+  readonly view = $derived(this.#task.latest);
   samples = $state.raw<readonly DatabaseSample[]>([]);
   /** The error that stopped the updates. */
-  problem = $state.raw<unknown>(null);
+  readonly problem = $derived(this.#task.error);
   /** The node whose removal is waiting for confirmation. */
   pendingRemoval = $state.raw<DatabaseNodeView | null>(null);
   busy = $state<'add' | 'remove' | null>(null);
@@ -22,7 +19,6 @@ export class DatabaseModel {
   actionError = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #stream: StreamHandle | null = null;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -30,17 +26,9 @@ export class DatabaseModel {
   }
 
   follow(): void {
-    this.#stream?.close();
     const input = { clusterId: this.#clusterId };
-    this.#stream = followNewest(this.#client, 'database.follow', input, {
-      onState: (view) => {
-        this.view = view;
-        this.problem = null;
-        void this.#readSamples();
-      },
-      onEnd: (error) => {
-        this.problem = error ?? new Error('the stream ended');
-      },
+    this.#task.follow(this.#client, 'database.follow', input, {
+      onLatest: () => void this.#readSamples(),
     });
   }
 
@@ -60,8 +48,7 @@ export class DatabaseModel {
   }
 
   dispose(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
   }
 
   async #change(kind: 'add' | 'remove', change: () => Promise<unknown>): Promise<void> {

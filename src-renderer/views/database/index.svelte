@@ -12,6 +12,7 @@ import { isServed } from '#contract/overview/served.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { holdFocus } from '#lib/hold-focus.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { DatabaseModel } from './database-model.svelte.ts';
 import { databaseMessages } from './messages.ts';
 import NodesSection from './NodesSection.svelte';
@@ -23,10 +24,12 @@ import WorkersSection from './WorkersSection.svelte';
 const { cluster, overview, client }: ViewProps = $props();
 const t = useT();
 const w = useMessages(databaseMessages);
+const scroll = useScroll('page');
 const model = untrack(() => new DatabaseModel(client, cluster.id));
 
 /** The name of the plotted node, or empty for all nodes. */
 let shown = $state('');
+usePlace({ read: () => ({ node: shown }), go: ({ node = '' }) => (shown = node) });
 
 const view = $derived(model.view);
 const names = $derived(view?.nodes.map(({ name }) => name) ?? []);
@@ -111,7 +114,7 @@ onMount(() => {
     <Notice tone="danger" testid="database-refusal">{errorText(model.actionError)}</Notice>
   {/if}
   {#if view !== null}
-    <div class="parts">
+    <div class="parts" {@attach scroll.attach}>
       <PlotsSection samples={model.samples} {node} />
       <NodesSection {view} {model} canManage={can(cluster, 'processes')} isStopped={cluster.health === 'stopped'} />
       {#if view.workers.length > 0}<WorkersSection workers={view.workers} />{/if}

@@ -2,6 +2,8 @@
 import Button from '#components/Button.svelte';
 import CodeLine from '#components/CodeLine.svelte';
 import Icon from '#components/Icon.svelte';
+import { type Columns, grow } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { hasLostQuorum, survivors } from '#contract/members/survivors.ts';
@@ -42,7 +44,17 @@ const steps = $derived(recoverySteps(cluster, overview, w));
 function startAll(nodes: readonly string[]): void {
   for (const node of nodes) void actions.run('start', node);
 }
+
+const columns: Columns<(typeof works)[number]> = [
+  { cell: verdict, class: (item) => (item.works ? 't-ok' : 't-danger') },
+  { kind: 'name', width: 'minmax(120px, auto)', value: (item) => item.name },
+  { kind: 'prose', width: grow(0), class: 'dim', value: (item) => item.text },
+];
 </script>
+
+{#snippet verdict(item: { works: boolean })}
+  <Icon name={item.works ? 'check' : 'close'} size={14} label={w(item.works ? 'works' : 'worksNot')} />
+{/snippet}
 
 <div class="help" data-testid="quorum-help">
   {#if steps.length > 0 || canForce}
@@ -93,21 +105,7 @@ function startAll(nodes: readonly string[]): void {
   {#if isOutOfService(overview)}
     <section aria-labelledby="works-title">
       <div class="section-head pad"><h2 id="works-title">{w('worksTitle')}</h2></div>
-      <ul class="tbl works">
-        {#each works as item (item.name)}
-          <li class="tr">
-            <span class={item.works ? 't-ok' : 't-danger'}>
-              <Icon
-                name={item.works ? 'check' : 'close'}
-                size={14}
-                label={item.works ? w('works') : w('worksNot')}
-              />
-            </span>
-            <span>{item.name}</span>
-            <span class="dim" title={item.text}>{item.text}</span>
-          </li>
-        {/each}
-      </ul>
+      <Table label={w('worksTitle')} {columns} rows={works} head="none" />
       {#if cluster.health === 'noQuorum'}
         <div class="clients pad">
           <p class="xs faint">{w('clientsTitle')}</p>
@@ -138,18 +136,6 @@ function startAll(nodes: readonly string[]): void {
   }
   .pad {
     padding: 0 var(--gutter);
-  }
-  .works {
-    /* A subgrid adds its padding to its first and last columns, so those are sized `auto`. */
-    grid-template-columns: auto minmax(120px, auto) minmax(0, 1fr);
-  }
-  .works .tr {
-    column-gap: var(--s-3);
-  }
-  .works .tr > :last-child {
-    white-space: normal;
-    line-height: var(--lh-sm);
-    padding: 4px 0;
   }
   .steps {
     counter-reset: step;

@@ -10,6 +10,7 @@ import { useAccess } from '#lib/access.svelte.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatClock, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import ActionNotices from './ActionNotices.svelte';
 import AvailabilityLane from './AvailabilityLane.svelte';
 import EventList from './EventList.svelte';
@@ -35,6 +36,7 @@ const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const access = useAccess();
 const w = useMessages(overviewMessages);
+const scroll = useScroll('page');
 const findingsText = useMessages(findingsMessages);
 const membersText = useMessages(membersMessages);
 
@@ -156,7 +158,7 @@ $effect(() =>
 
   <ActionNotices {cluster} {overview} {actions} />
 
-  <div class="content">
+  <div class="content" {@attach scroll.attach}>
     {#if app.firstSteps !== null && managesNodes && !hasProblems && !isStopped}
       <FirstSteps {cluster} {client} steps={app.firstSteps} />
     {/if}

@@ -1,7 +1,9 @@
 <script lang="ts">
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import type { FollowerView, RaftView } from '#contract/raft/raft.ts';
 import { useMessages } from '#lib/context.ts';
-import { formatInteger, formatLatency } from '#lib/format.ts';
+import { formatLatency } from '#lib/format.ts';
 import { raftMessages } from './messages.ts';
 
 const { view }: { view: RaftView } = $props();
@@ -17,101 +19,73 @@ const leader = $derived(
 const followers = $derived(
   [...(leader?.followers ?? [])].sort((a, b) => a.name.localeCompare(b.name)),
 );
-const titles = {
-  probe: 'probeTitle',
-  replicate: 'replicateTitle',
-  snapshot: 'snapshotTitle',
-} as const;
 
 /** Returns null until the follower has responded to this leader, because its match index is unknown until then. */
 function behind({ match }: FollowerView): number | null {
   return match === 0 ? null : Math.max(0, (leader?.lastIndex ?? match) - match);
 }
+
+function roundTrip({ roundTripMs, recentActive }: FollowerView): string {
+  return roundTripMs === null || !recentActive ? '–' : formatLatency(roundTripMs);
+}
+
+const title = $derived(w('followers', { leader: leader?.name ?? '' }));
+const columns: Columns<FollowerView> = $derived([
+  {
+    label: w('colFollower'),
+    kind: 'name',
+    width: grow(76),
+    class: 'med',
+    value: ({ name }) => name,
+  },
+  {
+    label: w('colProgress'),
+    value: ({ state }) => w(state),
+    class: ({ state }) => ({ 't-warn': state !== 'replicate' }),
+    title: ({ state }) => w(`${state}Title`),
+  },
+  numeric(w('colMatch'), ({ match }) => match || '–', {
+    title: ({ match }) => (match === 0 ? w('matchUnknown') : undefined),
+  }),
+  numeric(w('colNext'), ({ next }) => next, { hideBelow: 480 }),
+  numeric(w('colBehind'), (follower) => behind(follower) ?? '–', {
+    class: (follower) => ({ 't-warn': (behind(follower) ?? 0) > 100 }),
+  }),
+  numeric(w('colInflight'), ({ inflight }) => inflight),
+  numeric(w('colRoundTrip'), roundTrip),
+  { label: w('colRole'), kind: 'actions', width: grow(64), cell: remark },
+]);
 </script>
+
+{#snippet remark(follower: FollowerView)}
+  {#if !follower.recentActive}
+    <span class="t-danger grow" title={w('silentTitle')}>{w('silent')}</span>
+  {:else if follower.learner}
+    <span class="t-learner grow">{w('learner')}</span>
+  {/if}
+{/snippet}
 
 <section aria-labelledby="followers-title" data-testid="raft-followers">
   <div class="section-head">
-    <h2 id="followers-title">{w('followers', { leader: leader?.name ?? '' })}</h2>
+    <h2 id="followers-title">{title}</h2>
   </div>
   {#if leader !== null}
-    <div class="tbl followers" role="table" aria-labelledby="followers-title">
-      <div class="tr th" role="row">
-        <span role="columnheader">{w('colFollower')}</span>
-        <span role="columnheader">{w('colProgress')}</span>
-        <span role="columnheader" class="num">{w('colMatch')}</span>
-        <span role="columnheader" class="num next">{w('colNext')}</span>
-        <span role="columnheader" class="num">{w('colBehind')}</span>
-        <span role="columnheader" class="num">{w('colInflight')}</span>
-        <span role="columnheader" class="num">{w('colRoundTrip')}</span>
-        <span role="columnheader"><span class="sr-only">{w('colRole')}</span></span>
-      </div>
-      {#each followers as follower (follower.memberId)}
-        {@const lag = behind(follower)}
-        <div class="tr" role="row" data-testid="follower-{follower.name}">
-          <span role="rowheader" class="med ell">{follower.name}</span>
-          <span role="cell" class:t-warn={follower.state !== 'replicate'} title={w(titles[follower.state])}>
-            {w(follower.state)}
-          </span>
-          <span role="cell" class="num" title={lag === null ? w('matchUnknown') : undefined}>
-            {lag === null ? '–' : formatInteger(follower.match)}
-          </span>
-          <span role="cell" class="num next">{formatInteger(follower.next)}</span>
-          <span role="cell" class="num" class:t-warn={lag !== null && lag > 100}>
-            {lag === null ? '–' : formatInteger(lag)}
-          </span>
-          <span role="cell" class="num">{formatInteger(follower.inflight)}</span>
-          <span role="cell" class="num">
-            {follower.roundTripMs === null || !follower.recentActive ? '–' : formatLatency(follower.roundTripMs)}
-          </span>
-          <span role="cell" class="ell">
-            {#if !follower.recentActive}
-              <span class="t-danger" title={w('silentTitle')}>{w('silent')}</span>
-            {:else if follower.learner}
-              <span class="t-learner">{w('learner')}</span>
-            {/if}
-          </span>
-        </div>
-      {/each}
-    </div>
+    <Table
+      label={title}
+      {columns}
+      rows={followers}
+      rowAttributes={({ name }) => ({ 'data-testid': `follower-${name}` })}
+    />
   {/if}
 </section>
 
 <style>
   section {
     flex: none;
-    border-top: 1px solid var(--line-1);
     padding-top: var(--s-3);
   }
   .section-head {
     padding: 0 var(--gutter);
     margin-bottom: 0;
-  }
-  .followers {
-    grid-template-columns:
-      minmax(72px, 1fr) 84px minmax(64px, auto) minmax(64px, auto) minmax(64px, auto)
-      minmax(64px, auto) 88px minmax(72px, 2fr);
-  }
-  .tr {
-    column-gap: var(--s-4);
-  }
-  .tr:last-child {
-    border-bottom: 0;
-  }
-  @container pane (max-width: 620px) {
-    .followers {
-      grid-template-columns: minmax(76px, 1fr) auto repeat(4, auto) auto minmax(44px, 1fr);
-    }
-    .tr {
-      column-gap: var(--s-3);
-    }
-  }
-  /* The next index can be inferred from the match index. */
-  @container pane (max-width: 480px) {
-    .followers {
-      grid-template-columns: minmax(76px, 1fr) auto repeat(3, auto) auto minmax(56px, 1fr);
-    }
-    .next {
-      display: none;
-    }
   }
 </style>

@@ -1,16 +1,17 @@
 <script lang="ts">
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import type { RaftMetricsView, RaftView } from '#contract/raft/raft.ts';
 import { useMessages } from '#lib/context.ts';
-import { formatInteger, formatLatency } from '#lib/format.ts';
+import { formatLatency } from '#lib/format.ts';
 import { raftMessages } from './messages.ts';
 
 const { view }: { view: RaftView } = $props();
 const w = useMessages(raftMessages);
 
 const rows = $derived(
-  view.members.flatMap(({ name, metrics }) => (metrics === null ? [] : [{ name, metrics }])),
+  view.members.flatMap(({ name, metrics }) => (metrics === null ? [] : [{ name, ...metrics }])),
 );
-const formatCount = (value: number | null) => (value === null ? '' : formatInteger(value));
 
 /** Lists the disconnected members first, so that a narrow column does not hide them. */
 function tripsText({ disconnected, roundTrips }: RaftMetricsView): string {
@@ -19,6 +20,21 @@ function tripsText({ disconnected, roundTrips }: RaftMetricsView): string {
     ...roundTrips.map(({ name, ms }) => `${name} ${formatLatency(ms)}`),
   ].join(', ');
 }
+
+const columns: Columns<(typeof rows)[number]> = $derived([
+  { label: w('colNode'), kind: 'name', width: grow(72), class: 'med', value: (row) => row.name },
+  numeric(w('colSync'), (row) => row.walSyncMs, { format: formatLatency }),
+  numeric(w('colPending'), (row) => row.pendingProposals, { hint: w('pendingTitle') }),
+  numeric(w('colFailed'), (row) => row.failedProposals, { hint: w('failedTitle') }),
+  numeric(w('colSlow'), (row) => row.slowApplies, { hint: w('slowTitle') }),
+  numeric(w('colChanges'), (row) => row.leaderChanges, { hint: w('changesTitle') }),
+  {
+    label: w('colTrips'),
+    width: grow(64, 2),
+    value: tripsText,
+    class: (row) => ({ 't-warn': row.disconnected.length > 0 }),
+  },
+]);
 </script>
 
 <section aria-labelledby="metrics-title" data-testid="raft-metrics">
@@ -26,59 +42,16 @@ function tripsText({ disconnected, roundTrips }: RaftMetricsView): string {
     <h2 id="metrics-title">{w('metrics')}</h2>
     <span class="note">{w('metricsNote')}</span>
   </div>
-  <div class="tbl metrics" role="table" aria-labelledby="metrics-title">
-    <div class="tr th" role="row">
-      <span role="columnheader">{w('colNode')}</span>
-      <span role="columnheader" class="num">{w('colSync')}</span>
-      <span role="columnheader" class="num" title={w('pendingTitle')}>{w('colPending')}</span>
-      <span role="columnheader" class="num" title={w('failedTitle')}>{w('colFailed')}</span>
-      <span role="columnheader" class="num" title={w('slowTitle')}>{w('colSlow')}</span>
-      <span role="columnheader" class="num" title={w('changesTitle')}>{w('colChanges')}</span>
-      <span role="columnheader">{w('colTrips')}</span>
-    </div>
-    {#each rows as { name, metrics } (name)}
-      <div class="tr" role="row" data-testid="metrics-{name}">
-        <span role="rowheader" class="med ell">{name}</span>
-        <span role="cell" class="num">
-          {metrics.walSyncMs === null ? '' : formatLatency(metrics.walSyncMs)}
-        </span>
-        <span role="cell" class="num">{formatCount(metrics.pendingProposals)}</span>
-        <span role="cell" class="num">{formatCount(metrics.failedProposals)}</span>
-        <span role="cell" class="num">{formatCount(metrics.slowApplies)}</span>
-        <span role="cell" class="num">{formatCount(metrics.leaderChanges)}</span>
-        <span role="cell" class="ell" class:t-warn={metrics.disconnected.length > 0} title={tripsText(metrics)}>
-          {tripsText(metrics)}
-        </span>
-      </div>
-    {/each}
-  </div>
+  <Table label={w('metrics')} {columns} {rows} rowAttributes={({ name }) => ({ 'data-testid': `metrics-${name}` })} />
 </section>
 
 <style>
   section {
     flex: none;
-    border-top: 1px solid var(--line-1);
     padding-top: var(--s-3);
   }
   .section-head {
     padding: 0 var(--gutter);
     margin-bottom: 0;
-  }
-  .metrics {
-    grid-template-columns: minmax(72px, 1fr) repeat(5, minmax(64px, auto)) minmax(120px, 2fr);
-  }
-  .tr {
-    column-gap: var(--s-4);
-  }
-  .tr:last-child {
-    border-bottom: 0;
-  }
-  @container pane (max-width: 620px) {
-    .metrics {
-      grid-template-columns: minmax(72px, 1fr) repeat(5, auto) minmax(64px, 1fr);
-    }
-    .tr {
-      column-gap: var(--s-2);
-    }
   }
 </style>

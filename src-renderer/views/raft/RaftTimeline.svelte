@@ -5,6 +5,7 @@ import Segments from '#components/Segments.svelte';
 import type { RaftView } from '#contract/raft/raft.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClockMs } from '#lib/format.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { raftMessages } from './messages.ts';
 import { eventText } from './status-text.ts';
 import { lanesOf, type MarkKind, SPANS, type Span, type Stretch, spanOf } from './timeline.ts';
@@ -23,9 +24,9 @@ const MARK_LABELS = {
 } as const;
 const ROLES = ['leader', 'candidate', 'follower', 'down', 'unknown'] as const;
 
-let span = $state<Span>('span10');
+const kept = useKeptState<{ span: Span }>('timeline', { span: 'span10' });
 
-const spanMs = $derived(spanOf(view, span));
+const spanMs = $derived(spanOf(view, kept.span));
 const lanes = $derived(lanesOf(view, spanMs));
 const titleOf = ({ fromMs, role }: Stretch) => `${formatClockMs(fromMs)} ${t(`role.${role}`)}`;
 const shown = $derived(
@@ -58,7 +59,7 @@ const kinds = $derived(
       <Segments
         label={w('timelineSpan')}
         size="sm"
-        bind:value={span}
+        bind:value={kept.span}
         options={(Object.keys(SPANS) as Span[]).map((value) => ({ value, label: w(value) }))}
       />
     </div>
@@ -81,7 +82,6 @@ const kinds = $derived(
   section {
     flex: none;
     padding: var(--s-3) var(--gutter) var(--s-2);
-    border-top: 1px solid var(--line-1);
   }
   .section-head {
     margin-bottom: var(--s-1);

@@ -5,6 +5,9 @@ import Button from '#components/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
 import TextField from '#components/TextField.svelte';
+import { type Columns, grow } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
+import type { ConsistencyView } from '#contract/raft/reads.ts';
 import { displayShort } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import {
@@ -29,7 +32,18 @@ onMount(() => {
   model.follow();
   return () => model.dispose();
 });
+
+type Member = ConsistencyView['members'][number];
+
+const columns: Columns<Member> = $derived([
+  { label: w('colNode'), kind: 'name', class: 'med', value: (member) => member.name },
+  { label: w('serializable'), width: grow(0), cell: serializable, testid: 'serializable' },
+  { label: w('linearizable'), width: grow(0), cell: linearizable, testid: 'linearizable' },
+]);
 </script>
+
+{#snippet serializable(member: Member)}{@render cell(member.serializable)}{/snippet}
+{#snippet linearizable(member: Member)}{@render cell(member.linearizable)}{/snippet}
 
 {#snippet cell(read: Read)}
   {#if read === null}
@@ -84,20 +98,14 @@ onMount(() => {
     {/if}
   </p>
 </div>
-<div class="tbl reads" role="table" aria-label={w('tabReads')} data-testid="reads">
-  <div class="tr th" role="row">
-    <span role="columnheader">{w('colNode')}</span>
-    <span role="columnheader">{w('serializable')}</span>
-    <span role="columnheader">{w('linearizable')}</span>
-  </div>
-  {#each view?.members ?? [] as member (member.name)}
-    <div class="tr" role="row" data-testid="reads-{member.name}">
-      <span role="rowheader" class="med ell">{member.name}</span>
-      <span role="cell" class="cell" data-testid="serializable">{@render cell(member.serializable)}</span>
-      <span role="cell" class="cell" data-testid="linearizable">{@render cell(member.linearizable)}</span>
-    </div>
-  {/each}
-</div>
+<Table
+  label={w('tabReads')}
+  {columns}
+  rows={view?.members ?? []}
+  rowAttributes={({ name }) => ({ 'data-testid': `reads-${name}` })}
+  tall
+  testid="reads"
+/>
 
 <style>
   .part {
@@ -111,24 +119,6 @@ onMount(() => {
     align-items: flex-end;
     gap: var(--s-2);
   }
-  .reads {
-    grid-template-columns: minmax(40px, auto) minmax(0, 1fr) minmax(0, 1fr);
-    border-top: 1px solid var(--line-1);
-  }
-  .reads .tr {
-    column-gap: var(--s-3);
-  }
-  .reads .tr:not(.th) {
-    height: auto;
-    min-height: 44px;
-    padding-block: var(--s-1);
-  }
-  .cell {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    white-space: normal;
-  }
   .value {
     display: flex;
     gap: var(--s-2);
@@ -138,6 +128,7 @@ onMount(() => {
   .error {
     display: -webkit-box;
     overflow: hidden;
+    white-space: normal;
     -webkit-box-orient: vertical;
     -webkit-line-clamp: 2;
     line-clamp: 2;

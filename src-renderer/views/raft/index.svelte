@@ -9,6 +9,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { keepFields, usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import FaultLab from './FaultLab.svelte';
 import FollowerTable from './FollowerTable.svelte';
 import { activeFaults } from './fault-plan.ts';
@@ -17,19 +18,16 @@ import MetricsTable from './MetricsTable.svelte';
 import { raftMessages } from './messages.ts';
 import RaftEvents from './RaftEvents.svelte';
 import RaftTimeline from './RaftTimeline.svelte';
-import { type LabTab, RaftModel } from './raft-model.svelte.ts';
+import { LAB_TABS, type LabTab, RaftModel } from './raft-model.svelte.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
 import { scenarioMessages } from './scenario-messages.ts';
 import { ScenarioModel } from './scenario-model.svelte.ts';
 import { sentenceOf } from './status-text.ts';
 
-const { cluster, client, params }: ViewProps = $props();
-/** The width that the member table needs for all its columns. */
-const NARROW_PX = 1_000;
-
+const { cluster, client }: ViewProps = $props();
 const app = useApp();
-let widthPx = $state(NARROW_PX);
 const w = useMessages(raftMessages);
+const scroll = useScroll('page');
 const s = useMessages(scenarioMessages);
 const model = untrack(() => new RaftModel(client, cluster.id));
 
@@ -39,10 +37,18 @@ const scenarios = untrack(() =>
 );
 const reads = untrack(() => new ReadsModel(client, cluster.id));
 
-let tab = $state<LabTab>(
-  untrack(() => (scenarios.isPlaying || params.lab === 'scenarios' ? 'scenarios' : 'faults')),
-);
-let isLabOpen = $state(untrack(() => params.lab !== undefined || scenarios.isPlaying));
+keepFields('lab', model, ['kind', 'node', 'peer', 'amount', 'duration', 'failure', 'prefix']);
+keepFields('reads', reads, ['key']);
+
+let tab = $state<LabTab>('faults');
+let isLabOpen = $state(false);
+usePlace({
+  read: () => ({ lab: isLabOpen ? tab : null }),
+  go: ({ lab }) => {
+    isLabOpen = lab !== undefined || scenarios.isPlaying;
+    tab = LAB_TABS.find((name) => name === lab) ?? (scenarios.isPlaying ? 'scenarios' : 'faults');
+  },
+});
 
 const view = $derived(model.view);
 const managesNodes = $derived(can(cluster, 'processes'));
@@ -139,7 +145,7 @@ async function heal(): Promise<void> {
     <Notice testid="raft-status-only">{joinSentences(w('statusOnly'), hasMetrics ? '' : w('noMetrics'))}</Notice>
   {/if}
   <div class="body">
-    <div class="main" bind:clientWidth={widthPx}>
+    <div class="main" {@attach scroll.attach}>
       {#if view === null}
         {#if model.problem === null}
           <Skeleton rows={4} columns={['120px', '64px', '48px', '96px', '120px']} />
@@ -147,7 +153,7 @@ async function heal(): Promise<void> {
           <EmptyState title={w('failed', { error: errorText(model.problem) })} />
         {/if}
       {:else}
-        <MemberTable {view} narrow={widthPx < NARROW_PX} />
+        <MemberTable {view} />
         {#if hasDetails && hasFollowers}<FollowerTable {view} />{/if}
         {#if hasMetrics}<MetricsTable {view} />{/if}
         <RaftTimeline {view} />

@@ -1,5 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import { type Failure, type FailureResult, takesPrefix } from '#contract/raft/failures.ts';
 import type { RaftView } from '#contract/raft/raft.ts';
 import {
@@ -15,12 +15,14 @@ import {
 
 export const DURATIONS = { for10: 10_000, for30: 30_000, for60: 60_000, forEver: null } as const;
 export type Duration = keyof typeof DURATIONS;
-export type LabTab = 'faults' | 'clients' | 'scenarios' | 'reads';
+export const LAB_TABS = ['faults', 'clients', 'scenarios', 'reads'] as const;
+export type LabTab = (typeof LAB_TABS)[number];
 
 /** The live Raft state of a cluster, and the fault lab's form and actions. */
 export class RaftModel {
+  readonly #task = new Task<'raft.follow'>();
   view = $state.raw<RaftView | null>(null);
-  problem = $state.raw<unknown>(null);
+  readonly problem = $derived(this.#task.error);
   busy = $state<'inject' | 'heal' | null>(null);
   labError = $state.raw<unknown>(null);
 
@@ -35,7 +37,6 @@ export class RaftModel {
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #stream: StreamHandle | null = null;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -43,19 +44,12 @@ export class RaftModel {
   }
 
   follow(): void {
-    this.#stream?.close();
     const input = { clusterId: this.#clusterId };
-    this.#stream = followNewest(this.#client, 'raft.follow', input, {
-      onState: (view) => this.take(view),
-      onEnd: (error) => {
-        this.problem = error ?? new Error('the stream ended');
-      },
-    });
+    this.#task.follow(this.#client, 'raft.follow', input, { onLatest: (view) => this.take(view) });
   }
 
   take(view: RaftView): void {
     this.view = view;
-    this.problem = null;
     const names = view.members.map(({ name }) => name);
     // The leader is the default target, because its failure is the most instructive.
     if (!names.includes(this.node)) this.node = view.leader ?? names[0] ?? '';
@@ -141,8 +135,7 @@ export class RaftModel {
   }
 
   dispose(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
   }
 
   async #do(what: 'inject' | 'heal', work: () => Promise<void>): Promise<boolean> {

@@ -1,5 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { ConsistencyView, ReadView } from '#contract/raft/reads.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
 
@@ -14,7 +14,8 @@ export function isResponse(read: Read): read is ReadView {
 
 /** Reads one key from every node, both serializably and linearizably. */
 export class ReadsModel {
-  view = $state.raw<ConsistencyView | null>(null);
+  readonly #task = new Task<'consistency.follow'>();
+  readonly view = $derived(this.#task.latest);
   key = $state(READS_KEY);
   isWriting = $state(false);
   isNotNumber = $state(false);
@@ -22,7 +23,6 @@ export class ReadsModel {
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #stream: StreamHandle | null = null;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -30,19 +30,14 @@ export class ReadsModel {
   }
 
   follow(): void {
-    this.dispose();
+    this.#task.reset();
     if (this.key === '') return;
     const input = { clusterId: this.#clusterId, key: utf8Encode(this.key) };
-    this.#stream = followNewest(this.#client, 'consistency.follow', input, {
-      onState: (view) => {
-        this.view = view;
-      },
-    });
+    this.#task.follow(this.#client, 'consistency.follow', input);
   }
 
   choose(key: string): void {
     this.key = key;
-    this.view = null;
     this.isNotNumber = false;
     this.follow();
   }
@@ -70,8 +65,7 @@ export class ReadsModel {
   }
 
   dispose(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
   }
 }
 

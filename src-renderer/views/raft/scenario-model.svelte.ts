@@ -1,5 +1,6 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import type { LocalText, ScenarioInfo, ScenarioProgress } from '#contract/raft/scenarios.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
+import type { LocalText, ScenarioInfo } from '#contract/raft/scenarios.ts';
 
 /** Each step is shown at least this long. */
 const PAUSE_MS = 2_000;
@@ -9,23 +10,20 @@ export class ScenarioModel {
   list = $state.raw<ScenarioInfo[] | null>(null);
   problem = $state.raw<unknown>(null);
   chosen = $state.raw<ScenarioInfo | null>(null);
-  progress = $state.raw<ScenarioProgress | null>(null);
+  readonly #task = new Task<'scenarios.play'>();
+  readonly progress = $derived(this.#task.latest);
+  readonly isPlaying = $derived(this.#task.isRunning);
   /** The user stopped the scenario. The main process then heals the cluster automatically. */
-  isStopped = $state(false);
+  readonly isStopped = $derived(this.#task.state === 'cancelled');
   /** The error that prevented the start or interrupted the progress stream. */
-  playError = $state.raw<unknown>(null);
+  readonly playError = $derived(this.#task.error);
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #stream = $state.raw<StreamHandle | null>(null);
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
     this.#clusterId = clusterId;
-  }
-
-  get isPlaying(): boolean {
-    return this.#stream !== null;
   }
 
   async load(): Promise<void> {
@@ -40,42 +38,22 @@ export class ScenarioModel {
   play(scenario: ScenarioInfo): void {
     if (this.isPlaying) return;
     this.chosen = scenario;
-    this.progress = null;
-    this.playError = null;
-    this.isStopped = false;
-    this.#stream = this.#client.open(
-      'scenarios.play',
-      { clusterId: this.#clusterId, scenario: scenario.id, pauseMs: PAUSE_MS },
-      {
-        onItems: (items) => {
-          this.progress = items[items.length - 1] ?? this.progress;
-        },
-        onEnd: (error) => {
-          this.#stream = null;
-          this.playError = error;
-        },
-      },
-    );
+    const input = { clusterId: this.#clusterId, scenario: scenario.id, pauseMs: PAUSE_MS };
+    this.#task.run(this.#client, 'scenarios.play', input);
   }
 
   stop(): void {
-    if (!this.isPlaying) return;
-    this.#stream?.close();
-    this.#stream = null;
-    this.isStopped = true;
+    this.#task.cancel();
   }
 
   /** Stops the scenario and returns to the list. */
   leave(): void {
-    this.stop();
+    this.#task.reset();
     this.chosen = null;
-    this.progress = null;
-    this.playError = null;
   }
 
   dispose(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
   }
 }
 

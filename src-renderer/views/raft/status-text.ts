@@ -152,7 +152,7 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
     case 'snapshotInstalled':
       return w('evSnapshotInstalled', { index });
     case 'faults':
-      return w('evFaults');
+      return w(event.faultChange ? `evFaults_${event.faultChange}` : 'evFaults');
     case 'killed':
       return w('evKilled');
     case 'crashed':

@@ -2,7 +2,7 @@
 <script lang="ts">
 import { ContractCallError, errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
 import { displayText } from '#lib/bytes.ts';
@@ -10,11 +10,13 @@ import { inShell } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDateTime, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { snapshotMessages } from './messages.ts';
 
 const { cluster }: ViewProps = $props();
 const app = useApp();
 const w = useMessages(snapshotMessages);
+const scroll = useScroll('page');
 
 const info = $derived(cluster.snapshot);
 </script>
@@ -38,7 +40,7 @@ const info = $derived(cluster.snapshot);
         {/snippet}
       </Notice>
     {/if}
-    <div class="body">
+    <div class="body" {@attach scroll.attach}>
       <section aria-labelledby="snapshot-recover">
         <h2 id="snapshot-recover">{w('recover')}</h2>
         <p class="dim">{w('recoverText')}</p>
@@ -104,10 +106,9 @@ const info = $derived(cluster.snapshot);
           </dd>
         </dl>
       </section>
-      <section aria-labelledby="snapshot-command">
-        <h2 id="snapshot-command">{w('command')}</h2>
-        <CommandLine command={inShell({ words: ['raftdeck', 'keys', 'list', '--snapshot', info.path] })} />
-      </section>
+      <div>
+        <CommandButton command={inShell({ words: ['raftdeck', 'keys', 'list', '--snapshot', info.path] })} text={w('command')} />
+      </div>
     </div>
   </div>
 {/if}

@@ -13,6 +13,7 @@ import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, formatClock, formatPercent } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { keepFields, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import AutoCompactionDialog from './AutoCompactionDialog.svelte';
 import BackupsSection from './backups/BackupsSection.svelte';
 import CompactDialog from './CompactDialog.svelte';
@@ -42,10 +43,13 @@ const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(storageMessages);
+const scroll = useScroll('page');
+const guideScroll = useScroll('guide');
 const tools = useMessages(storageToolMessages);
 const usageText = useMessages(usageMessages);
 const model = untrack(() => new StorageModel(client, cluster.id));
 const { usage } = model;
+keepFields('usage', usage, ['scope', 'folder', 'order']);
 const snapshot = untrack(() => new SnapshotRun(client, cluster.id));
 const hashes = untrack(() => new HashCheck(client, cluster.id));
 
@@ -252,7 +256,7 @@ async function disarm(): Promise<void> {
   {/if}
   {#if view !== null}
     <div class="split" class:alarmed={isCritical}>
-      <div class="left">
+      <div class="left" {@attach scroll.attach}>
         <div class="part">
           {#if isOnDatabase}<DatabaseSize {view} />{:else}<QuotaSection {view} {onraise} />{/if}
         </div>
@@ -284,7 +288,7 @@ async function disarm(): Promise<void> {
         </div>
       </div>
       {#if isCritical}
-        <aside aria-label={w('recover')}>
+        <aside aria-label={w('recover')} {@attach guideScroll.attach}>
           {#if noSpace.length > 0}
             <Notice tone="danger" testid="alarm-nospace">
               <b>{w('alarmNoSpace', { names: noSpace.map((alarm) => alarm.name).join(', ') })}</b>

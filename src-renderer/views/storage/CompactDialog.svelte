@@ -4,7 +4,7 @@ import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import CancelButton from '#components/CancelButton.svelte';
 import Checkbox from '#components/Checkbox.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Notice from '#components/Notice.svelte';
 import Segments from '#components/Segments.svelte';
 import TextField from '#components/TextField.svelte';
@@ -13,7 +13,7 @@ import type { Reach } from '#contract/clusters/summary.ts';
 import type { CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { compactCommand } from '#lib/code/etcdctl.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
 import { CompactForm } from './compact-form.svelte.ts';
 import { readableRevisions } from './compact-plan.ts';
@@ -35,6 +35,7 @@ interface Props {
 
 const { isRecovery, view, reach, timeline, countEffect, compact, ondone, onclose }: Props =
   $props();
+const common = useT();
 const w = useMessages(storageMessages);
 const t = useMessages(storageToolMessages);
 const form = untrack(
@@ -199,7 +200,7 @@ async function submit(): Promise<void> {
     </dl>
   </div>
   {#if plan.ok}
-    <CommandLine command={compactCommand(reach, plan.revision, form.physical)} />
+    <div><CommandButton command={compactCommand(reach, plan.revision, form.physical)} text={common('common.sameAsCode')} /></div>
   {/if}
   {#if form.error !== null}
     <Notice tone="danger" testid="compact-error">

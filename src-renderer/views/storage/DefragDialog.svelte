@@ -1,12 +1,14 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Notice from '#components/Notice.svelte';
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import WriteDialog from '#components/WriteDialog.svelte';
 import type { StorageView } from '#contract/storage/view.ts';
 import { linesOf, type ShellText } from '#lib/code/command.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import DefragRiskNotice from './DefragRiskNotice.svelte';
 import type { DefragItem, DefragRun } from './defrag-run.svelte.ts';
@@ -24,6 +26,7 @@ interface Props {
 }
 
 const { run, view, freeBytes, commands, start, onclose }: Props = $props();
+const t = useT();
 const w = useMessages(storageMessages);
 
 const count = $derived(run.items.length);
@@ -55,7 +58,23 @@ function stateText(item: DefragItem): string {
       return w('stateFailed', { error: localize(item.error ?? '') });
   }
 }
+
+const columns: Columns<DefragItem> = $derived([
+  { label: w('defragMember'), kind: 'inline', width: grow(0), cell: member },
+  numeric(w('defragBefore'), (item) => item.beforeBytes, { width: '72px', format: formatBytes }),
+  numeric(w('defragAfter'), (item) => item.afterBytes, { width: '72px', format: formatBytes }),
+  {
+    label: w('defragState'),
+    width: grow(120, 1.2),
+    value: stateText,
+    class: ({ state }) => (state === 'failed' ? 't-danger' : state === 'running' ? 'med' : 'dim'),
+  },
+]);
 </script>
+
+{#snippet member({ name, isLeader }: DefragItem)}
+  <span class="ell">{name}</span>{#if isLeader}<span class="faint">{w('leader')}</span>{/if}
+{/snippet}
 
 <WriteDialog open {title} intro={w('defragText')} locked={run.running} testid="defrag-dialog" {onclose}>
   <DefragRiskNotice {run} />
@@ -81,33 +100,14 @@ function stateText(item: DefragItem): string {
       </dd>
     {/if}
   </dl>
-  <div class="tbl" role="table" aria-label={title}>
-    <div class="tr th" role="row">
-      <span role="columnheader">{w('defragMember')}</span>
-      <span role="columnheader" class="num">{w('defragBefore')}</span>
-      <span role="columnheader" class="num">{w('defragAfter')}</span>
-      <span role="columnheader">{w('defragState')}</span>
-    </div>
-    {#each run.items as item (item.memberId)}
-      <div class="tr" role="row" data-testid="defrag-row" data-state={item.state}>
-        <span role="cell">
-          {item.name}{#if item.isLeader}<span class="faint leader">{w('leader')}</span>{/if}
-        </span>
-        <span role="cell" class="num">
-          {item.beforeBytes === null ? '' : formatBytes(item.beforeBytes)}
-        </span>
-        <span role="cell" class="num">
-          {item.afterBytes === null ? '' : formatBytes(item.afterBytes)}
-        </span>
-        <span
-          role="cell"
-          class={item.state === 'failed' ? 't-danger' : item.state === 'running' ? 'med' : 'dim'}
-          title={stateText(item)}
-        >{stateText(item)}</span>
-      </div>
-    {/each}
-  </div>
-  <CommandLine command={linesOf(commands)} />
+  <Table
+    label={title}
+    {columns}
+    rows={run.items}
+    rowAttributes={({ state }) => ({ 'data-testid': 'defrag-row', 'data-state': state })}
+    flush
+  />
+  <div><CommandButton command={linesOf(commands)} text={t('common.sameAsCode')} /></div>
   {#if refusal !== '' && !run.running}<Notice testid="defrag-copied">{refusal}</Notice>{/if}
   <p class="sm dim" role="status">
     {#if run.finished && run.done.length > 0}
@@ -141,16 +141,3 @@ function stateText(item: DefragItem): string {
     {/if}
   {/snippet}
 </WriteDialog>
-
-<style>
-  .tbl {
-    grid-template-columns: minmax(0, 1fr) 84px 84px minmax(120px, 1.2fr);
-    column-gap: var(--s-3);
-  }
-  .tr {
-    padding: 0;
-  }
-  .leader {
-    margin-left: var(--s-2);
-  }
-</style>

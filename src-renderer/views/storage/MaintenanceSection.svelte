@@ -1,15 +1,17 @@
 <script lang="ts">
 import { errorText, localize } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Meter from '#components/Meter.svelte';
 import RoleMark from '#components/RoleMark.svelte';
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import type { NodeRole } from '#contract/overview/overview.ts';
 import type { MemberHash } from '#contract/storage/storage.ts';
 import { etcdctl, operands } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes, formatInteger } from '#lib/format.ts';
+import { formatBytes } from '#lib/format.ts';
 import { reveal } from '#lib/reveal.ts';
 import type { HashCheck } from './hash-check.svelte.ts';
 import { type SnapshotRun, snapshotName } from './snapshot-run.svelte.ts';
@@ -51,7 +53,7 @@ const saveCommand = $derived(
     ...['snapshot', 'save', ...operands(snapshotFile)],
   ),
 );
-const isSaving = $derived(snapshot.state === 'running');
+const isSaving = $derived(snapshot.isRunning);
 const result = $derived(hashes?.result ?? null);
 const hashCommand = $derived(
   etcdctl(reach, 'endpoint', 'hashkv', `--rev=${result?.revision ?? revision}`),
@@ -67,11 +69,34 @@ function markOf({ error, missing, role }: MemberHash): NodeRole {
   if (error === null || missing === 'learner') return role;
   return missing === undefined ? 'down' : 'unknown';
 }
-const hex = (hash: number) => hash.toString(16).padStart(8, '0');
+
+function hashText({ hash, missing, error }: MemberHash): string {
+  if (hash !== null) return hash.toString(16).padStart(8, '0');
+  return missing === undefined ? localize(error ?? '') : w(MISSING[missing]);
+}
+
+const columns: Columns<MemberHash> = $derived([
+  { label: w('hashesMember'), kind: 'inline', width: grow(0), cell: memberCell },
+  {
+    label: w('hashesHash'),
+    width: '96px',
+    value: hashText,
+    class: ({ hash, missing }) => (hash !== null ? 'mono' : missing ? 'dim' : 't-down'),
+    span: ({ hash }) => (hash === null ? 2 : 1),
+  },
+  numeric(w('hashesCompacted'), (member) => member.compactRevision ?? 0, {
+    width: '96px',
+    span: ({ hash }) => (hash === null ? 0 : 1),
+  }),
+]);
 </script>
 
+{#snippet memberCell(member: MemberHash)}
+  <RoleMark role={markOf(member)} />{member.name}
+{/snippet}
+
 <div class="pair">
-  <section aria-labelledby="storage-snapshot" data-testid="storage-snapshot" data-state={snapshot.state}>
+  <section aria-labelledby="storage-snapshot" data-testid="storage-snapshot" data-state={snapshot.outcome}>
     <div class="section-head">
       <h2 id="storage-snapshot">{w('copies')}</h2>
       <span class="note ell wide">{w('copiesNote')}</span>
@@ -92,14 +117,14 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
         >
           {isSaving ? w('snapshotCancel') : w('snapshotStart')}
         </Button>
+        <CommandButton command={saveCommand} />
       </span>
     </div>
-    <CommandLine command={saveCommand} />
     {#if isSaving}
       <!-- Outside the live region below, which would announce every progress update. -->
       <div class="result sm" {@attach reveal}>
         <Meter
-          value={snapshot.totalBytes === 0 ? 0 : snapshot.gotBytes / snapshot.totalBytes}
+          value={snapshot.totalBytes === 0 ? 0 : snapshot.bytes / snapshot.totalBytes}
           label={w('copies')}
           tone="plot"
         />
@@ -107,7 +132,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
           {snapshot.totalBytes === 0
             ? w('snapshotAsking')
             : w('snapshotRunning', {
-                got: formatBytes(snapshot.gotBytes),
+                got: formatBytes(snapshot.bytes),
                 total: formatBytes(snapshot.totalBytes),
                 node: snapshot.node,
               })}
@@ -117,11 +142,11 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
     <div class="result sm" role="status">
       {#if isSaving}
         <span class="sr-only">{w('snapshotAsking')}</span>
-      {:else if snapshot.state === 'done'}
+      {:else if snapshot.outcome === 'done'}
         <p data-testid="snapshot-done" {@attach reveal}>
           {w('snapshotDone', {
             file: snapshot.fileName,
-            size: formatBytes(snapshot.gotBytes),
+            size: formatBytes(snapshot.bytes),
             node: snapshot.node,
           })}
         </p>
@@ -132,9 +157,9 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
         {#if snapshot.warning !== null}
           <p class="t-danger" {@attach reveal}>{w(snapshot.warning, { node: snapshot.node })}</p>
         {/if}
-      {:else if snapshot.state === 'damaged'}
+      {:else if snapshot.outcome === 'damaged'}
         <p class="t-danger" {@attach reveal}>{w('snapshotDamaged')}</p>
-      {:else if snapshot.state === 'failed'}
+      {:else if snapshot.outcome === 'failed'}
         <p class="t-danger" {@attach reveal}>{w('snapshotFailed', { error: errorText(snapshot.error) })}</p>
       {/if}
     </div>
@@ -156,9 +181,9 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
         >
           {w('hashesStart')}
         </Button>
+        <CommandButton command={hashCommand} />
       </span>
     </div>
-    <CommandLine command={hashCommand} />
     <p class="result sm dim">{w('hashesCost')}</p>
     {#if hashes.error !== null}
       <p class="result sm t-danger" role="alert" {@attach reveal}>
@@ -177,30 +202,8 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
             ? w('hashesDiffer', { revision: result.revision })
             : w('hashesUnknown', { revision: result.revision })}
       </p>
-      <div class="tbl" role="table" aria-label={w('hashes')} {@attach reveal}>
-        <div class="tr th" role="row">
-          <span role="columnheader">{w('hashesMember')}</span>
-          <span role="columnheader">{w('hashesHash')}</span>
-          <span role="columnheader" class="num">{w('hashesCompacted')}</span>
-        </div>
-        {#each result.members as member (member.name)}
-          <div class="tr" role="row" data-testid="hashes-row">
-            <span role="cell" class="who">
-              <RoleMark role={markOf(member)} />{member.name}
-            </span>
-            {#if member.hash === null}
-              {@const why = member.missing === undefined ? localize(member.error ?? '') : w(MISSING[member.missing])}
-              <span
-                role="cell"
-                class={['rest', member.missing === undefined ? 't-down' : 'dim']}
-                title={why}
-              >{why}</span>
-            {:else}
-              <span role="cell" class="mono">{hex(member.hash)}</span>
-              <span role="cell" class="num">{formatInteger(member.compactRevision ?? 0)}</span>
-            {/if}
-          </div>
-        {/each}
+      <div {@attach reveal}>
+        <Table label={w('hashes')} {columns} rows={result.members} rowAttributes={() => ({ 'data-testid': 'hashes-row' })} flush />
       </div>
     {/if}
   </section>
@@ -223,21 +226,5 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
   }
   .sum {
     overflow-wrap: anywhere;
-  }
-  .tbl {
-    grid-template-columns: minmax(0, 1fr) 96px 96px;
-    column-gap: var(--s-3);
-    margin-top: var(--s-1);
-  }
-  .tr {
-    padding: 0;
-  }
-  .who {
-    display: flex;
-    align-items: center;
-    gap: 6px;
-  }
-  .rest {
-    grid-column: 2 / -1;
   }
 </style>

@@ -4,7 +4,7 @@ import type { ContractClient } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import CancelButton from '#components/CancelButton.svelte';
 import Checkbox from '#components/Checkbox.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Dialog from '#components/Dialog.svelte';
 import Notice from '#components/Notice.svelte';
 import Segments from '#components/Segments.svelte';
@@ -14,7 +14,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';
 import { inShell } from '#lib/code/command.ts';
 import { operands } from '#lib/code/etcdctl.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { storageMessages } from './messages.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
@@ -27,6 +27,7 @@ interface Props {
 }
 
 const { client, clusterName, ondone, onclose }: Props = $props();
+const t = useT();
 const w = useMessages(storageToolMessages);
 const common = useMessages(storageMessages);
 const form = untrack(() => new RestoreForm(client, clusterName));
@@ -89,11 +90,8 @@ async function submit(): Promise<void> {
   </dl>
   <div>
     {#if form.entry !== null}<p class="sm dim">{w('restoreUnpack')}</p>{/if}
-    <CommandLine command={node} />
-  </div>
-  <div>
-    <p class="sm dim">{w('restoreEtcd')}</p>
-    <CommandLine command={etcd} />
+    <CommandButton command={node} text={t('common.sameAsCode')} />
+    <CommandButton command={etcd} text={w('restoreEtcd')} />
   </div>
   {#if form.isUnchecked}
     <Notice tone="warn" testid="restore-unchecked">{w('restoreUnchecked')}</Notice>

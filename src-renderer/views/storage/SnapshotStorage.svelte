@@ -2,13 +2,16 @@
 import { onMount, untrack } from 'svelte';
 import { useMessages } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
+import { keepFields, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { storageMessages } from './messages.ts';
 import UsageSection from './usage/UsageSection.svelte';
 import { UsageModel } from './usage/usage-model.svelte.ts';
 
 const { cluster, client }: ViewProps = $props();
 const w = useMessages(storageMessages);
+const scroll = useScroll('page');
 const usage = untrack(() => new UsageModel(client, cluster.id));
+keepFields('usage', usage, ['folder', 'order']);
 
 // Scanning a file puts no load on a cluster, so it starts without a request.
 onMount(() => {
@@ -28,7 +31,7 @@ onMount(() => {
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="storage-say">{w('summarySnapshot')}</p>
   </header>
-  <div class="content"><UsageSection model={usage} isLive={false} /></div>
+  <div class="content" {@attach scroll.attach}><UsageSection model={usage} isLive={false} /></div>
 </div>
 
 <style>

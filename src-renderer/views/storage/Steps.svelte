@@ -1,7 +1,7 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import CopyButton from '#components/CopyButton.svelte';
 import Icon from '#components/Icon.svelte';
 import Notice from '#components/Notice.svelte';
@@ -114,6 +114,7 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
         <span class="mark" aria-hidden="true">
           {#if step.state === 'done'}<Icon name="check" size={11} />{:else}{index + 1}{/if}
         </span>
+        {#if command !== null}<div class="command"><CommandButton {command} /></div>{/if}
         <h3>{titles[step.id]} <span class="sr-only">({stateLabels[step.state]})</span></h3>
         <p class={{ 't-warn': step.id === 'disarm' && tightShare !== null }}>{texts[step.id]}</p>
         {#if step.id === 'findUsage'}
@@ -125,7 +126,6 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
         {:else if step.id === 'disarm' && tightShare !== null && view.quotaBytes !== null}
           <div class="advice"><Remedies {onraise} model={model.usage} quotaBytes={view.quotaBytes} /></div>
         {/if}
-        {#if command !== null}<CommandLine {command} />{/if}
         {#if step.state === 'next' && step.id !== 'findUsage'}
           <div class="do" {@attach reveal}>
             {#if step.id === 'compact'}
@@ -218,6 +218,10 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
   }
   p.t-warn {
     color: var(--warn);
+  }
+  .command {
+    float: right;
+    margin-block: -5px;
   }
   .advice {
     margin-bottom: var(--s-2);

@@ -1,110 +1,67 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Download } from '#api/download.svelte.ts';
+import type { TaskState } from '#api/task.svelte.ts';
 import type { SnapshotItem } from '#contract/storage/storage.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
 
-export type SnapshotState = 'idle' | 'running' | 'done' | 'damaged' | 'failed';
-
 /** Downloads one snapshot. It is saved only if its checksum matches. */
-export class SnapshotRun {
-  state = $state<SnapshotState>('idle');
+export class SnapshotRun extends Download<'storage.snapshot'> {
   node = $state('');
   fileName = $state('');
   totalBytes = $state(0);
-  gotBytes = $state(0);
   sha256 = $state('');
   /** Why a saved snapshot is not a good backup. */
   warning = $state<'snapshotUnreadable' | 'snapshotStale' | null>(null);
-  error = $state.raw<unknown>(null);
+  #isVerified = $state(false);
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #save: (name: string, blob: Blob) => void;
-  #parts: Blob[] = [];
-  #stream: StreamHandle | null = null;
 
   constructor(
     client: ContractClient,
     clusterId: string,
     save: (name: string, blob: Blob) => void = saveBlob,
   ) {
+    super();
     this.#client = client;
     this.#clusterId = clusterId;
     this.#save = save;
   }
 
-  start(clusterName: string, nowMs: number): void {
-    if (this.state === 'running') return;
-    this.state = 'running';
-    this.error = null;
-    this.node = '';
-    this.#parts = [];
-    this.totalBytes = 0;
-    this.gotBytes = 0;
-    this.fileName = snapshotName(clusterName, nowMs);
-    this.#stream = this.#client.open(
-      'storage.snapshot',
-      { clusterId: this.#clusterId, readPages: true },
-      {
-        onItems: (items) => this.#take(items),
-        onEnd: (error) => {
-          this.#stream = null;
-          if (this.state !== 'running') return;
-          this.#fail('failed', error ?? new Error('the snapshot ended early'));
-        },
-      },
-    );
+  /** The task's state, or `damaged` if the checksum of a complete download does not match. */
+  get outcome(): TaskState | 'damaged' {
+    return this.state === 'done' && !this.#isVerified ? 'damaged' : this.state;
   }
 
-  cancel(): void {
-    if (this.state !== 'running') return;
-    this.#stream?.close();
-    this.#stream = null;
-    this.#parts = [];
-    this.state = 'idle';
+  start(clusterName: string, nowMs: number): void {
+    if (this.isRunning) return;
+    this.node = '';
+    this.totalBytes = 0;
+    this.fileName = snapshotName(clusterName, nowMs);
+    const input = { clusterId: this.#clusterId, readPages: true };
+    this.collect(this.#client, 'storage.snapshot', input, {
+      type: 'application/octet-stream',
+      onItem: (item) => this.#take(item),
+      onFile: (file) => {
+        if (this.#isVerified) this.#save(this.fileName, file);
+      },
+    });
   }
 
   dispose(): void {
     this.cancel();
   }
 
-  #take(items: readonly SnapshotItem[]): void {
-    const chunks: Uint8Array<ArrayBuffer>[] = [];
-    for (const item of items) {
-      if (item.kind === 'opened') {
-        this.node = item.node;
-        this.totalBytes = item.totalBytes;
-      } else if (item.kind === 'chunk') {
-        chunks.push(new Uint8Array(item.bytes));
-        this.gotBytes += item.bytes.length;
-      } else {
-        this.#keep(chunks.splice(0));
-        if (item.isDamaged) this.warning = 'snapshotUnreadable';
-        else this.warning = item.readRevision === null ? 'snapshotStale' : null;
-        this.#finish(item.sha256, item.isVerified);
-      }
+  #take(item: SnapshotItem): void {
+    if (item.kind === 'opened') {
+      this.node = item.node;
+      this.totalBytes = item.totalBytes;
+    } else if (item.kind === 'done') {
+      if (item.isDamaged) this.warning = 'snapshotUnreadable';
+      else this.warning = item.readRevision === null ? 'snapshotStale' : null;
+      this.sha256 = item.sha256;
+      this.#isVerified = item.isVerified;
     }
-    this.#keep(chunks);
-  }
-
-  /** Moves chunks into a Blob immediately, because the browser can store Blobs outside the renderer's memory. */
-  #keep(chunks: Uint8Array<ArrayBuffer>[]): void {
-    if (chunks.length > 0) this.#parts.push(new Blob(chunks));
-  }
-
-  #finish(sha256: string, isVerified: boolean): void {
-    this.sha256 = sha256;
-    if (!isVerified) {
-      this.#fail('damaged', null);
-      return;
-    }
-    this.#save(this.fileName, new Blob(this.#parts, { type: 'application/octet-stream' }));
-    this.#parts = [];
-    this.state = 'done';
-  }
-
-  #fail(state: 'failed' | 'damaged', error: unknown): void {
-    this.#parts = [];
-    this.error = error;
-    this.state = state;
   }
 }
 

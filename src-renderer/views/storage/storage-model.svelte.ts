@@ -1,5 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { AutoCompaction, CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { DefragRun } from './defrag-run.svelte.ts';
@@ -16,11 +16,12 @@ const NOTHING_DONE: RecoveryFacts = {
 
 /** The live storage status of a cluster, and its maintenance actions. */
 export class StorageModel {
+  readonly #task = new Task<'storage.follow'>();
   view = $state.raw<StorageView | null>(null);
   /** The time at which `view` arrived, in Unix milliseconds on the local clock. */
   readAtMs = $state(0);
   /** The error that interrupted the updates, if any. */
-  problem = $state.raw<unknown>(null);
+  readonly problem = $derived(this.#task.error);
   #recorded = $state.raw<readonly RevisionAt[]>([]);
   facts = $state.raw<RecoveryFacts>(NOTHING_DONE);
   disarming = $state(false);
@@ -51,7 +52,6 @@ export class StorageModel {
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #nowMs: () => number;
-  #stream: StreamHandle | null = null;
 
   constructor(client: ContractClient, clusterId: string, nowMs: () => number = Date.now) {
     this.#client = client;
@@ -62,20 +62,15 @@ export class StorageModel {
 
   /** Subscribes to updates until `dispose`. Call it again to retry after a failure. */
   follow(): void {
-    this.#stream?.close();
     const input = { clusterId: this.#clusterId };
-    this.#stream = followNewest(this.#client, 'storage.follow', input, {
-      onState: (view) => this.take(view),
-      onEnd: (error) => {
-        this.problem = error ?? new Error('the stream ended');
-      },
+    this.#task.follow(this.#client, 'storage.follow', input, {
+      onLatest: (view) => this.take(view),
     });
   }
 
   take(view: StorageView): void {
     this.view = view;
     this.readAtMs = this.#nowMs();
-    this.problem = null;
     // Recovery progress applies only to the current alarm.
     const isAlarmed = noSpaceAlarms(view).length > 0;
     if (!isAlarmed) this.facts = NOTHING_DONE;
@@ -172,7 +167,6 @@ export class StorageModel {
 
   dispose(): void {
     this.usage.dispose();
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
   }
 }

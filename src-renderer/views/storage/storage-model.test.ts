@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import { REOPEN_MS } from '#api/follow.ts';
+import { REOPEN_MS } from '#api/task.svelte.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { StorageModel } from './storage-model.svelte.ts';

@@ -129,6 +129,7 @@ describe('a snapshot', () => {
   test("is saved with a warning if the member's database is damaged", () => {
     const { run, stream } = setUp();
     stream.push({ kind: 'done', totalBytes: 0, sha256: 'ab', isVerified: true, isDamaged: true });
+    stream.end(null);
     expect(run).toMatchObject({ state: 'done', warning: 'snapshotUnreadable' });
   });
 
@@ -136,7 +137,7 @@ describe('a snapshot', () => {
     const { saved, run, stream } = setUp();
     stream.push({ kind: 'opened', node: 'n2', totalBytes: 4, version: null });
     stream.push({ kind: 'chunk', bytes: new Uint8Array([1, 2]) });
-    expect(run).toMatchObject({ state: 'running', node: 'n2', gotBytes: 2 });
+    expect(run).toMatchObject({ state: 'running', node: 'n2', bytes: 2 });
     stream.push({ kind: 'chunk', bytes: new Uint8Array([3, 4, 5]) });
     stream.push({ kind: 'done', totalBytes: 5, sha256: 'ab', isVerified: true });
     stream.end(null);
@@ -150,7 +151,8 @@ describe('a snapshot', () => {
     const damaged = setUp();
     damaged.stream.push({ kind: 'chunk', bytes: new Uint8Array([1]) });
     damaged.stream.push({ kind: 'done', totalBytes: 1, sha256: 'ab', isVerified: false });
-    expect(damaged.run.state).toBe('damaged');
+    damaged.stream.end(null);
+    expect(damaged.run.outcome).toBe('damaged');
     const cut = setUp();
     cut.stream.push({ kind: 'chunk', bytes: new Uint8Array([1]) });
     cut.stream.end(new ContractCallError('Unavailable', 'gone'));
@@ -158,7 +160,7 @@ describe('a snapshot', () => {
     const cancelled = setUp();
     cancelled.run.cancel();
     expect(cancelled.stream.closed).toBe(true);
-    expect(cancelled.run.state).toBe('idle');
+    expect(cancelled.run.state).toBe('cancelled');
     expect([...damaged.saved, ...cut.saved, ...cancelled.saved]).toEqual([]);
   });
 });

@@ -59,7 +59,7 @@ export class Inspector {
     this.roundTrips = new RoundTrips(() => clock.nowMs(), config.electionTimeoutMs);
     this.#tickMs = raftTiming(config.heartbeatIntervalMs, config.electionTimeoutMs).tickMs;
     this.events.add(EventKind.STARTED);
-    faults?.onChange(() => this.events.add(EventKind.FAULTS));
+    faults?.onChange((faultChange) => this.events.add(EventKind.FAULTS, { faultChange }));
   }
 
   sent(messages: readonly Message[]): void {

@@ -38,6 +38,7 @@ export class RaftEvents {
       member,
       index,
       heardMs,
+      faultChange: details.faultChange,
     });
     if (this.#events.length > MAX_EVENTS) this.#events.shift();
   }

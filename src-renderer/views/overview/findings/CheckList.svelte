@@ -1,5 +1,7 @@
 <script lang="ts">
 import Icon from '#components/Icon.svelte';
+import { type Columns, grow } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import type { Check } from '#contract/diagnosis/findings.ts';
 import { useMessages } from '#lib/context.ts';
 import { checkName, OUTCOMES, outcomeOf } from './check-outcome.ts';
@@ -14,51 +16,42 @@ const ICONS = { failed: 'close', skipped: 'minus', partial: 'minus', passed: 'ch
 const sorted = $derived(
   OUTCOMES.flatMap((outcome) => checks.filter((check) => outcomeOf(check) === outcome)),
 );
+
+const columns: Columns<Check> = $derived([
+  {
+    label: w('colResult'),
+    kind: 'inline',
+    cell: outcome,
+    class: (check) => (outcomeOf(check) === 'failed' ? 't-danger' : 'dim'),
+  },
+  { label: w('colCheck'), kind: 'name', cell: nameCell },
+  { label: w('colGaps'), kind: 'prose', width: grow(0), class: 'dim', cell: gaps },
+]);
 </script>
 
-<div class="tbl" role="table" aria-label={w('checks')} data-testid="checks">
-  <div class="tr th" role="row">
-    <span role="columnheader">{w('colResult')}</span>
-    <span role="columnheader">{w('colCheck')}</span>
-    <span role="columnheader">{w('colGaps')}</span>
-  </div>
-  {#each sorted as check (check.id)}
-    {@const outcome = outcomeOf(check)}
-    <div class="tr" role="row" data-testid="check-{check.id}" data-result={check.result}>
-      <span role="cell" class={['result', outcome === 'failed' ? 't-danger' : 'dim']}>
-        <Icon name={ICONS[outcome]} size={14} />{w(outcome)}
-      </span>
-      <span role="rowheader">
-        {phraseText(checkName(check.id))}
-        <span class="id mono faint">{check.id}</span>
-      </span>
-      <div role="cell" class="gaps dim">
-        {#each reasonsOf(check) as line (line.phrase.text)}<MembersLine {line} />{/each}
-      </div>
-    </div>
-  {/each}
-</div>
+{#snippet outcome(check: Check)}
+  <Icon name={ICONS[outcomeOf(check)]} size={14} />{w(outcomeOf(check))}
+{/snippet}
+
+{#snippet nameCell({ id }: Check)}
+  {phraseText(checkName(id))}
+  <span class="id mono faint">{id}</span>
+{/snippet}
+
+{#snippet gaps(check: Check)}
+  {#each reasonsOf(check) as line (line.phrase.text)}<MembersLine {line} />{/each}
+{/snippet}
+
+<Table
+  label={w('checks')}
+  {columns}
+  rows={sorted}
+  key={({ id }) => id}
+  rowAttributes={({ id, result }) => ({ 'data-testid': `check-${id}`, 'data-result': result })}
+  testid="checks"
+/>
 
 <style>
-  .tbl {
-    grid-template-columns: auto auto minmax(0, 1fr);
-  }
-  .tr {
-    column-gap: var(--s-5);
-  }
-  .result {
-    display: flex;
-    align-items: center;
-    gap: 6px;
-  }
-  .id {
-    margin-left: var(--s-1);
-  }
-  .gaps {
-    padding-block: var(--s-1);
-    line-height: 18px;
-    white-space: normal;
-  }
   @container pane (max-width: 880px) {
     .id {
       display: none;

@@ -1,7 +1,8 @@
 <script lang="ts">
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Icon from '#components/Icon.svelte';
+import { linesOf } from '#lib/code/command.ts';
 import { useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import { evidenceOf, type FindingGroup, phraseText } from './groups.ts';
@@ -48,18 +49,18 @@ const evidence = $derived(evidenceOf(group));
       <p class="label xs faint">{w('nextStep')}</p>
       <p>{joinSentences(...group.advice.map(phraseText))}</p>
     </div>
-    {#if steps.buttons.length > 0}
+    {#if steps.buttons.length + steps.commands.length > 0}
       <div class="buttons">
         {#each steps.buttons as { id, label, isBusy, run } (id)}
           <Button size="sm" busy={isBusy} busyLabel={w('working')} testid="step-{id}" onclick={run}>
             {label}
           </Button>
         {/each}
+        {#if steps.commands.length > 0}
+          <CommandButton command={linesOf(steps.commands)} text={w('showCommand')} testid="step-command" />
+        {/if}
       </div>
     {/if}
-    {#each steps.commands as command, index (index)}
-      <CommandLine {command} testid="step-command" />
-    {/each}
   </div>
 </li>
 

@@ -4,6 +4,7 @@ import Notice from '#components/Notice.svelte';
 import type { Diagnosis } from '#contract/diagnosis/findings.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import AddMetricsButton from './AddMetricsButton.svelte';
 import CheckList from './CheckList.svelte';
 import FindingItem from './FindingItem.svelte';
@@ -19,7 +20,7 @@ interface Props {
 const { diagnosis, context }: Props = $props();
 const w = useMessages(findingsMessages);
 
-let isOpen = $state(false);
+const list = useKeptState('checks', { isOpen: false });
 
 const { checkRun, cluster } = $derived(context);
 const { checks } = $derived(diagnosis);
@@ -50,14 +51,14 @@ const progress = $derived.by(() => {
     <Button
       variant="quiet"
       size="sm"
-      icon={isOpen ? 'down' : 'right'}
-      expanded={isOpen}
+      icon={list.isOpen ? 'down' : 'right'}
+      expanded={list.isOpen}
       testid="checks-toggle"
-      onclick={() => (isOpen = !isOpen)}
+      onclick={() => (list.isOpen = !list.isOpen)}
     >{w('checkCounts', { counts: counts.join(w('separator')) })}</Button>
     <span class="grow sm faint" role="status" data-testid="checks-progress">{progress}</span>
-    {#if isOpen && gapsNeeding(checks, 'metrics').length > 0}<AddMetricsButton {cluster} />{/if}
-    {#if isOpen && gapsNeeding(checks, 'hash').length > 0}
+    {#if list.isOpen && gapsNeeding(checks, 'metrics').length > 0}<AddMetricsButton {cluster} />{/if}
+    {#if list.isOpen && gapsNeeding(checks, 'hash').length > 0}
       <Button
         size="sm"
         busy={checkRun.running !== null}
@@ -75,7 +76,7 @@ const progress = $derived.by(() => {
   {#if checkRun.failure !== null}
     <Notice tone="danger" testid="checks-failed">{w('runFailed', { error: checkRun.failure })}</Notice>
   {/if}
-  {#if isOpen}<CheckList {checks} />{/if}
+  {#if list.isOpen}<CheckList {checks} />{/if}
 </section>
 
 <style>

@@ -3,7 +3,7 @@ import { onDestroy, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import Checkbox from '#components/Checkbox.svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Notice from '#components/Notice.svelte';
 import TextField from '#components/TextField.svelte';
 import WriteDialog from '#components/WriteDialog.svelte';
@@ -195,11 +195,12 @@ async function submit(): Promise<void> {
       </div>
     {/if}
     {#if urls !== null && !(kind === 'add' && managesNodes)}
-      <p class="sm dim">{w('command')}</p>
-      <CommandLine command={changeCommand(reach, table, { kind, member, name, urls })} />
+      <div><CommandButton command={changeCommand(reach, table, { kind, member, name, urls })} text={t('common.sameAsCode')} /></div>
       {#if kind === 'add'}
-        <p class="sm dim">{w('startThere')}</p>
-        <CommandLine command={startCommand(table, name, urls)} testid="member-start-command" />
+        <div class="sm dim">
+          {w('startThere')}
+          <CommandButton command={startCommand(table, name, urls)} testid="member-start-command" />
+        </div>
       {/if}
     {/if}
     {#if wait !== null}<Notice testid="member-waiting">{w(WAITS[wait])}</Notice>{/if}

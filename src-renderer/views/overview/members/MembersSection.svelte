@@ -132,6 +132,12 @@ function doneWith(proposal: Proposal): () => void {
     grid-template-columns: minmax(0, 1fr);
     border-bottom: 1px solid var(--line-1);
   }
+  /* The rows share the diagram's height, and the last row's border overlaps that of the section. */
+  .body > :global([role='table']) {
+    grid-template-rows: 28px;
+    align-content: stretch;
+    margin-bottom: -1px;
+  }
   .drawn {
     grid-template-columns: 268px minmax(0, 1fr);
   }

@@ -2,7 +2,6 @@
 import Button from '#components/Button.svelte';
 import IconButton from '#components/IconButton.svelte';
 import Menu, { type MenuItem } from '#components/Menu.svelte';
-import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { overviewMessages } from '../messages.ts';
@@ -11,7 +10,7 @@ import { nodeMenu } from '../node-menu.ts';
 import { recoveryAction } from '../node-state.ts';
 import { outageSummary } from '../outage.ts';
 import { isAlive } from '../overview-model.ts';
-import MemberLine from './MemberLine.svelte';
+import MemberRows from './MemberRows.svelte';
 import { memberMenu } from './member-menu.ts';
 import type { MembersModel } from './members-model.svelte.ts';
 import { membersMessages } from './messages.ts';
@@ -44,7 +43,6 @@ const BUSY_LABELS = {
 let menuOf = $state<string | null>(null);
 let anchor = $state<HTMLElement>();
 
-const isOnDatabase = $derived(can(overview.cluster, 'database'));
 const chosen = $derived(rows.find(({ node }) => node.name === menuOf) ?? null);
 const impact = $derived.by(() => {
   if (chosen === null || chosen.node.process === null || !isAlive(chosen.node)) return null;
@@ -70,61 +68,34 @@ function bringBack({ currentTarget }: MouseEvent, action: NodeAction, name: stri
 }
 </script>
 
-<div class="frame">
-  <div class="tbl" class:shared={isOnDatabase} role="table" aria-label={w('title')} data-testid="nodes">
-    <div class="tr th" role="row">
-      <span role="columnheader">{w('colName')}</span>
-      <span role="columnheader">{isOnDatabase ? w('colDatabase') : w('colRole')}</span>
-      <span role="columnheader">{w('colAddress')}</span>
-      <span role="columnheader" class="version">{w('colVersion')}</span>
-      {#if !isOnDatabase}
-        <span role="columnheader" class="lag num" title={w('lagTitle')}>{w('colLag')}</span>
-        <span role="columnheader" class="size num">{w('colSize')}</span>
-      {/if}
-      <span role="columnheader" class="state">{w('colState')}</span>
-      <span role="columnheader"><span class="sr-only">{w('colActions')}</span></span>
-    </div>
-    {#each rows as row (row.node.name)}
-      {@const { name, role, isLearner, isWorking, process } = row.node}
-      {@const back = recoveryAction(row.node)}
-      {@const running = actions.running.get(name)}
-      <div
-        class="tr"
-        role="row"
-        data-testid="node-{name}"
-        data-role={role}
-        data-learner={isLearner}
-        data-working={isWorking}
-        data-state={process?.state}
-      >
-        <MemberLine {row} {overview} />
-        <div role="cell" class="acts">
-          {#if running !== undefined || back !== null}
-            {@const action = back ?? 'start'}
-            <Button
-              size="sm"
-              busy={running !== undefined}
-              label={running === undefined ? `${view(action)} ${name}` : undefined}
-              testid="start-{name}"
-              onclick={(event) => bringBack(event, action, name)}
-            >{view(running === undefined ? action : BUSY_LABELS[running])}</Button>
-          {/if}
-          {#if menuItems(row).length > 0}
-            <IconButton
-              size="sm"
-              icon="more"
-              label={w('actions', { name })}
-              haspopup="menu"
-              expanded={menuOf === name}
-              testid="node-menu-{name}"
-              onclick={(event) => openMenu(event, name)}
-            />
-          {/if}
-        </div>
-      </div>
-    {/each}
-  </div>
-</div>
+{#snippet buttons(row: Row)}
+  {@const { name } = row.node}
+  {@const back = recoveryAction(row.node)}
+  {@const running = actions.running.get(name)}
+  {#if running !== undefined || back !== null}
+    {@const action = back ?? 'start'}
+    <Button
+      size="sm"
+      busy={running !== undefined}
+      label={running === undefined ? `${view(action)} ${name}` : undefined}
+      testid="start-{name}"
+      onclick={(event) => bringBack(event, action, name)}
+    >{view(running === undefined ? action : BUSY_LABELS[running])}</Button>
+  {/if}
+  {#if menuItems(row).length > 0}
+    <IconButton
+      size="sm"
+      icon="more"
+      label={w('actions', { name })}
+      haspopup="menu"
+      expanded={menuOf === name}
+      testid="node-menu-{name}"
+      onclick={(event) => openMenu(event, name)}
+    />
+  {/if}
+{/snippet}
+
+<MemberRows {rows} {overview} {buttons} />
 <Menu
   open={chosen !== null}
   {anchor}
@@ -137,72 +108,3 @@ function bringBack({ currentTarget }: MouseEvent, action: NodeAction, name: stri
     menuOf = null;
   }}
 />
-
-<style>
-  .frame {
-    display: grid;
-    min-width: 0;
-    container: members / inline-size;
-  }
-  .tbl {
-    --name: minmax(156px, 1.5fr);
-    --address: minmax(148px, 1.5fr);
-    --state: minmax(100px, 1.3fr);
-    grid-template-columns: var(--name) auto var(--address) auto auto auto var(--state) auto;
-    grid-template-rows: 28px;
-    grid-auto-rows: auto;
-    align-content: stretch;
-  }
-  .tbl.shared {
-    grid-template-columns: var(--name) auto var(--address) auto var(--state) auto;
-  }
-  .tr {
-    column-gap: var(--s-3);
-    line-height: 18px;
-  }
-  .tr:not(.th) {
-    min-height: 44px;
-    padding-block: var(--s-1);
-  }
-  .tr:last-child {
-    border-bottom: 0;
-  }
-  .tr > :global(.lag) {
-    min-width: 36px;
-  }
-  .tr > :global(.state) {
-    padding-left: var(--s-3);
-  }
-  .acts {
-    display: flex;
-    justify-content: flex-end;
-    gap: var(--s-1);
-    overflow: visible;
-  }
-  @container members (min-width: 1100px) {
-    .tr {
-      column-gap: var(--s-12);
-    }
-  }
-  /* The state also reports a lag that matters. */
-  @container members (max-width: 810px) {
-    .tbl {
-      grid-template-columns: var(--name) auto var(--address) auto auto var(--state) auto;
-    }
-    .tr > :global(.lag) {
-      display: none;
-    }
-  }
-  @container members (max-width: 730px) {
-    .tbl,
-    .tbl.shared {
-      grid-template-columns: minmax(84px, 1.2fr) auto minmax(72px, 1.3fr) minmax(72px, 1.2fr) auto;
-    }
-    .tr > :global(:is(.version, .size)) {
-      display: none;
-    }
-    .tr > :global(.state) {
-      padding-left: 0;
-    }
-  }
-</style>

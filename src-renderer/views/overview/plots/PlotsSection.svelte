@@ -5,6 +5,7 @@ import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import AddMetricsButton from '../findings/AddMetricsButton.svelte';
 import { byPhrase, gapsNeeding } from '../findings/groups.ts';
 import MembersLine from '../findings/MembersLine.svelte';
@@ -33,12 +34,12 @@ let series = $state.raw<readonly MemberSeries[]>([]);
 /** When the series were read, on the clock of their points. */
 let readAtMs = $state<number | null>(null);
 let failure = $state<string | null>(null);
-let chosen = $state<string | null>(null);
+const chosen = useKeptState('plots', { member: '' });
 
 const members = $derived(series.map(({ member }) => member));
 const labels = $derived(shortNames(members, MAX_NAME_CHARS));
 const highlighted = $derived(
-  chosen !== null && members.includes(chosen) ? chosen : memberToHighlight(overview, members),
+  members.includes(chosen.member) ? chosen.member : memberToHighlight(overview, members),
 );
 const gaps = $derived(
   byPhrase(gapsNeeding(overview.diagnosis.checks, 'metrics'), ({ reason }) => reason),
@@ -79,7 +80,7 @@ $effect(() => {
     {#if members.length > 1}
       <div class="legend" role="group" aria-label={w('highlight')} data-testid="plots-members">
         {#each members as member (member)}
-          <Button variant="quiet" size="sm" pressed={member === highlighted} title={member} label={member} onclick={() => (chosen = member)}>
+          <Button variant="quiet" size="sm" pressed={member === highlighted} title={member} label={member} onclick={() => (chosen.member = member)}>
             <i class="key" class:own={member === highlighted}></i>{labels.get(member)}
           </Button>
         {/each}

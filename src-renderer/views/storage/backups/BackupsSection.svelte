@@ -1,12 +1,13 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import Segments from '#components/Segments.svelte';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration } from '#lib/format.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { backupMessages } from './messages.ts';
 import RestoreCommands from './RestoreCommands.svelte';
 import ScheduleCommands from './ScheduleCommands.svelte';
@@ -20,7 +21,7 @@ const w = useMessages(backupMessages);
 
 let status = $state.raw<BackupStatus | null>(null);
 let error = $state.raw<unknown>(null);
-let shown = $state<'schedule' | 'restore'>('schedule');
+const kept = useKeptState('backups', { tab: 'schedule' });
 
 const age = (atMs: number): string =>
   formatDuration(Math.max(1_000, app.nowMs - atMs), app.i18n.language);
@@ -46,7 +47,7 @@ onMount(() => {
     <h2 id="storage-backups">{w('title')}</h2>
     <span class="acts">
       <Segments
-        bind:value={shown}
+        bind:value={kept.tab}
         label={w('show')}
         size="sm"
         options={[
@@ -73,16 +74,15 @@ onMount(() => {
         <p class="t-warn">{w('warned', { age: age(warning.atMs), warning: warning.message })}</p>
         <p class="mono sm dim">{warning.file}</p>
         {#if warning.acceptCommand !== undefined}
-          <p class="sm dim">{w('accept')}</p>
-          <CommandLine command={() => warning.acceptCommand ?? null} />
+          <div class="sm dim">{w('accept')} <CommandButton command={() => warning.acceptCommand ?? null} /></div>
         {/if}
       {/if}
       {#if failure !== null}
         <p class="t-danger">{w('failed', { age: age(failure.atMs), error: failure.message })}</p>
       {/if}
     </div>
-    {#if shown === 'schedule'}
-      <ScheduleCommands {cluster} {status} />
+    {#if kept.tab === 'schedule'}
+      <ScheduleCommands {cluster} {client} {status} onbackup={load} />
     {:else}
       <RestoreCommands {client} proposed={last?.file ?? warning?.file ?? ''} />
     {/if}

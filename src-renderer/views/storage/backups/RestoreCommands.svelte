@@ -6,6 +6,7 @@ import CommandLine from '#components/CommandLine.svelte';
 import TextField from '#components/TextField.svelte';
 import { inShell } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { needsEtcdctl, restoreCommands } from './commands.ts';
 import { backupMessages } from './messages.ts';
 
@@ -13,14 +14,19 @@ const { client, proposed }: { client: ContractClient; proposed: string } = $prop
 const app = useApp();
 const w = useMessages(backupMessages);
 
-let bumpsRevision = $state(true);
-/** A new object for each request, so that the same file can be read again. */
-let chosen = $state.raw<{ path: string } | null>(null);
+const form = useKeptState('restore', {
+  bumpsRevision: true,
+  /** Null until the user edits the proposed path. */
+  typed: null as string | null,
+  /** A new object for each request, so that the same file can be read again. */
+  chosen: null as { path: string } | null,
+});
 
+const { bumpsRevision, chosen } = $derived(form);
 const file = $derived(chosen?.path ?? proposed);
-let typed = $derived(file);
+const typed = $derived(form.typed ?? file);
 const contents = $derived(
-  file === '' ? null : client.call('backups.inspect', chosen ?? { path: file }),
+  file === '' ? null : client.call('backups.inspect', { path: chosen?.path ?? file }),
 );
 const localWords = $derived([
   ...['raftdeck', 'clusters', 'restore', file, 'restored'],
@@ -28,13 +34,13 @@ const localWords = $derived([
 ]);
 
 function read(): void {
-  chosen = { path: typed.trim() };
+  form.chosen = { path: typed.trim() };
 }
 </script>
 
 <div class="file">
   <TextField
-    bind:value={typed}
+    bind:value={() => typed, (text) => (form.typed = text)}
     label={w('file')}
     mono
     maxlength={4_096}
@@ -61,7 +67,7 @@ function read(): void {
         {w('formerMembers')}
       </p>
       {#if !needsEtcdctl(backup)}
-        <Checkbox bind:checked={bumpsRevision}>{w('bump')}</Checkbox>
+        <Checkbox bind:checked={form.bumpsRevision}>{w('bump')}</Checkbox>
       {/if}
     {/if}
     {#each commands as { name, command }}

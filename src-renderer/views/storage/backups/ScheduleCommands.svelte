@@ -1,23 +1,38 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import CommandLine from '#components/CommandLine.svelte';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import CommandButton from '#components/CommandButton.svelte';
 import TextField from '#components/TextField.svelte';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { isWindowsShell } from '#contract/shell/command.ts';
-import { inShell } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { backupWords, scheduleCommand } from './commands.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import { scheduleCommand } from './commands.ts';
 import { backupMessages } from './messages.ts';
 
 const DEFAULT_KEEP = 7;
 
-const { cluster, status }: { cluster: ClusterSummary; status: BackupStatus } = $props();
+interface Props {
+  cluster: ClusterSummary;
+  client: ContractClient;
+  status: BackupStatus;
+  /** Reloads the status, which has the result of a backup. */
+  onbackup: () => Promise<void>;
+}
+
+const { cluster, client, status, onbackup }: Props = $props();
 const app = useApp();
 const w = useMessages(backupMessages);
 
-let folder = $state(untrack(() => status.folder));
-let keep = $state(untrack(() => `${status.last?.keep ?? DEFAULT_KEEP}`));
+const form = useKeptState(
+  'schedule',
+  untrack(() => ({ folder: status.folder, keep: `${status.last?.keep ?? DEFAULT_KEEP}` })),
+);
+// A backup continues after the user leaves the view.
+const run = useKeptState('backup', { isRunning: false, problem: '' });
+const { folder, keep } = $derived(form);
 
 const isFolderValid = $derived(/^([/\\]|[A-Za-z]:[/\\])/.test(folder));
 const isKeepValid = $derived(/^[1-9]\d{0,5}$/.test(keep));
@@ -28,11 +43,24 @@ const plan = $derived({
   folder,
   keep: Number(keep),
 });
+
+async function backUp(): Promise<void> {
+  run.isRunning = true;
+  run.problem = '';
+  try {
+    await client.call('backups.run', { clusterId: cluster.id, folder });
+    await onbackup();
+  } catch (error) {
+    run.problem = errorText(error);
+  } finally {
+    run.isRunning = false;
+  }
+}
 </script>
 
 <div class="fields">
   <TextField
-    bind:value={folder}
+    bind:value={form.folder}
     label={w('folder')}
     error={isFolderValid ? null : w('folderProblem')}
     size="sm"
@@ -40,19 +68,26 @@ const plan = $derived({
     testid="backup-folder"
   />
   <TextField
-    bind:value={keep}
+    bind:value={form.keep}
     label={w('keep')}
     error={isKeepValid ? null : w('keepProblem')}
     size="sm"
     testid="backup-keep"
   />
 </div>
+<div class="line">
+  <Button size="sm" disabled={!isFolderValid} busy={run.isRunning} busyLabel={w('running')} testid="backup-now" onclick={() => void backUp()}>
+    {w('now')}
+  </Button>
+  <span class="sm dim">{w('nowNote')}</span>
+</div>
+{#if run.problem !== ''}<p class="t-danger" role="alert">{run.problem}</p>{/if}
 {#if isFolderValid && isKeepValid}
-  <p class="sm dim">{w(isWindowsShell(app.shell) ? 'task' : 'cron')}</p>
-  <CommandLine command={scheduleCommand(plan)} testid="backup-schedule" />
+  <div class="line sm dim">
+    {w(isWindowsShell(app.shell) ? 'task' : 'cron')}
+    <CommandButton command={scheduleCommand(plan)} testid="backup-schedule" />
+  </div>
   {#if cluster.user !== undefined}<p class="sm dim">{w('secrets')}</p>{/if}
-  <p class="sm dim">{w('now')}</p>
-  <CommandLine command={inShell({ words: backupWords(plan) })} testid="backup-now" />
 {/if}
 
 <style>
@@ -61,5 +96,10 @@ const plan = $derived({
     grid-template-columns: minmax(0, 420px) 120px;
     align-items: start;
     gap: var(--s-3);
+  }
+  .line {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
   }
 </style>

@@ -2,7 +2,7 @@ import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 const en = {
   title: 'Backups',
-  none: 'No backup of this cluster has been made with raftdeck backup.',
+  none: 'No backup of this cluster has been made with Raftdeck.',
   last: 'The last good backup is {age} old ({size}).',
   missing: 'The last good backup, made {age} ago, is no longer in its folder.',
   failed: 'The latest attempt failed {age} ago: {error}',
@@ -14,7 +14,9 @@ const en = {
   keep: 'Backups to keep',
   folderProblem: 'Enter an absolute path.',
   keepProblem: 'Enter 1 or more.',
-  now: 'Back up now:',
+  now: 'Back up now',
+  nowNote: 'Only scheduled backups delete older ones.',
+  running: 'Backing up…',
   cron: 'To back up once a day, also after the computer slept, add this line with crontab -e:',
   task: 'To back up once a day, also after the computer slept, create a scheduled task:',
   secrets:
@@ -40,7 +42,7 @@ const en = {
 
 const zh: Translation<typeof en> = {
   title: '备份',
-  none: '尚未使用 raftdeck backup 备份过此集群。',
+  none: '尚未使用 Raftdeck 备份过此集群。',
   last: '最近一次成功的备份在 {age}前（{size}）。',
   missing: '最近一次成功的备份（{age}前）已不在其文件夹中。',
   failed: '最近一次备份在 {age}前失败：{error}',
@@ -52,7 +54,9 @@ const zh: Translation<typeof en> = {
   keep: '保留的备份数',
   folderProblem: '请输入绝对路径。',
   keepProblem: '请输入不小于 1 的整数。',
-  now: '立即备份：',
+  now: '立即备份',
+  nowNote: '只有定时备份会删除较早的备份。',
+  running: '正在备份…',
   cron: '要每天备份一次（休眠后会补做），请用 crontab -e 添加此行：',
   task: '要每天备份一次（休眠后会补做），请创建计划任务：',
   secrets: '应用关闭时，定时任务需要环境变量 ETCDCTL_PASSWORD 或 RAFTDECK_PASSPHRASE_FILE。',

@@ -2,6 +2,8 @@
 import Button from '#components/Button.svelte';
 import { formatRate } from '#components/samples.ts';
 import TruncatedKey from '#components/TruncatedKey.svelte';
+import { type Column, type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import {
   retainedBytes,
   type UsageEntry,
@@ -12,7 +14,7 @@ import {
 } from '#contract/storage/usage.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
+import { formatBytes, formatDuration } from '#lib/format.ts';
 import { usageMessages } from './messages.ts';
 
 interface Props {
@@ -44,100 +46,67 @@ const remainder = $derived.by(() => {
   return rest;
 });
 
-interface Column {
-  id: UsageOrder | 'versions' | 'current' | 'history';
-  label: string;
-  hint: string;
-  text: (totals: UsageTotals) => string;
+/** The remainder has no key. */
+type Row = UsageEntry | UsageTotals;
+
+/** Emphasizes the column that orders the rows. A narrow table keeps that column and one other. */
+function ranked(id: UsageOrder | 'versions' | 'current' | 'history', hint: string): Column<Row> {
+  if (id === order) return { hint, class: 'med', sorted: 'descending' };
+  const isKept = id === (order === 'bytes' ? 'history' : 'bytes');
+  return { hint, class: 'dim', hideBelow: isKept ? 0 : 600 };
 }
 
-const columns = $derived.by((): Column[] => {
+const columns = $derived.by((): Columns<Row> => {
   const { scan } = report;
   const span = formatDuration(scan.observedMs ?? 0, app.i18n.language);
-  const from = Math.max(1, scan.compactRevision);
-  const all: Column[] = [
-    {
-      id: 'versions',
-      label: w('versions'),
-      hint: w('versionsHint'),
-      text: ({ versions }) => formatInteger(versions),
-    },
-    {
-      id: 'current',
-      label: w('currentColumn'),
-      hint: w('currentHint'),
-      text: ({ currentBytes }) => formatBytes(currentBytes),
-    },
-    {
-      id: 'history',
-      label: w('history'),
-      hint: w('historyHint'),
-      text: ({ historyBytes }) => formatBytes(historyBytes),
-    },
-    {
-      id: 'bytes',
-      label: w('total'),
-      hint: w('totalHint'),
-      text: (totals) => formatBytes(retainedBytes(totals)),
-    },
-    {
-      id: 'writes',
-      label: w('writes'),
-      hint: w('writesBasis', { from, to: scan.revision }),
-      text: ({ writes }) => formatInteger(writes),
-    },
-    {
-      id: 'rate',
-      label: w('perMinute'),
-      hint: w('rateBasis', { span }),
-      text: (totals) => formatRate(writesPerMinute(totals, scan) ?? 0),
-    },
+  const revisions = { from: Math.max(1, scan.compactRevision), to: scan.revision };
+  const rate = (row: Row) => formatRate(writesPerMinute(row, scan) ?? 0);
+  return [
+    { label: title, kind: 'inline', width: grow(0), cell: keyCell },
+    numeric(w('versions'), (row) => row.versions, ranked('versions', w('versionsHint'))),
+    numeric(
+      w('currentColumn'),
+      (row) => formatBytes(row.currentBytes),
+      ranked('current', w('currentHint')),
+    ),
+    numeric(
+      w('history'),
+      (row) => formatBytes(row.historyBytes),
+      ranked('history', w('historyHint')),
+    ),
+    numeric(w('total'), (row) => formatBytes(retainedBytes(row)), ranked('bytes', w('totalHint'))),
+    order === 'rate'
+      ? numeric(w('perMinute'), rate, ranked('rate', w('rateBasis', { span })))
+      : numeric(w('writes'), (row) => row.writes, ranked('writes', w('writesBasis', revisions))),
   ];
-  return all.filter(({ id }) => id !== (order === 'rate' ? 'writes' : 'rate'));
 });
-const isMinor = ({ id }: Column) =>
-  id !== order && id !== (order === 'bytes' ? 'history' : 'bytes');
+
+function rowAttributes(row: Row) {
+  if ('key' in row) return { 'data-testid': testid, 'data-key': displayBytes(row.key) };
+  return { 'data-testid': 'space-others' };
+}
 </script>
 
-{#snippet cells(totals: UsageTotals)}
-  {#each columns as column (column.id)}
-    <span role="cell" class={['num', column.id === order ? 'med' : 'dim', { minor: isMinor(column) }]}>
-      {column.text(totals)}
-    </span>
-  {/each}
+{#snippet keyCell(row: Row, index: number)}
+  {#if 'key' in row}
+    {@const shown = displayBytes(row.key)}
+    <button type="button" class="link" title={shown} onclick={() => onopen(row)}>
+      <TruncatedKey {shown} prefix={displayBytes(report.prefix)} above={names[index - 1]} below={names[index + 1]} />
+    </button>
+    {#if row.isDeleted}<span class="faint">{w('deleted')}</span>{/if}
+  {:else}
+    <span class="dim">{w('others')}</span>
+  {/if}
 {/snippet}
 
-<div class="ranking">
-  <div class="tbl" role="table" aria-label={title}>
-    <div class="tr th" role="row">
-      <span role="columnheader">{title}</span>
-      {#each columns as column (column.id)}
-        <span
-          role="columnheader"
-          class={['num', { minor: isMinor(column) }]}
-          title={column.hint}
-          aria-sort={column.id === order ? 'descending' : undefined}>{column.label}</span>
-      {/each}
-    </div>
-    {#each rows as entry, i (i)}
-      {@const shown = names[i] ?? ''}
-      <div class="tr" role="row" data-testid={testid} data-key={shown}>
-        <span role="cell" class="key">
-          <button type="button" title={shown} onclick={() => onopen(entry)}>
-            <TruncatedKey {shown} prefix={displayBytes(report.prefix)} above={names[i - 1]} below={names[i + 1]} />
-          </button>
-          {#if entry.isDeleted}<span class="faint">{w('deleted')}</span>{/if}
-        </span>
-        {@render cells(entry)}
-      </div>
-    {/each}
-    {#if hasRemainder && remainder.versions > 0}
-      <div class="tr" role="row" data-testid="space-others">
-        <span role="cell" class="dim">{w('others')}</span>
-        {@render cells(remainder)}
-      </div>
-    {/if}
-  </div>
+<div>
+  <Table
+    label={title}
+    {columns}
+    rows={hasRemainder && remainder.versions > 0 ? [...rows, remainder] : rows}
+    {rowAttributes}
+    flush
+  />
   {#if entries.length > FIRST_ROWS}
     <span class="more">
       <Button size="sm" variant="quiet" expanded={isExpanded} onclick={() => (isExpanded = !isExpanded)}>
@@ -148,47 +117,12 @@ const isMinor = ({ id }: Column) =>
 </div>
 
 <style>
-  .ranking {
-    container-type: inline-size;
-  }
-  .tbl {
-    grid-template-columns: minmax(0, 1fr) repeat(5, minmax(56px, auto));
-    column-gap: var(--s-3);
-  }
-  .tr {
-    padding: 0;
-  }
-  .key {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-  }
   button {
     min-width: 0;
     min-height: 24px;
-    padding: 0;
-    border: 0;
-    background: none;
-    color: var(--accent);
-    font: inherit;
-    cursor: pointer;
-  }
-  button:hover {
-    text-decoration: underline;
-  }
-  button:focus-visible {
-    outline-offset: -2px;
   }
   .more {
     display: block;
     margin: var(--s-1) 0 0 calc(-1 * var(--s-2));
-  }
-  @container (max-width: 600px) {
-    .tbl {
-      grid-template-columns: minmax(0, 1fr) repeat(2, minmax(56px, auto));
-    }
-    .minor {
-      display: none;
-    }
   }
 </style>

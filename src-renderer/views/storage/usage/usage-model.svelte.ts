@@ -1,8 +1,7 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import type { ScanProgress, UsageOrder, UsagePlan, UsageReport } from '#contract/storage/usage.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task, type TaskState } from '#api/task.svelte.ts';
+import type { UsageOrder, UsagePlan, UsageReport } from '#contract/storage/usage.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
-
-export type ScanState = 'idle' | 'running' | 'done' | 'cancelled' | 'failed';
 
 const ALL_KEYS = new Uint8Array();
 const MAX_ROWS = 100;
@@ -10,11 +9,15 @@ const SLASH = 0x2f;
 
 /** The usage scan and its drill-down. The main process keeps the result, so it survives leaving the view. */
 export class UsageModel {
-  state = $state<ScanState>('idle');
+  readonly #task = new Task<'storage.scanUsage'>();
+  /** Unlike the task's state, this includes reading the result. */
+  state = $state<TaskState>('idle');
   /** The prefix of the next scan. It is empty unless the user may read only some keys. */
   scope = $state.raw<Uint8Array>(ALL_KEYS);
   plan = $state.raw<UsagePlan | null>(null);
-  progress = $state.raw<ScanProgress | null>(null);
+  readonly progress = $derived(this.#task.latest);
+  /** The prefix of the folder that the user last opened. */
+  folder = $state.raw<Uint8Array>(ALL_KEYS);
   /** The displayed folder. */
   report = $state.raw<UsageReport | null>(null);
   /** The top level by size, regardless of the displayed folder and order. */
@@ -26,7 +29,6 @@ export class UsageModel {
   error = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #stream: StreamHandle | null = null;
   /** Counts the requests, so that a late response is ignored. */
   #requests = 0;
 
@@ -53,8 +55,10 @@ export class UsageModel {
     const request = ++this.#requests;
     const summary = await this.#read(ALL_KEYS, 'bytes').catch(() => null);
     if (summary === null || request !== this.#requests) return;
-    this.summary = this.report = summary;
+    const order = this.order === 'rate' && summary.scan.observedMs === null ? 'writes' : this.order;
+    [this.report, this.summary, this.order] = [summary, summary, 'bytes'];
     this.state = 'done';
+    if (this.folder.length > 0 || order !== 'bytes') await this.show(this.folder, order);
   }
 
   async readPlan(signal: AbortSignal): Promise<void> {
@@ -70,23 +74,12 @@ export class UsageModel {
   scan(): void {
     if (this.state === 'running') return;
     this.#requests += 1;
-    this.progress = null;
     this.error = null;
     this.state = 'running';
-    this.#stream = this.#client.open(
-      'storage.scanUsage',
-      { clusterId: this.#clusterId, prefix: this.scope },
-      {
-        onItems: (items) => {
-          this.progress = items.at(-1) ?? this.progress;
-        },
-        onEnd: (error) => {
-          this.#stream = null;
-          if (error === null) void this.#showResult();
-          else this.#fail(error);
-        },
-      },
-    );
+    const input = { clusterId: this.#clusterId, prefix: this.scope };
+    this.#task.run(this.#client, 'storage.scanUsage', input, {
+      onEnd: (error) => (error === null ? void this.#showResult() : this.#fail(error)),
+    });
   }
 
   /** The previous result stays. */
@@ -106,14 +99,14 @@ export class UsageModel {
       const summary = isSameScan ? this.summary : await this.#read(ALL_KEYS, 'bytes');
       if (request !== this.#requests) return;
       [this.report, this.summary, this.order] = [report, summary, order];
+      this.folder = prefix;
     } catch (error) {
       if (request === this.#requests) this.#fail(error);
     }
   }
 
   dispose(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#task.cancel();
   }
 
   async #showResult(): Promise<void> {

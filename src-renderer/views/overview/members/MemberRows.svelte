@@ -1,12 +1,15 @@
 <script lang="ts">
-// The cells of one row in MembersTable, except for its actions.
+// The columns of the members table. MembersTable adds the buttons and their menu.
 
+import type { Snippet } from 'svelte';
 import CopyButton from '#components/CopyButton.svelte';
 import RoleMark from '#components/RoleMark.svelte';
+import { type Columns, grow, numeric } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
-import { formatBytes, formatInteger, formatLatency } from '#lib/format.ts';
+import { formatBytes, formatLatency } from '#lib/format.ts';
 import { overviewMessages } from '../messages.ts';
 import { detailText, isBad, stateText } from '../node-state.ts';
 import { isLagging, isStuck, isUp, lagOf, shortAddress } from '../overview-model.ts';
@@ -14,26 +17,24 @@ import { membersMessages } from './messages.ts';
 import { isUnstarted, type Row } from './rows.ts';
 
 interface Props {
-  row: Row;
+  rows: readonly Row[];
   overview: ClusterOverview;
+  buttons: Snippet<[Row]>;
 }
 
-const { row, overview }: Props = $props();
+const { rows, overview, buttons }: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(membersMessages);
 const view = useMessages(overviewMessages);
 
-const { node, member } = $derived(row);
 const isStopped = $derived(overview.cluster.health === 'stopped');
 const isOnDatabase = $derived(can(overview.cluster, 'database'));
-const memberId = $derived(member?.id ?? node.memberId);
-const advertised = $derived(node.process === null ? (member?.clientUrls ?? []) : []);
-const peerUrls = $derived(member?.peerUrls ?? (node.peerUrl === null ? [] : [node.peerUrl]));
-const lag = $derived(isUp(node) && node.appliedIndex !== null ? lagOf(node, overview) : null);
+const lag = ({ node }: Row) =>
+  isUp(node) && node.appliedIndex !== null ? lagOf(node, overview) : null;
 
 /** An unreachable remote member has no role, because it may still be running in any role. */
-const roleText = $derived.by(() => {
+function roleText({ node }: Row): string {
   const { role, process, isLearner } = node;
   if (isOnDatabase) {
     if (role === 'serving') return w('dbReached');
@@ -41,20 +42,39 @@ const roleText = $derived.by(() => {
   }
   if (process !== null || (role !== 'down' && role !== 'unknown')) return t(`role.${role}`);
   return isLearner ? t('role.learner') : '';
-});
+}
 
 /** The problems of the node, or else what identifies its process or how quickly it responds. */
-const detail = $derived.by(() => {
+function detailOf({ node }: Row): string {
   const behind = isLagging(node, overview) ? view('behind', { n: lagOf(node, overview) }) : '';
   const problems = [behind, detailText(node, view)].filter((text) => text !== '').join(', ');
   if (problems !== '') return problems;
   const pid = node.process?.pid ?? null;
   if (pid !== null) return w('pid', { pid: String(pid) });
   return node.latencyMs === null ? '' : w('respondsIn', { time: formatLatency(node.latencyMs) });
-});
+}
+
+const columns: Columns<Row> = $derived([
+  { label: w('colName'), kind: 'name', width: grow(84, 1.5), cell: nameCell },
+  { label: w(isOnDatabase ? 'colDatabase' : 'colRole'), cell: roleCell },
+  { label: w('colAddress'), width: grow(72, 1.5), cell: addressCell },
+  { label: w('colVersion'), hideBelow: 730, value: ({ node }) => node.version },
+  // The state also reports a lag that matters.
+  !isOnDatabase &&
+    numeric(w('colLag'), lag, {
+      hint: w('lagTitle'),
+      width: 'minmax(36px, auto)',
+      hideBelow: 810,
+      class: ({ node }) => ({ 't-warn': isLagging(node, overview) }),
+    }),
+  !isOnDatabase && { label: w('colSize'), kind: 'number', hideBelow: 730, cell: sizeCell },
+  { label: w('colState'), width: grow(72, 1.3), cell: stateCell, testid: 'member-state' },
+  { label: w('colActions'), kind: 'actions', cell: buttons },
+]);
 </script>
 
-<div class="name" role="rowheader">
+{#snippet nameCell({ node, member }: Row)}
+  {@const memberId = member?.id ?? node.memberId}
   <RoleMark role={node.role} label="" muted={isStopped || isStuck(node)} />
   <div class="grow">
     <div class="wraps med">{node.name}</div>
@@ -62,9 +82,15 @@ const detail = $derived.by(() => {
       <div class="second mono ell" title={memberId}>{memberId}</div>
     {/if}
   </div>
-</div>
-<span role="cell" class={['role', isStopped || isStuck(node) ? 'unknown' : node.role]}>{roleText}</span>
-<div role="cell">
+{/snippet}
+
+{#snippet roleCell(row: Row)}
+  <span class={['role', isStopped || isStuck(row.node) ? 'unknown' : row.node.role]}>{roleText(row)}</span>
+{/snippet}
+
+{#snippet addressCell({ node, member }: Row)}
+  {@const advertised = node.process === null ? (member?.clientUrls ?? []) : []}
+  {@const peerUrls = member?.peerUrls ?? (node.peerUrl === null ? [] : [node.peerUrl])}
   {#if node.clientUrl !== ''}
     <div class="address">
       <span class="mono ell" title={node.clientUrl}>{node.clientUrl.replace(/^https?:\/\//, '')}</span>
@@ -80,26 +106,22 @@ const detail = $derived.by(() => {
       {w('peerUrls', { urls: (node.process === null ? peerUrls : peerUrls.map(shortAddress)).join(', ') })}
     </div>
   {/if}
-</div>
-<span role="cell" class="version">{node.version ?? ''}</span>
-{#if !isOnDatabase}
-  <span role="cell" class="lag num" class:t-warn={isLagging(node, overview)}>
-    {lag === null ? '' : formatInteger(lag)}
-  </span>
-  <div
-    role="cell"
-    class="size num"
-    title={node.dbSizeInUseBytes === null ? undefined : w('inUse', { size: formatBytes(node.dbSizeInUseBytes) })}
-  >
-    {#if node.dbSizeBytes !== null}
-      <div>{formatBytes(node.dbSizeBytes)}</div>
-      {#if node.quotaBytes !== null}
-        <div class="second">{w('ofQuota', { quota: formatBytes(node.quotaBytes) })}</div>
-      {/if}
+{/snippet}
+
+{#snippet sizeCell({ node }: Row)}
+  {#if node.dbSizeBytes !== null}
+    <div title={node.dbSizeInUseBytes === null ? undefined : w('inUse', { size: formatBytes(node.dbSizeInUseBytes) })}>
+      {formatBytes(node.dbSizeBytes)}
+    </div>
+    {#if node.quotaBytes !== null}
+      <div class="second">{w('ofQuota', { quota: formatBytes(node.quotaBytes) })}</div>
     {/if}
-  </div>
-{/if}
-<div role="cell" class="state" data-testid="member-state">
+  {/if}
+{/snippet}
+
+{#snippet stateCell(row: Row)}
+  {@const { node } = row}
+  {@const detail = detailOf(row)}
   {#if isUnstarted(row)}
     <div class="t-warn">{w('notStarted')}</div>
   {:else}
@@ -110,22 +132,30 @@ const detail = $derived.by(() => {
     >{stateText(node, view, app)}</div>
     {#if detail !== ''}<div class="second ell" title={detail}>{detail}</div>{/if}
   {/if}
-</div>
+{/snippet}
+
+<Table
+  label={w('title')}
+  {columns}
+  {rows}
+  key={({ node }) => node.name}
+  rowAttributes={({ node }) => ({
+    'data-testid': `node-${node.name}`,
+    'data-role': node.role,
+    'data-learner': node.isLearner,
+    'data-working': node.isWorking,
+    'data-state': node.process?.state,
+  })}
+  tall
+  testid="nodes"
+/>
 
 <style>
-  .name,
   .address {
     display: flex;
     align-items: center;
-    gap: 10px;
-  }
-  .address {
     gap: var(--s-1);
     height: 18px;
-  }
-  /* The copy button is higher than its line, and its focus ring must not be clipped. */
-  div:has(> .address) {
-    overflow: visible;
   }
   /* Names often differ only at their end. */
   .wraps {

@@ -14,11 +14,13 @@ import { DATABASE_CALLS } from './database/database.ts';
 import type { Calls, OutputOf } from './define.ts';
 import { DIAGNOSIS_CALLS } from './diagnosis/diagnosis.ts';
 import { DIFF_CALLS } from './diff/diff.ts';
+import { HISTORY_CALLS } from './history/history.ts';
 import { KEY_BULK_CALLS } from './keys/bulk.ts';
 import { KEY_CALLS } from './keys/keys.ts';
 import { KEY_LEVEL_CALLS } from './keys/level.ts';
 import { KEY_OPERATION_CALLS } from './keys/operations.ts';
 import { KEY_PAST_CALLS } from './keys/past.ts';
+import { KEY_SAVE_CALLS } from './keys/save.ts';
 import { KEY_PREVIEW_CALLS } from './keys/search.ts';
 import { KEY_TRANSFER_CALLS } from './keys/transfer.ts';
 import { KEY_TRASH_CALLS } from './keys/trash.ts';
@@ -52,11 +54,13 @@ export const CALLS = {
   ...KEY_PREVIEW_CALLS,
   ...KEY_TRASH_CALLS,
   ...KEY_TXN_CALLS,
+  ...KEY_SAVE_CALLS,
   ...KEY_BULK_CALLS,
   ...KEY_OPERATION_CALLS,
   ...KEY_TRANSFER_CALLS,
   ...DIAGNOSIS_CALLS,
   ...DIFF_CALLS,
+  ...HISTORY_CALLS,
   ...KUBERNETES_STORE_CALLS,
   ...CLIENT_CALLS,
   ...LEASE_CALLS,

@@ -10,7 +10,9 @@ import { SSH_STREAMS } from './clusters/ssh.ts';
 import { DATABASE_STREAMS } from './database/database.ts';
 import type { Calls, OutputOf } from './define.ts';
 import { DIFF_STREAMS } from './diff/diff.ts';
+import { HISTORY_STREAMS } from './history/history.ts';
 import { KEY_BULK_STREAMS } from './keys/bulk.ts';
+import { KEY_LIVE_STREAMS } from './keys/live.ts';
 import { KEY_OPERATION_STREAMS } from './keys/operations.ts';
 import { KEY_SEARCH_STREAMS } from './keys/search.ts';
 import { KEY_TRANSFER_STREAMS } from './keys/transfer.ts';
@@ -36,10 +38,12 @@ export const STREAMS = {
   ...KUBERNETES_STREAMS,
   ...OVERVIEW_STREAMS,
   ...KEY_SEARCH_STREAMS,
+  ...KEY_LIVE_STREAMS,
   ...KEY_BULK_STREAMS,
   ...KEY_OPERATION_STREAMS,
   ...KEY_TRANSFER_STREAMS,
   ...DIFF_STREAMS,
+  ...HISTORY_STREAMS,
   ...WATCH_STREAMS,
   ...CLIENT_STREAMS,
   ...KUBERNETES_STORE_STREAMS,

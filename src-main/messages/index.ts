@@ -10,6 +10,7 @@ import { experimentsMessage } from './experiments.ts';
 import { exportsMessage } from './exports.ts';
 import { failuresMessage } from './failures.ts';
 import { featuresMessage } from './features.ts';
+import { historyMessage } from './history.ts';
 import { importsMessage } from './imports.ts';
 import { keysMessage } from './keys.ts';
 import { kubernetesMessage } from './kubernetes.ts';
@@ -33,6 +34,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...databaseMessage.templates,
   ...diagnosisMessage.templates,
   ...diffMessage.templates,
+  ...historyMessage.templates,
   ...driverMessage.templates,
   ...editsMessage.templates,
   ...experimentsMessage.templates,

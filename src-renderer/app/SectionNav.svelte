@@ -8,7 +8,7 @@ import { formatBytes, formatInteger } from '#lib/format.ts';
 import { findingsTone, findingTexts } from '#lib/health.ts';
 import { formatRoute, type ViewName } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
-import { SECTION_ICONS, sectionName, sectionsOf, viewOf } from './sections.ts';
+import { SECTION_ICONS, sectionsOf, viewOf } from './sections.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
@@ -58,7 +58,7 @@ function count(section: ViewName): string {
 </script>
 
 {#snippet link(section: ViewName)}
-  {@const name = t(sectionName(cluster, section))}
+  {@const name = t(`nav.${section}`)}
   {@const n = isNarrow.current ? '' : count(section)}
   {@const findings = findingsOf(section)}
   <li>

@@ -7,11 +7,22 @@ const onDatabase = summary({ kind: 'remote', store: 'database' });
 
 test('a database-backed cluster has a Database view, and no Raft or Logs view', () => {
   expect(sectionsOf(members)).toEqual([
-    ...['overview', 'keys', 'diff', 'watch', 'clients', 'leases', 'storage', 'raft', 'users'],
+    ...[
+      'overview',
+      'keys',
+      'history',
+      'diff',
+      'watch',
+      'clients',
+      'leases',
+      'storage',
+      'raft',
+      'users',
+    ],
     ...['logs', 'notes'],
   ]);
   expect(sectionsOf(onDatabase)).toEqual([
-    ...['overview', 'keys', 'diff', 'watch', 'clients', 'leases', 'storage', 'database'],
+    ...['overview', 'keys', 'history', 'diff', 'watch', 'clients', 'leases', 'storage', 'database'],
     ...['users', 'notes'],
   ]);
 });

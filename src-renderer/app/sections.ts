@@ -6,6 +6,7 @@ import { VIEWS, type ViewName } from '#stores/router.svelte.ts';
 export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   overview: 'overview',
   keys: 'key',
+  history: 'history',
   diff: 'diff',
   watch: 'activity',
   clients: 'swap',
@@ -21,6 +22,7 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
 
 const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
   overview: 'overview',
+  history: 'history',
   watch: 'watch',
   clients: 'clients',
   kubernetes: 'kubernetes',
@@ -40,26 +42,17 @@ export function sectionsOf(cluster: ClusterSummary | null): ViewName[] {
 
 /** Returns the views that have a digit shortcut, in its order. Newer views have none, so that the digits stay put. */
 export function numberedSections(cluster: ClusterSummary | null): ViewName[] {
-  const isNumbered = (view: string) => !['diff', 'kubernetes', 'clients'].includes(view);
+  const isNumbered = (view: string) => !['history', 'diff', 'kubernetes', 'clients'].includes(view);
   return sectionsOf(cluster).filter(isNumbered).slice(0, 9);
 }
 
 /** Returns the requested view, or the closest view that this cluster supports. */
 export function viewOf(cluster: ClusterSummary | null, wanted: ViewName): ViewName {
   if (cluster === null || sectionsOf(cluster).includes(wanted)) return wanted;
+  if (wanted === 'history') return 'diff';
   if (!can(cluster, 'overview')) return 'keys';
   if (wanted === 'raft') return can(cluster, 'database') ? 'database' : 'overview';
   if (wanted !== 'database') return 'overview';
   // Until its nodes have responded, the cluster may still turn out to use a database.
   return cluster.isMemberListKnown ? 'raft' : wanted;
-}
-
-/** Returns the message that names a view. Without a history there are no changes to show, only comparisons. */
-export function sectionName(
-  cluster: ClusterSummary | null,
-  view: ViewName,
-): `nav.${ViewName | 'compare'}` {
-  return view === 'diff' && cluster !== null && !can(cluster, 'history')
-    ? 'nav.compare'
-    : `nav.${view}`;
 }

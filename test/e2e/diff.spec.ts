@@ -15,7 +15,7 @@ async function applyAndClose(page: Page, outcome: string): Promise<void> {
   await page.getByTestId('apply-close').click();
 }
 
-test('the Changes view lists the changes since a revision, and reverts a selection', async ({
+test('Compare lists the changes since an entry of History, keeps a selection and reverts it', async ({
   page,
   target: { client },
 }) => {
@@ -24,7 +24,7 @@ test('the Changes view lists the changes since a revision, and reverts a selecti
     '{"service":"checkout","maxAttempts":3,"initialMs":100}',
   );
   await client.put('/config/eu/timeout-ms', '2500');
-  const { header } = await client.put(`${DEPLOYMENTS}checkout-gateway-canary`, 'replicas: 2');
+  await client.put(`${DEPLOYMENTS}checkout-gateway-canary`, 'replicas: 2');
   await client.put(
     '/config/eu/retry.json',
     '{"service":"checkout","maxAttempts":5,"initialMs":50}',
@@ -33,16 +33,9 @@ test('the Changes view lists the changes since a revision, and reverts a selecti
   await client.put(`${DEPLOYMENTS}checkout-gateway-stable`, 'replicas: 6');
   await client.delete(`${DEPLOYMENTS}checkout-gateway-canary`);
 
-  await goTo(page, 'diff');
-  await page.getByTestId('diff-since').getByRole('radio', { name: '1 hour' }).click();
-  // The shared cluster is compacted after every test.
-  await expect(page.getByTestId('diff-notice')).toContainText(/records no times|been compacted/);
-  await expect(page.getByTestId('diff-since').getByRole('radio', { checked: true })).toHaveCount(0);
-  await screenshots(page, 'diff-just-connected');
-  await page.keyboard.press('ArrowRight');
-  await expect(page.getByRole('radio', { name: 'Last visit' })).toBeFocused();
-  await page.getByTestId('diff-since-revision').fill(String(header?.revision));
-  await page.keyboard.press('Enter');
+  await goTo(page, 'history');
+  await page.getByTestId('history-entry').nth(3).click();
+  await page.getByTestId('history-compare-since').click();
   const rows = page.getByTestId('diff-row');
   await expect(rows).toHaveText([/maxAttempts: 3\s*→\s*5/, /2500\s*→\s*9000/, /Deleted/, /Added/]);
   await expect(page.getByTestId('diff-folder')).toHaveCount(2);
@@ -51,6 +44,11 @@ test('the Changes view lists the changes since a revision, and reverts a selecti
   await expect(page.getByTestId('diff-values')).toContainText('"maxAttempts": 5');
   await page.getByTestId('diff-folder').first().getByRole('checkbox').check();
   await rows.nth(2).getByRole('checkbox').check();
+  await page.getByTestId('diff-left-prefix').fill('/unfinished');
+  await goTo(page, 'overview');
+  await goTo(page, 'diff');
+  await expect(page.getByTestId('diff-kept')).toBeVisible();
+  await expect(page.getByTestId('diff-left-prefix')).toHaveValue('/unfinished');
   await expect(page.getByTestId('diff-selected')).toHaveText('3 selected');
   await screenshots(page, 'diff-selected');
 
@@ -66,7 +64,7 @@ test('the Changes view lists the changes since a revision, and reverts a selecti
   await expect(rows).toHaveText([/theirs/, /Added/]);
 });
 
-test.describe('the Changes view with a second cluster', inFull, () => {
+test.describe('Compare with a second cluster', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not on PATH');
 
   test('copies keys, undoes the copy, and applies the differences in the opposite direction', async ({
@@ -91,7 +89,10 @@ test.describe('the Changes view with a second cluster', inFull, () => {
       await page.getByTestId('apply-undo').click();
       await expect(page.getByTestId('apply-outcome')).toContainText('Undone: 2 keys');
       await page.getByTestId('apply-close').click();
+      await expect(page.getByTestId('keys-view')).toBeVisible();
 
+      await goTo(page, 'diff');
+      await page.getByTestId('diff-run').click();
       await expect(page.getByTestId('diff-row')).toHaveText([/Only in far/, /far\s*→\s*near/]);
       await screenshots(page, 'diff-compare');
       await page.getByTestId('diff-apply-left').click();

@@ -75,7 +75,7 @@ test('the palette finds Undo by its Chinese name from another view', async ({ pa
   await expect(page.getByRole('option').first()).toContainText('Undo');
   await screenshots(page, 'palette-synonym');
   await page.keyboard.press('Enter');
-  await expect(page.getByTestId('operations-view')).toBeVisible();
+  await expect(page.getByTestId('history-view')).toBeVisible();
 });
 
 test(
@@ -293,8 +293,8 @@ test(
     expect((await detail.boundingBox())?.height).toBeGreaterThan(100);
     for (const [key, testid] of [
       ['x', 'txn-view'],
-      ['b', 'trash-view'],
-      ['o', 'operations-view'],
+      ['b', 'history-view'],
+      ['o', 'history-view'],
     ] as const) {
       await goTo(page, 'keys');
       await page.keyboard.press(key);
@@ -302,6 +302,7 @@ test(
       await check(testid);
       await page.keyboard.press('Escape');
     }
+    await goTo(page, 'keys');
     // A dialog that scrolls still focuses its first field.
     await page.setViewportSize({ width: 640, height: 400 });
     await page.getByTestId('keys-new').click();

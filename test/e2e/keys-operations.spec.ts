@@ -37,7 +37,7 @@ async function counts(client: TestClient): Promise<number[]> {
 }
 
 test(
-  'a move continues after its tab closes, and can be undone from Operations',
+  'a move continues after its tab closes, and can be undone from History',
   inFull,
   async ({ page, target: { nodes, client } }) => {
     await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
@@ -49,7 +49,7 @@ test(
       '“Move /old/ → /new/” is running',
     );
     await page.getByTestId('operations-show').click();
-    const operation = page.getByTestId('operation');
+    const operation = page.getByTestId('history-detail');
     await expect(operation).toHaveAttribute('data-state', 'running');
     expect(await stumbles(page)).toEqual([]);
     await screenshots(page, 'operations');
@@ -59,11 +59,14 @@ test(
 
     await client.put('/new/7', 'changed since');
     await page.getByTestId('operation-undo').click();
+    await expect(page.getByTestId('revert-skipped')).toContainText('1 key');
+    await page.getByTestId('revert-run').click();
+    await page.getByTestId('revert-close').click();
     await expect(operation).toContainText('Undo: Move /old/ → /new/');
     await expect(operation).toHaveAttribute('data-state', 'done');
     await expect(page.getByTestId('left-keys')).toContainText('/new/7');
     await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
-    const rows = page.getByTestId('operations-row');
+    const rows = page.getByTestId('history-entry');
     await expect(rows.nth(1)).toHaveAttribute('data-state', 'undone');
     await page.getByTestId('operation-put-away').click();
     await expect(rows).toHaveCount(0);
@@ -103,14 +106,14 @@ test('a move can be resumed after the app was killed', inFull, async () => {
   await app.page.getByTestId('operation-go-on').click();
   await app.page.getByTestId('guard-name').fill('dev');
   await app.page.keyboard.press('Enter');
-  await expect(app.page.getByTestId('operation')).toHaveAttribute('data-state', 'done');
+  await expect(app.page.getByTestId('history-detail')).toHaveAttribute('data-state', 'done');
   await expect.poll(() => counts(client)).toEqual([0, KEYS]);
   client.close();
   await app.close();
   removeDir(dataDir);
 });
 
-test('undoes a create, a save and a delete, from the toast and from Operations', async ({
+test('undoes a create, a save and a delete, from the toast and from History', async ({
   page,
   target: { client },
 }) => {
@@ -150,9 +153,10 @@ test('undoes a create, a save and a delete, from the toast and from Operations',
   expect(await stored()).toBe('theirs');
 
   await toast.getByRole('button', { name: 'Close' }).click();
-  await page.getByTestId('keys-operations').click();
+  await goTo(page, 'history');
+  await page.getByRole('radio', { name: 'My changes' }).click();
   const titles = ['Delete', 'Undo: Save', 'Save', 'Redo: Create', 'Undo: Create', 'Create'];
-  await expect(page.getByTestId('operations-row')).toContainText(
+  await expect(page.getByTestId('history-entry')).toContainText(
     titles.map((title) => new RegExp(`^\\s*${title} ….*/checkout-service`)),
   );
   await expect(page.getByTestId('bulk-outcome')).toContainText('1 key deleted');

@@ -37,8 +37,7 @@ test(
       await goTo(page, 'kubernetes');
       await expect(page.getByTestId('kubernetes-summary')).toContainText('52 objects');
       await screenshots(page, 'kine-kubernetes');
-      await goTo(page, 'diff');
-      await page.getByRole('radio', { name: 'All history' }).click();
+      await goTo(page, 'history');
       await expect(page.getByText('/leased').first()).toBeVisible();
       await screenshots(page, 'kine-changes');
     } finally {

@@ -142,12 +142,16 @@ test('a saved connection is offered read-only once, warns about writes and recov
   await expect(warning).toBeVisible();
   await page.keyboard.press('Escape');
 
-  await id('keys-trash').click();
-  await id('trash-row').click();
-  await expect(warning).toBeVisible();
-  await screenshots(page, 'kubernetes-trash');
+  await show('keys?panel=trash');
+  await id('history-entry').click();
   await expectManifest('migrate');
-  await id('keys-txn').click();
+  await id('history-revert').click();
+  await expect(warning).toBeVisible();
+  await screenshots(page, 'kubernetes-restore');
+  await page.keyboard.press('Escape');
+  await goTo(page, 'keys');
+  await id('keys-more').click();
+  await id('menu-txn').click();
   await id('txn-add-success-put').click();
   await id('txn-key').last().fill('/registry/a');
   await expect(warning).toBeVisible();
@@ -156,8 +160,12 @@ test('a saved connection is offered read-only once, warns about writes and recov
   await page.reload();
   await expect(id('nav-kubernetes')).toBeVisible();
   await expect(id('read-only-offer')).toHaveCount(0);
+  await expect(id('history-entry').first()).toContainText('migrate');
+  await screenshots(page, 'kubernetes-changes');
   const revision = (await etcd.range({ key: Buffer.from('a') })).header?.revision ?? 0;
   await show(`diff?since=${revision - 1}`);
+  await expect(id('history-entry')).toHaveCount(1);
+  await id('history-compare-period').click();
   await expect(id('diff-row')).toHaveCount(1);
   await expectManifest('migrate');
   await id('diff-row').click();

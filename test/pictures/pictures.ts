@@ -123,9 +123,9 @@ test('watch', async () => {
 });
 
 test('changes', async () => {
-  await goTo('diff');
-  await page.getByTestId('diff-since').getByRole('radio', { name: 'All history' }).click();
-  await page.getByTestId('diff-row').first().click();
+  await goTo('history');
+  await page.getByTestId('history-entry').first().click();
+  await page.getByTestId('history-values').waitFor();
   await take('changes', 600);
 });
 

@@ -49,14 +49,16 @@ export interface KeyOperation {
   /** The first few of the `placeCount` folders and keys that the operation covers. */
   places: { key: Uint8Array; isPrefix: boolean }[];
   placeCount: number;
-  /** Set for a change to a single key, and for its undos and redos. */
-  edit?: { verb: EditVerb; key: Uint8Array };
+  /** Set for an edit, and for its undos and redos. If `count` keys were saved together, `key` is the first. */
+  edit?: { verb: EditVerb; key: Uint8Array; count?: number };
   /** The name of an imported file, if it is known. */
   file?: string;
   /** Set for an undo that applies the original change again. */
   isRedo?: boolean;
   /** For applied differences: the prefix that was written, and their source. Revision 0 was the current one. */
   applied?: { prefix: Uint8Array; source: { name: string; prefix: Uint8Array; revision: number } };
+  /** For applied differences that revert one revision: that revision. */
+  reverts?: number;
   /** For an undo: the operation that it reverts. */
   undoes: string | null;
   startedAtMs: number;

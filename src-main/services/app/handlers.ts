@@ -7,6 +7,7 @@ import { snapshotHandlers } from '../clusters/snapshot-handlers.ts';
 import { databaseHandlers } from '../database/handlers.ts';
 import { diagnosisHandlers } from '../diagnosis/handlers.ts';
 import { diffHandlers } from '../diff/handlers.ts';
+import { historyHandlers } from '../history/handlers.ts';
 import { bulkHandlers } from '../keys/bulk/handlers.ts';
 import { keyHandlers } from '../keys/handlers.ts';
 import { kubernetesStoreHandlers } from '../kubernetes/handlers.ts';
@@ -44,6 +45,7 @@ export function createHandlers(services: Services): Handlers {
     databaseHandlers(cluster),
     diagnosisHandlers(cluster),
     diffHandlers(cluster, connection),
+    historyHandlers(cluster),
     bulkHandlers(cluster, connection),
     keyHandlers(cluster, connection),
     kubernetesStoreHandlers(cluster),

@@ -3,10 +3,12 @@ import type { DiffSummary } from '#contract/diff/diff.ts';
 import { utf8Decode } from '#contract/escapes.ts';
 import { plainPreview } from '#contract/values/preview.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
+import { notableFields, partsByRelevance } from './object-fields.ts';
 
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
 const MAX_CHARS = 120;
+const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
 /** A member of a JSON object or a YAML mapping, up to its value. */
 const FIELD = /^(?:- )?"?([^":]{1,60})"?: /;
 
@@ -27,8 +29,19 @@ export async function summarize(left: Version | null, right: Version | null): Pr
     };
   }
   const [before, after] = [await textOf(left), await textOf(right)];
-  if (before === null || after === null) return { left: null, right: null, lines: 0 };
-  return summarizeTexts(before, after);
+  if (before.text === null || after.text === null) return NO_SUMMARY;
+  const areObjects = before.isObject && after.isObject;
+  return (areObjects ? summarizeObjects : summarizeTexts)(before.text, after.text);
+}
+
+/** Describes the most relevant part of a Kubernetes object that differs, and counts the lines of all parts. */
+function summarizeObjects(before: string, after: string): DiffSummary {
+  const afterParts = partsByRelevance(after);
+  const parts = partsByRelevance(before).map((part, i) =>
+    summarizeTexts(part, afterParts[i] ?? ''),
+  );
+  const first = parts.find(({ lines }) => lines > 0) ?? NO_SUMMARY;
+  return { ...first, lines: parts.reduce((sum, { lines }) => sum + lines, 0) };
 }
 
 /** Returns the first line that only each text has. If both set the same field, only the left names it. */
@@ -51,14 +64,21 @@ function cut(text: string | undefined): string | null {
 
 async function startOf({ key, value, decoder }: Version): Promise<string | null> {
   const [decoded] = await decoder.decode([{ key, value }]);
+  if (decoded?.format === 'kubernetes' && !decoded.isSensitive) {
+    return cut(notableFields(decoded.text ?? '') || decoded.title);
+  }
   return cut((decoded?.title ?? plainPreview(key, value).text) || undefined);
 }
 
-async function textOf({ key, value, decoder }: Version): Promise<string | null> {
+async function textOf({
+  key,
+  value,
+  decoder,
+}: Version): Promise<{ text: string | null; isObject: boolean }> {
   const [decoded] = await decoder.decode([{ key, value }]);
-  if (decoded) return decoded.text;
+  if (decoded) return { text: decoded.text, isObject: decoded.format === 'kubernetes' };
   const { kind } = plainPreview(key, value);
-  return kind === 'text' || kind === 'empty' ? utf8Decode(value) : null;
+  return { text: kind === 'text' || kind === 'empty' ? utf8Decode(value) : null, isObject: false };
 }
 
 /** JSON is split at its members. It is not parsed and printed, because that would round large numbers. */

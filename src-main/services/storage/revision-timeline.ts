@@ -20,10 +20,17 @@ export class RevisionTimeline {
       this.#old = [];
       this.#recent = [];
     } else if (last !== undefined && atMs - last.atMs < RECENT_STEP_MS) return;
+    this.append({ atMs, revision });
+  }
+
+  /** Adds an entry, however soon it follows the previous one. */
+  append({ atMs, revision }: RevisionAt): void {
     this.#recent.push({ atMs, revision });
     while (this.#recent.length > 0 && atMs - (this.#recent[0] as RevisionAt).atMs > RECENT_MS) {
       const aged = this.#recent.shift() as RevisionAt;
-      if (aged.atMs - (this.#old.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY) < STEP_MS) continue;
+      const isDue = aged.atMs - (this.#old.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY) >= STEP_MS;
+      const precedesGap = (this.#recent[0]?.atMs ?? atMs) - aged.atMs > STEP_MS / 2;
+      if (!isDue && !precedesGap) continue;
       this.#old.push(aged);
       if (this.#old.length > MAX_OLD) this.#old.shift();
     }

@@ -15,7 +15,8 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'action-overview.checks': DIAGNOSE,
   'action-keys.operations': UNDO,
   'action-keys.create': 'new create add put set 新建 添加',
-  'action-keys.bulk': `${DELETE} rename move copy 批量 重命名 移动 复制`,
+  'action-keys.bulk-delete': `${DELETE} bulk 批量`,
+  'action-keys.bulk-move': 'rename bulk 批量 重命名',
   'action-keys.find': 'search find filter grep 搜索 查找',
   'action-keys.trash': `${RESTORE} undelete trash 回收站`,
   'action-keys.export': 'export backup dump download 导出 备份',
@@ -40,7 +41,8 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 
   'view-overview': `overview status dashboard members learner leader metrics 概览 状态 成员 学习者 领导者 指标 ${DIAGNOSE}`,
   'view-keys': 'keys values delete import export transaction 键 值 删除 导入 导出 事务',
-  'view-diff': 'changes diff compare sync revert 变更 差异 比较 对比 同步 还原',
+  'view-history': 'changes deleted operations revert 变更 已删除 操作 还原',
+  'view-diff': 'diff compare sync 差异 比较 对比 同步',
   'view-watch': 'watch subscribe 监听 订阅',
   'view-clients':
     'clients requests watchers connections inspector record debug 客户端 请求 连接 记录 调试',

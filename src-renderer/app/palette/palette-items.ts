@@ -6,7 +6,7 @@ import { findingTexts, kindText } from '#lib/health.ts';
 import type { I18n } from '#lib/i18n/i18n.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
-import { numberedSections, SECTION_ICONS, sectionName, sectionsOf } from '../sections.ts';
+import { numberedSections, SECTION_ICONS, sectionsOf } from '../sections.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 import type { KeySearch, PaletteItem } from './palette.svelte.ts';
 
@@ -106,7 +106,7 @@ function viewItems(app: AppState): PaletteItem[] {
   return sectionsOf(app.cluster).map((section) => ({
     id: `view-${section}`,
     group: 'views',
-    label: app.i18n.t('palette.goTo', { view: app.i18n.t(sectionName(app.cluster, section)) }),
+    label: app.i18n.t('palette.goTo', { view: app.i18n.t(`nav.${section}`) }),
     icon: SECTION_ICONS[section],
     // A view offers its actions only while it is open, so the detail lists them for the search.
     detail: app.i18n.t(`palette.at.${section}`),

@@ -24,7 +24,7 @@ const w = useMessages(keysBulkMessages);
 
 const MAX_ROWS = 8;
 const left = untrack(() => new SkippedKeys(client, clusterId, id));
-onDestroy(() => left.close());
+onDestroy(() => left.cancel());
 
 function nameAt(index: number): string | undefined {
   const one = index < 0 ? undefined : left.at(index);

@@ -1,4 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 
 /**
@@ -24,7 +25,7 @@ export interface ChangeCheck {
   isDone: boolean;
 }
 
-interface Handlers<T> {
+export interface Handlers<T> {
   onItems(items: readonly T[]): void;
   onEnd(error: unknown): void;
 }
@@ -44,7 +45,8 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   hasWritten = $state(false);
   readonly client: ContractClient;
   readonly clusterId: string;
-  #stream: StreamHandle | null = null;
+  /** Runs the preview, the change or its undo. `openCheck` and `openRun` must start their streams with it. */
+  protected readonly task = new Task();
   /** The ID of the operation being undone. An undo may take several attempts. */
   #undoId: string | null = null;
 
@@ -53,8 +55,8 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     this.clusterId = clusterId;
   }
 
-  protected abstract openCheck(handlers: Handlers<Check>): StreamHandle;
-  protected abstract openRun(revision: number, handlers: Handlers<BulkProgress>): StreamHandle;
+  protected abstract openCheck(handlers: Handlers<Check>): void;
+  protected abstract openRun(revision: number, handlers: Handlers<BulkProgress>): void;
   /** The number of writes in the preview, or 0 if the change cannot run. */
   protected abstract get writes(): number;
 
@@ -100,12 +102,11 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   startCheck(): void {
     if (this.isWriting || this.phase === 'checking') return;
     this.begin('checking');
-    this.#stream = this.openCheck({
+    this.openCheck({
       onItems: (items) => {
         this.check = items.at(-1) ?? this.check;
       },
       onEnd: (error) => {
-        this.#stream = null;
         this.error = error;
         this.phase = error === null && this.check?.isDone === true ? 'checked' : 'form';
       },
@@ -125,7 +126,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     if (this.undoAction === null || this.#undoId === null) return;
     const input = { clusterId: this.clusterId, id: this.#undoId, stays: true };
     this.#follow('undoing', 'undone', (handlers) =>
-      this.client.open('keys.bulkUndo', input, handlers),
+      this.task.run(this.client, 'keys.bulkUndo', input, handlers),
     );
   }
 
@@ -146,14 +147,12 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   }
 
   dispose(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.task.cancel();
   }
 
   /** Closes the current stream, discards the preview and enters `phase`. */
   protected begin(phase: ChangePhase): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.task.cancel();
     this.check = null;
     this.error = null;
     this.isRefused = false;
@@ -163,20 +162,19 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   #follow(
     during: ChangePhase,
     after: ChangePhase,
-    open: (handlers: Handlers<BulkProgress>) => StreamHandle,
+    open: (handlers: Handlers<BulkProgress>) => void,
   ): void {
     const former = { phase: this.phase, progress: this.progress };
     this.progress = null;
     this.error = null;
     this.isRefused = false;
     this.phase = during;
-    this.#stream = open({
+    open({
       onItems: (items) => {
         this.progress = items.at(-1) ?? this.progress;
         if ((this.progress?.changed ?? 0) > 0) this.hasWritten = true;
       },
       onEnd: (error) => {
-        this.#stream = null;
         this.error = error;
         this.phase = after;
         this.isRefused = this.progress === null;

@@ -2,12 +2,6 @@ import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** Messages for the list of operations. */
 const en = {
-  open: 'Operations',
-  status: 'Your recent changes, to undo or resume',
-  close: 'Back to keys',
-  none: 'No operations yet',
-  noneText:
-    'The keys that you save, create, delete, move or import appear here, and you can undo each change.',
   delete: 'Delete {what}',
   move: 'Move {from} → {to}',
   copy: 'Copy {from} → {to}',
@@ -26,6 +20,7 @@ const en = {
     one: 'Apply {n} difference from {source} at revision {revision}',
     other: 'Apply {n} differences from {source} at revision {revision}',
   },
+  reverted: 'Revert revision {revision}',
   importSome: 'Import keys',
   undoOf: 'Undo: {what}',
   redoOf: 'Redo: {what}',
@@ -44,7 +39,7 @@ const en = {
   unknown: 'Operation {id}',
   unreadableText:
     'This operation cannot be undone or resumed, because its journal is damaged or was written by a newer version of Raftdeck.',
-  unreadableKept: 'Removing the operation deletes its journal.',
+  unreadableKept: 'This deletes its journal.',
   modified: 'Last modified',
   looked: '{looked} of {total} keys',
   begun: 'Started',
@@ -60,24 +55,16 @@ const en = {
   failed: 'The operation did not finish: {error}',
   refused: 'The action failed: {error}',
   resume: 'Resume',
-  undo: 'Undo',
-  redo: 'Redo',
   file: 'File',
-  key: 'Key',
   keptEdit:
     'The values are stored on this machine for undo, for your last {max} edits and up to {size}.',
   cancel: 'Cancel remaining',
   show: 'Show',
-  forget: 'Remove from list',
-  kept: 'The previous values are stored on this machine for undo, until you remove this operation or {max} newer bulk operations finish.',
+  forget: 'Discard undo data',
+  kept: 'The previous values are stored on this machine for undo, until you discard them or {max} newer bulk operations finish.',
 } as const;
 
 const zh: Translation<typeof en> = {
-  open: '操作记录',
-  status: '最近的更改，可撤销或继续',
-  close: '返回键列表',
-  none: '还没有操作记录',
-  noneText: '保存、创建、删除、移动或导入键的操作会列在这里，并可逐一撤销。',
   delete: '删除 {what}',
   move: '移动 {from} → {to}',
   copy: '复制 {from} → {to}',
@@ -90,6 +77,7 @@ const zh: Translation<typeof en> = {
   edit_delete: '删除 {key}',
   applied: '应用来自 {source} 的 {n} 处差异',
   appliedAt: '应用来自 {source}（修订版本 {revision}）的 {n} 处差异',
+  reverted: '还原修订版本 {revision}',
   importSome: '导入键',
   undoOf: '撤销：{what}',
   redoOf: '重做：{what}',
@@ -123,14 +111,11 @@ const zh: Translation<typeof en> = {
   failed: '操作未完成：{error}',
   refused: '操作失败：{error}',
   resume: '继续',
-  undo: '撤销',
-  redo: '重做',
   file: '文件',
-  key: '键',
   keptEdit: '为便于撤销，最近 {max} 次编辑的值保存在本机，总计不超过 {size}。',
   cancel: '取消其余部分',
   show: '查看',
-  forget: '从列表中移除',
+  forget: '丢弃撤销数据',
   kept: '为便于撤销，键的原有内容保存在本机，直到你将其移除，或有 {max} 个更新的批量操作完成。',
 };
 

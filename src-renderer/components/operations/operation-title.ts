@@ -18,9 +18,12 @@ export function operationTitle(
   const prefixText = (prefix: Uint8Array) => (prefix.length === 0 ? '""' : short(prefix));
   if (kind === 'unreadable') return w('unknown', { id: operation.id });
   if (operation.edit !== undefined) {
-    const what = w(`edit_${operation.edit.verb}`, { key: short(operation.edit.key) });
+    const { verb, key, count = 1 } = operation.edit;
+    const keys = count > 1 ? w('andMore', { place: short(key), n: count - 1 }) : short(key);
+    const what = w(`edit_${verb}`, { key: keys });
     return kind === 'edit' ? what : w(operation.isRedo ? 'redoOf' : 'undoOf', { what });
   }
+  if (operation.reverts !== undefined) return w('reverted', { revision: operation.reverts });
   if (operation.file !== undefined) return w('importFile', { file: operation.file });
   if (action === null) {
     if (kind === 'import') return total === 0 ? w('importSome') : w('import', { n: total });

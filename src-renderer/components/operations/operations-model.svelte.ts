@@ -1,6 +1,5 @@
-import { asCallError, type ContractClient, type StreamHandle } from '#api/client.ts';
-import { followNewest } from '#api/follow.ts';
-import type { BulkProgress } from '#contract/keys/bulk.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
 /** The state of an operation. `cutOff` means that it was interrupted by an error or by the app exiting. */
@@ -15,15 +14,13 @@ export type OperationState =
 
 /** The operations of one cluster, and the actions on them. */
 export class OperationsModel {
-  /** The operations, newest first, or null until the list has loaded. */
-  all = $state.raw<readonly KeyOperation[] | null>(null);
-  /** The error from the last action. */
-  actionError = $state.raw<unknown>(null);
+  /** The error from the last action, and its operation. */
+  actionError = $state.raw<{ id: string; error: unknown } | null>(null);
   readonly client: ContractClient;
   readonly clusterId: string;
-  readonly #list: StreamHandle;
-  readonly #begun = new Set<StreamHandle>();
-  #chosenId = $state<string | null>(null);
+  readonly #list = new Task<'keys.operations'>();
+  readonly #resumed = new Task<'keys.goOn'>();
+  readonly #hasOperations: boolean;
 
   /** `onended` is called when the last running operation stops, so that the caller can reload the keys. */
   constructor(
@@ -34,14 +31,24 @@ export class OperationsModel {
   ) {
     this.client = client;
     this.clusterId = clusterId;
-    const onState = (all: readonly KeyOperation[]) => {
-      const hadRunning = this.all?.some(({ isRunning }) => isRunning) ?? false;
-      this.all = all;
-      if (hadRunning && !all.some(({ isRunning }) => isRunning)) onended();
+    this.#hasOperations = hasOperations;
+    let hadRunning = false;
+    const onLatest = (all: readonly KeyOperation[]) => {
+      const hasRunning = all.some(({ isRunning }) => isRunning);
+      if (hadRunning && !hasRunning) onended();
+      hadRunning = hasRunning;
     };
-    this.#list = hasOperations
-      ? followNewest(client, 'keys.operations', { clusterId }, { onState })
-      : { close: () => {} };
+    if (hasOperations) this.#list.follow(client, 'keys.operations', { clusterId }, { onLatest });
+  }
+
+  /** The operations, newest first, or null until the list has loaded. */
+  get all(): readonly KeyOperation[] | null {
+    return this.#hasOperations ? this.#list.latest : [];
+  }
+
+  /** Why the list cannot be read, or null. */
+  get error(): unknown {
+    return this.#list.error;
   }
 
   /**
@@ -53,10 +60,6 @@ export class OperationsModel {
     // The undo of an edit is over before a notice could be read.
     return all.find(({ isRunning, edit }) => isRunning && !edit) ?? all.find(isInPart) ?? null;
   });
-
-  readonly chosen: KeyOperation | null = $derived(
-    this.all?.find(({ id }) => id === this.#chosenId) ?? this.announced ?? this.all?.[0] ?? null,
-  );
 
   stateOf({ id, kind, isRunning, progress }: KeyOperation): OperationState {
     if (kind === 'unreadable') return 'unreadable';
@@ -77,17 +80,14 @@ export class OperationsModel {
     return { looked: looked / each, total: total / each };
   }
 
-  choose(id: string | null): void {
-    this.#chosenId = id;
-    this.actionError = null;
-  }
-
+  /** Once the operation runs, its progress and errors arrive through the list. */
   resume(id: string): void {
-    this.#begin('keys.goOn', id);
-  }
-
-  undo(id: string): void {
-    this.#begin('keys.bulkUndo', id);
+    this.actionError = null;
+    const onEnd = (error: unknown) => {
+      if (this.#resumed.latest === null) this.#recordError(id, error);
+    };
+    const input = { clusterId: this.clusterId, id, stays: true };
+    this.#resumed.run(this.client, 'keys.goOn', input, { onEnd });
   }
 
   cancel(id: string): Promise<void> {
@@ -99,30 +99,8 @@ export class OperationsModel {
   }
 
   dispose(): void {
-    this.#list.close();
-    for (const stream of this.#begun) stream.close();
-  }
-
-  /** Starts a resume or an undo. Progress arrives through the operations list. */
-  #begin(name: 'keys.goOn' | 'keys.bulkUndo', id: string): void {
-    this.choose(id);
-    let hasBegun = false;
-    const stream = this.client.open(
-      name,
-      { clusterId: this.clusterId, id, stays: true },
-      {
-        onItems: ([first]: BulkProgress[]) => {
-          // An undo is a separate operation with its own ID.
-          if (!hasBegun && first !== undefined) this.choose(first.id);
-          hasBegun = true;
-        },
-        onEnd: (error) => {
-          this.#begun.delete(stream);
-          if (!hasBegun) this.#recordError(error);
-        },
-      },
-    );
-    this.#begun.add(stream);
+    this.#list.cancel();
+    this.#resumed.cancel();
   }
 
   async #call(name: 'keys.bulkCancel' | 'keys.putAway', id: string): Promise<void> {
@@ -130,12 +108,12 @@ export class OperationsModel {
     try {
       await this.client.call(name, { clusterId: this.clusterId, id });
     } catch (error) {
-      this.#recordError(error);
+      this.#recordError(id, error);
     }
   }
 
   /** Records an error, unless the user cancelled the confirmation prompt of a guarded cluster. */
-  #recordError(error: unknown): void {
-    if (error !== null && asCallError(error).code !== 'Cancelled') this.actionError = error;
+  #recordError(id: string, error: unknown): void {
+    if (error !== null && asCallError(error).code !== 'Cancelled') this.actionError = { id, error };
   }
 }

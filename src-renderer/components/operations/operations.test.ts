@@ -63,9 +63,8 @@ describe('bulk operations', () => {
   it('are announced while running or interrupted, but not when done or cancelled', () => {
     const { model, tell } = setup(operation('b3'), operation('b2', 'cancelled'), operation('b1'));
     expect(model.announced).toBeNull();
-    expect(model.chosen?.id).toBe('b3');
     tell(operation('b4'), operation('b3', 'failed'), operation('b2', null));
-    expect([model.announced?.id, model.chosen?.id]).toEqual(['b3', 'b3']);
+    expect(model.announced?.id).toBe('b3');
     tell(operation('b4'), operation('b3', 'failed'), operation('b2', null, { isRunning: true }));
     expect(model.announced?.id).toBe('b2');
     tell(undoing('b4', 'b3'), operation('b3', 'failed', { canGoOn: false }));
@@ -111,18 +110,13 @@ describe('bulk operations', () => {
     expect(model.progressOf(undo)).toEqual({ looked: 2_000, total: 5_000 });
   });
 
-  it('are started so that they outlive the UI, and an undo is selected when it starts', () => {
-    const { fake, model, tell } = setup(operation('b2'), operation('b1', 'failed'));
+  it('are resumed so that they outlive the UI', () => {
+    const { fake, model } = setup(operation('b2'), operation('b1', 'failed'));
     model.resume('b1');
     expect(fake.lastStream('keys.goOn').input).toEqual({ clusterId: 'c1', id: 'b1', stays: true });
     fake.lastStream('keys.goOn').push({ ...PROGRESS, id: 'b1' });
-    expect(model.chosen?.id).toBe('b1');
-    model.undo('b1');
-    fake.lastStream('keys.bulkUndo').push({ ...PROGRESS, id: 'b3' });
-    tell(undoing('b3', 'b1', null), operation('b2'), operation('b1', 'failed'));
-    expect(model.chosen?.id).toBe('b3');
     // A later failure is reported through the operation list.
-    fake.lastStream('keys.bulkUndo').end(new ContractCallError('NoLeader', 'no leader'));
+    fake.lastStream('keys.goOn').end(new ContractCallError('NoLeader', 'no leader'));
     expect(model.actionError).toBeNull();
   });
 
@@ -131,14 +125,14 @@ describe('bulk operations', () => {
     const busy = new ContractCallError('FailedPrecondition', 'another one runs');
     model.resume('b1');
     fake.lastStream('keys.goOn').end(busy);
-    expect(model.actionError).toBe(busy);
+    expect(model.actionError?.error).toBe(busy);
     model.resume('b1');
     fake.lastStream('keys.goOn').end(new ContractCallError('Cancelled', 'not confirmed'));
     expect(model.actionError).toBeNull();
     const away = model.forget('b1');
     fake.lastCall('keys.putAway').reject(busy);
     await away;
-    expect(model.actionError).toBe(busy);
+    expect(model.actionError?.error).toBe(busy);
   });
 });
 
@@ -168,7 +162,7 @@ it('copies the names of all skipped keys verbatim', () => {
   const one = (key: Uint8Array) => ({ key, why: 'changed', expectModRevision: 1, modRevision: 2 });
   fake.lastStream('keys.leftAlone').push([one(utf8Encode('C:\\a'))], [one(utf8Encode('/a\nb'))]);
   expect([left.count, left.toText()]).toEqual([2, 'C:\\a\n/a\\x0ab\n']);
-  left.close();
+  left.cancel();
   expect(fake.lastStream('keys.leftAlone').closed).toBe(true);
 });
 

@@ -1,24 +1,21 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type { LeftKey } from '#contract/keys/operations.ts';
 import { displayBytes, plainText } from '#lib/bytes.ts';
 
 /** Streams the list of keys that an operation skipped. */
-export class SkippedKeys {
+export class SkippedKeys extends Task<'keys.leftAlone'> {
   /** The number of keys received so far. */
   count = $state(0);
-  error = $state.raw<unknown>(null);
   readonly #keys: LeftKey[] = [];
-  readonly #stream: StreamHandle;
 
   constructor(client: ContractClient, clusterId: string, id: string) {
+    super();
     const input = { clusterId, id };
-    this.#stream = client.open('keys.leftAlone', input, {
+    this.run(client, 'keys.leftAlone', input, {
       onItems: (pages) => {
         for (const page of pages) this.#keys.push(...page);
         this.count = this.#keys.length;
-      },
-      onEnd: (error) => {
-        this.error = error;
       },
     });
   }
@@ -34,9 +31,5 @@ export class SkippedKeys {
       return /[\n\r]/.test(text) ? displayBytes(key) : text;
     };
     return this.#keys.map((one) => `${lineOf(one)}\n`).join('');
-  }
-
-  close(): void {
-    this.#stream.close();
   }
 }

@@ -51,8 +51,8 @@ $effect(() => {
 /** One key that the user may not write would stop the operation. Only the keys that the preview names are checked. */
 const refusal = $derived.by(() => {
   if (direction?.refusal) return direction.refusal;
-  if (result === null || !run?.preview) return null;
-  const { preview, kinds, includesLeased } = run;
+  if (result === null || !run?.check) return null;
+  const { check: preview, kinds, includesLeased } = run;
   const isDenied = kinds
     .flatMap((kind) => preview[kind].sample)
     .filter(({ isLeased }) => includesLeased || !isLeased)
@@ -71,8 +71,8 @@ const intro = $derived.by(() => {
 });
 /** The keys that are written if the preview names them all, and otherwise their prefix. */
 const places = $derived.by(() => {
-  if (result === null || !run?.preview) return [];
-  const { preview } = run;
+  if (result === null || !run?.check) return [];
+  const { check: preview } = run;
   const tallies = run.kinds.map((kind) => preview[kind]);
   if (tallies.some(({ keys, sample }) => sample.length < keys)) {
     return [{ key: result.sides[to].prefix, isPrefix: true }];
@@ -80,12 +80,12 @@ const places = $derived.by(() => {
   const names = tallies.flatMap(({ sample }) => sample);
   return names.map(({ name }) => ({ key: result.keyOf(to, name), isPrefix: false }));
 });
-const isPreview = $derived(run === null || run.phase === 'preview');
+const isPreview = $derived(run === null || !(run.isWriting || run.isOver));
 const error = $derived(run?.error ?? model.error);
 const scan = $derived(model.result?.progress);
 
 function close(): void {
-  onclose(run?.hasWritten === true);
+  onclose(run?.isOver === true);
 }
 </script>
 
@@ -105,15 +105,14 @@ function close(): void {
     {#if isUnreliable(wording.clusters[from]?.snapshot)}<Notice tone="warn">{w('damaged')}</Notice>{/if}
     {#if wording.product !== undefined}<p class="sm dim">{w('notConsistent', { product: wording.product })}</p>{/if}
     {#if refusal !== null}<Notice tone="warn">{refusal}</Notice>{/if}
-    {#if run?.preview && result !== null}
+    {#if run?.check && result !== null}
       <ApplyPreview {run} {result} {to} hasLeases={wording.product === undefined} />
     {:else if model.result !== null && error === null}
       <Meter value={scan?.total ? scan.read / scan.total : 0} label={w('comparing')} tone="plain" />
     {/if}
   {:else if run?.isWriting}
-    {@const done = (run.progress?.changed ?? 0) + (run.progress?.conflicts ?? 0)}
     <p role="status">{w('writing')}</p>
-    <Meter value={done / Math.max(1, run.writes)} label={w('writing')} tone="plain" />
+    <Meter value={run.share} label={w('writing')} tone="plain" />
   {:else if run?.progress}
     {@const { changed, conflicts, conflictSample, leaseEnded, ended } = run.progress}
     <p class="med" role="status" data-testid="apply-outcome">
@@ -138,17 +137,17 @@ function close(): void {
   {#if error !== null}<Notice tone="danger" testid="apply-error">{errorText(error)}</Notice>{/if}
   {#snippet footer()}
     {#if run?.isWriting}
-      <Button disabled={run.progress === null} onclick={() => run?.stop()}>{w('stop')}</Button>
+      <Button disabled={run.progress === null} onclick={() => run?.cancel()}>{w('stop')}</Button>
     {:else if isPreview}
       <Button onclick={close}>{t('common.cancel')}</Button>
       <Button
-        variant={run?.kinds.includes(to) && run.preview?.[to].keys ? 'dangerFill' : 'primary'}
+        variant={run?.kinds.includes(to) && run.check?.[to].keys ? 'dangerFill' : 'primary'}
         disabled={!run?.writes || refusal !== null || !isSettled}
         testid="apply-run"
         onclick={() => run?.run()}>{w(`${verb}Run`, { n: run?.writes ?? 0 })}</Button
       >
     {:else}
-      {#if run?.canUndo}<Button testid="apply-undo" onclick={() => run?.undo()}>{w('undo')}</Button>{/if}
+      {#if run?.undoAction}<Button testid="apply-undo" onclick={() => run?.undo()}>{w('undo')}</Button>{/if}
       <Button variant="primary" testid="apply-close" onclick={close}>{verb === 'copy' && wording.product ? w('copyCompare') : t('common.close')}</Button>
     {/if}
   {/snippet}

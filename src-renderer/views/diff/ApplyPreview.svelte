@@ -1,5 +1,6 @@
 <script lang="ts">
 import Checkbox from '#components/Checkbox.svelte';
+import Sign from '#components/changes/Sign.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { SideName } from '#contract/diff/diff.ts';
 import type { DiffKind } from '#contract/diff/kinds.ts';
@@ -8,7 +9,6 @@ import { useMessages } from '#lib/context.ts';
 import type { ApplyRun, Effect } from './apply-run.svelte.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { diffMessages } from './messages.ts';
-import Sign from './Sign.svelte';
 
 interface Props {
   run: ApplyRun;
@@ -36,7 +36,7 @@ const leaseHint = $derived.by(() => {
 });
 const offered = $derived(
   ([to === 'left' ? 'right' : 'left', 'changed', to] as const).flatMap((kind) => {
-    const [effect, tally] = [run.effectOf(kind), run.preview?.[kind]];
+    const [effect, tally] = [run.effectOf(kind), run.check?.[kind]];
     return tally?.keys && run.effects[effect] !== undefined ? { effect, ...tally } : [];
   }),
 );

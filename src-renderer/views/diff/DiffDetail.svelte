@@ -1,6 +1,7 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
 import Button from '#components/Button.svelte';
+import Sign from '#components/changes/Sign.svelte';
 import ExactText from '#components/ExactText.svelte';
 import IconButton from '#components/IconButton.svelte';
 import ManifestsButton from '#components/ManifestsButton.svelte';
@@ -12,7 +13,6 @@ import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { diffMessages } from './messages.ts';
-import Sign from './Sign.svelte';
 import type { Direction, Wording } from './wording.ts';
 
 interface Props {

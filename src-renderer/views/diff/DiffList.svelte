@@ -2,36 +2,31 @@
 import { untrack } from 'svelte';
 import Button from '#components/Button.svelte';
 import Checkbox from '#components/Checkbox.svelte';
+import ChangeSummary from '#components/changes/ChangeSummary.svelte';
+import Sign from '#components/changes/Sign.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import VirtualList from '#components/VirtualList.svelte';
 import type { DiffEntry, DiffFolder } from '#contract/diff/diff.ts';
 import { folderOf } from '#contract/diff/kinds.ts';
-import type { RevisionAt } from '#contract/storage/storage.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatWhen } from '#lib/format.ts';
-import ChangeSummary from './ChangeSummary.svelte';
+import { formatBytes } from '#lib/format.ts';
 import type { DiffResult, DiffRow } from './diff-result.svelte.ts';
 import { Marks } from './marks.ts';
 import { diffMessages } from './messages.ts';
-import Sign from './Sign.svelte';
-import { timeOf } from './since.ts';
 import type { Direction, Wording } from './wording.ts';
 
 interface Props {
   result: DiffResult;
   wording: Wording;
-  /** Null hides the column of times. */
-  timeline: readonly RevisionAt[] | null;
   onapply: (direction: Direction, entry: DiffEntry) => void;
 }
 
-const { result, wording, timeline, onapply }: Props = $props();
+const { result, wording, onapply }: Props = $props();
 const app = useApp();
 const w = useMessages(diffMessages);
 
 let active = $state(-1);
-let openedAt = $state(-1);
 /** The marks from before the range that is being extended. */
 let anchored = new Marks();
 const restore = $derived(wording.verb === 'restore' ? wording.directions[0] : undefined);
@@ -86,7 +81,7 @@ function open(index: number): void {
   const row = result.rowAt(index);
   if (row === undefined || row.kind === 'folder') return;
   result.opened = row;
-  openedAt = index;
+  result.openedAt = index;
 }
 
 function onkey(event: KeyboardEvent): void {
@@ -95,10 +90,10 @@ function onkey(event: KeyboardEvent): void {
   else result.setMarks(new Marks());
 }
 
-function whenOf({ right }: DiffEntry): string {
-  if (right === null || timeline === null) return '';
-  const atMs = timeOf(right.modRevision, timeline);
-  return atMs === null ? w('rev', { revision: right.modRevision }) : formatWhen(atMs, app.nowMs);
+function sizesOf({ left, right }: DiffEntry): string {
+  return [left, right]
+    .flatMap((side) => (side === null ? [] : formatBytes(side.sizeBytes)))
+    .join(' → ');
 }
 </script>
 
@@ -140,7 +135,7 @@ function whenOf({ right }: DiffEntry): string {
       </span>
       {#if entry.left?.isLeased || entry.right?.isLeased}<span class="faint xs">{w(wording.product === undefined ? 'lease' : 'transient')}</span>{/if}
     </span>
-    <span role="gridcell" class="what"><ChangeSummary {entry} /></span>
+    <span role="gridcell" class="what"><ChangeSummary summary={entry.summary} isChanged={entry.kind === 'changed'} fallback={sizesOf(entry)} /></span>
     <span role="gridcell" class="end faint">
       {#if restore !== undefined && entry.left !== null}
         <Button
@@ -151,7 +146,7 @@ function whenOf({ right }: DiffEntry): string {
           testid="diff-row-restore"
           onclick={() => onapply(restore, entry)}>{restore.label}</Button
         >
-      {:else}{whenOf(entry)}{/if}
+      {/if}
     </span>
   </div>
 {/snippet}
@@ -161,7 +156,8 @@ function whenOf({ right }: DiffEntry): string {
     count={result.rowCount ?? 0}
     label={w('list')}
     bind:active
-    selected={result.opened === null ? -1 : openedAt}
+    selected={result.opened === null ? -1 : result.openedAt}
+    scroll={result.scroll}
     isMarked={(index) => stateOf(result.rowAt(index)) === 'all'}
     onopen={open}
     onactive={(index) => result.opened !== null && open(index)}
@@ -184,7 +180,6 @@ function whenOf({ right }: DiffEntry): string {
           {w('key')}
         </span>
         <span role="columnheader" class="what">{w('what')}</span>
-        {#if timeline !== null}<span role="columnheader" class="end">{w('when')}</span>{/if}
       </div>
     {/snippet}
     {#snippet row(index)}

@@ -8,7 +8,6 @@ import TextField from '#components/TextField.svelte';
 import type { DiffEntry } from '#contract/diff/diff.ts';
 import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
-import type { RevisionAt } from '#contract/storage/storage.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import DiffDetail from './DiffDetail.svelte';
@@ -21,11 +20,10 @@ interface Props {
   client: ContractClient;
   result: DiffResult;
   wording: Wording;
-  timeline: readonly RevisionAt[] | null;
   onapply: (direction: Direction, entry: DiffEntry) => void;
 }
 
-const { client, result, wording, timeline, onapply }: Props = $props();
+const { client, result, wording, onapply }: Props = $props();
 const w = useMessages(diffMessages);
 
 const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[]>([
@@ -71,7 +69,7 @@ const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[
     </EmptyState>
   {:else}
     <div class="beside">
-      <DiffList {result} {wording} {timeline} {onapply} />
+      <DiffList {result} {wording} {onapply} />
       {#if result.opened !== null}
         {#key result.opened}<DiffDetail {client} {result} entry={result.opened} {wording} {onapply} />{/key}
       {/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
 import Button from '#components/Button.svelte';
+import Sign from '#components/changes/Sign.svelte';
 import IconButton from '#components/IconButton.svelte';
 import Select from '#components/Select.svelte';
 import TextField from '#components/TextField.svelte';
@@ -9,9 +10,9 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SideName } from '#contract/diff/diff.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { diffMessages } from './messages.ts';
 import { type DiffRequest, revisionText, type SideForm } from './request.ts';
-import Sign from './Sign.svelte';
 
 interface Props {
   request: DiffRequest;
@@ -23,7 +24,10 @@ const { request, clusters, onchoose }: Props = $props();
 const app = useApp();
 const w = useMessages(diffMessages);
 
-let form = $derived({ left: request.left, right: request.right });
+/** The edited sides, which apply only to the request that they started from. */
+const draft = useKeptState('sides', { of: '', form: null as Record<SideName, SideForm> | null });
+const requested = $derived({ left: request.left, right: request.right });
+const form = $derived((draft.of === JSON.stringify(requested) && draft.form) || requested);
 const options = $derived(
   clusters.map((cluster) => {
     const name = displayText(cluster.name);
@@ -48,13 +52,18 @@ function edit(side: SideName, change: Partial<SideForm>): void {
   const isLinked =
     side === 'left' && prefix !== undefined && form.left.prefix === form.right.prefix;
   const right = isLinked ? { ...form.right, prefix } : form.right;
-  form = { ...form, right, [side]: { ...form[side], ...change } };
+  draft.form = { ...form, right, [side]: { ...form[side], ...change } };
+  draft.of = JSON.stringify(requested);
 }
 
 function submit(first: SideForm, second: SideForm): void {
   const [from, to] = [revisionText(first.revision), revisionText(second.revision)];
-  if (from === null || to === null) app.toasts.failed(w('notRevision'));
-  else onchoose({ ...first, revision: from }, { ...second, revision: to });
+  if (from === null || to === null) {
+    app.toasts.failed(w('notRevision'));
+    return;
+  }
+  draft.form = null;
+  onchoose({ ...first, revision: from }, { ...second, revision: to });
 }
 
 function onsubmit(event: SubmitEvent): void {

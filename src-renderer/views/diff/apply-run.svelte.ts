@@ -1,4 +1,6 @@
-import type { ContractClient, StreamHandle, StreamHandlers } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { CallCheckedRun } from '#components/operations/call-checked-run.ts';
+import type { Handlers } from '#components/operations/change-run.svelte.ts';
 import type { DiffPreview, DiffSelection, SideName } from '#contract/diff/diff.ts';
 import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
@@ -15,35 +17,20 @@ export interface ApplyChoice {
   includesLeased: boolean;
 }
 
-/** Previews, applies and undoes differences. Once writing has started, the main process continues without the UI. */
-export class ApplyRun {
-  phase = $state<'preview' | 'running' | 'ended' | 'undoing' | 'undone'>('preview');
-  preview = $state.raw<DiffPreview | null>(null);
-  progress = $state.raw<BulkProgress | null>(null);
-  error = $state.raw<unknown>(null);
+/** Previews, applies and undoes differences. */
+export class ApplyRun extends CallCheckedRun<DiffPreview> {
   effects = $state<ApplyChoice['effects']>({});
   includesLeased = $state(false);
-  hasWritten = false;
-  readonly #client: ContractClient;
   readonly #target: { id: string; clusterId: string; to: SideName; selection: DiffSelection };
-  #stream: StreamHandle | null = null;
-  #appliedId = '';
 
   /** `id` is the comparison, and `clusterId` the cluster that is written. */
   constructor(client: ContractClient, id: string, clusterId: string, choice: ApplyChoice) {
+    super(client, clusterId);
     const { to, selection } = choice;
-    this.#client = client;
     this.#target = { id, clusterId, to, selection };
     this.effects = choice.effects;
     this.includesLeased = choice.includesLeased;
-    client.call('diff.preview', { id, selection, limit: SAMPLE_KEYS }).then(
-      (preview) => {
-        this.preview = preview;
-      },
-      (error: unknown) => {
-        this.error = error;
-      },
-    );
+    this.startCheck();
   }
 
   effectOf(kind: DiffKind): Effect {
@@ -57,63 +44,22 @@ export class ApplyRun {
   }
 
   get leased(): number {
-    return this.kinds.reduce((sum, kind) => sum + (this.preview?.[kind].leased ?? 0), 0);
+    return this.kinds.reduce((sum, kind) => sum + (this.check?.[kind].leased ?? 0), 0);
   }
 
   get writes(): number {
-    const keys = this.kinds.reduce((sum, kind) => sum + (this.preview?.[kind].keys ?? 0), 0);
+    const keys = this.kinds.reduce((sum, kind) => sum + (this.check?.[kind].keys ?? 0), 0);
     return this.includesLeased ? keys : keys - this.leased;
   }
 
-  get isWriting(): boolean {
-    return this.phase === 'running' || this.phase === 'undoing';
+  protected readPreview(signal: AbortSignal): Promise<DiffPreview> {
+    const { id, selection } = this.#target;
+    return this.client.call('diff.preview', { id, selection, limit: SAMPLE_KEYS }, { signal });
   }
 
-  get canUndo(): boolean {
-    if (this.phase === 'undone') return this.progress?.ended !== 'done';
-    return this.phase === 'ended' && this.progress?.canUndo === true;
-  }
-
-  run(): void {
-    if (this.phase !== 'preview' || this.writes === 0) return;
+  protected openRun(_revision: number, handlers: Handlers<BulkProgress>): void {
     const { kinds } = this;
     const input = { ...this.#target, kinds, skipsLeased: !this.includesLeased, stays: true };
-    this.#stream = this.#client.open('diff.apply', input, this.#follow('running', 'ended'));
-  }
-
-  undo(): void {
-    if (!this.canUndo) return;
-    if (this.phase === 'ended') this.#appliedId = this.progress?.id ?? '';
-    const input = { clusterId: this.#target.clusterId, id: this.#appliedId, stays: true };
-    this.#stream = this.#client.open('keys.bulkUndo', input, this.#follow('undoing', 'undone'));
-  }
-
-  /** Stops after the current transaction. */
-  stop(): void {
-    if (this.progress === null) return;
-    const input = { clusterId: this.#target.clusterId, id: this.progress.id };
-    this.#client.call('keys.bulkCancel', input).catch(() => {});
-  }
-
-  dispose(): void {
-    this.#stream?.close();
-  }
-
-  #follow(during: ApplyRun['phase'], after: ApplyRun['phase']): StreamHandlers<'diff.apply'> {
-    const former = { phase: this.phase, progress: this.progress };
-    this.phase = during;
-    this.progress = null;
-    this.error = null;
-    return {
-      onItems: (items) => {
-        this.progress = items.at(-1) ?? this.progress;
-        this.hasWritten = true;
-      },
-      onEnd: (error) => {
-        this.error = error;
-        // Without any progress the operation was rejected, and can be tried again.
-        Object.assign(this, this.progress === null ? former : { phase: after });
-      },
-    };
+    this.task.run(this.client, 'diff.apply', input, handlers);
   }
 }

@@ -1,10 +1,8 @@
-/** The sentences around a result: its headline, its caveats, and how far the history reaches. */
+/** The sentences around a result: its headline, its caveats, and the compared revisions. */
 import { isUnreliable } from '#contract/snapshots/info.ts';
-import { formatWhen } from '#lib/format.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { DiffModel } from './diff-model.svelte.ts';
 import type { diffMessages } from './messages.ts';
-import { timeOf } from './since.ts';
 import type { Wording } from './wording.ts';
 
 export interface Captions {
@@ -15,9 +13,8 @@ export interface Captions {
 
 export function captionsOf(
   w: MessageLookup<typeof diffMessages.en>,
-  { result, past }: Pick<DiffModel, 'result' | 'past'>,
+  { result }: Pick<DiffModel, 'result'>,
   wording: Wording,
-  nowMs: number,
 ): Captions {
   const progress = result?.isDone ? result.progress : null;
   if (result === null || progress === null) return { headline: '', notices: [], note: '' };
@@ -32,32 +29,20 @@ export function captionsOf(
     notices.push({ text: w('partlyUnreadable', { name: cluster.name }), tone: 'warn' });
   }
   const n = result.total;
-  if (past === null) {
-    const { excluded, isSameStore, counts, same, revisions } = progress;
-    const isTwice = wording.verb === 'apply' && wording.clusters.left !== wording.clusters.right;
-    if (isSameStore && isTwice) notices.push({ text: w('sameStore'), tone: 'plain' });
-    if (excluded > 0) notices.push({ text: w('overlap', { n: excluded }), tone: 'plain' });
-    const headline =
-      wording.verb === 'restore'
-        ? w('sayGone', { n: counts.left, name: wording.sides.right })
-        : w('sayCompare', { n, same });
-    return { headline, notices, note: product === undefined ? w('compared', revisions) : '' };
-  }
-  const { revision, atMs, caveat } = past.start;
-  const { bounds, timeline } = past.history;
-  if (caveat !== null) {
-    const time = formatWhen(atMs ?? nowMs, nowMs);
-    notices.push({ text: w(caveat, { revision, time }), tone: 'warn' });
+  const { excluded, isSameStore, counts, same, revisions } = progress;
+  const isTwice = wording.verb === 'apply' && wording.clusters.left !== wording.clusters.right;
+  if (isSameStore && isTwice) notices.push({ text: w('sameStore'), tone: 'plain' });
+  if (excluded > 0) notices.push({ text: w('overlap', { n: excluded }), tone: 'plain' });
+  if (wording.verb === 'revert') {
+    return {
+      headline: w('sayRevision', { n, revision: revisions.left }),
+      notices,
+      note: w('compared', revisions),
+    };
   }
   const headline =
-    atMs === null
-      ? w('sayRevision', { n, revision })
-      : w('sayTime', { n, time: formatWhen(atMs, nowMs) });
-  const oldest = { revision: bounds.compactedAt };
-  const oldestMs = timeOf(oldest.revision, timeline);
-  const reach =
-    oldestMs === null
-      ? w('reachRevision', oldest)
-      : w('reachTime', { ...oldest, time: formatWhen(oldestMs, nowMs) });
-  return { headline, notices, note: oldest.revision === 0 ? w('reachAll') : reach };
+    wording.verb === 'restore'
+      ? w('sayGone', { n: counts.left, name: wording.sides.right })
+      : w('sayCompare', { n, same });
+  return { headline, notices, note: product === undefined ? w('compared', revisions) : '' };
 }

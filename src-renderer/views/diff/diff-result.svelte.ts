@@ -1,5 +1,6 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import type {
   DiffEntry,
   DiffFilter,
@@ -22,18 +23,20 @@ export type Sides = Record<SideName, DiffSide> & { isKey: boolean; within?: Bulk
 /** One comparison in the main process: its progress, the visible pages of its list, and the user's selection. */
 export class DiffResult {
   readonly sides: Sides;
-  progress = $state.raw<DiffProgress | null>(null);
-  error = $state.raw<unknown>(null);
   only = $state<DiffKind | 'all'>('all');
   text = $state('');
   /** Null until the first page for the current filter has arrived. */
   rowCount = $state<number | null>(null);
   opened = $state.raw<DiffEntry | null>(null);
+  /** The row of the opened entry. */
+  openedAt = $state(-1);
+  readonly scroll = { topPx: 0 };
   marks = $state.raw(new Marks());
   /** The selected differences; null while they are counted, or if there are none. */
   marked = $state.raw<DiffPreview | null>(null);
   readonly client: ContractClient;
-  readonly #stream: StreamHandle;
+  readonly #scan = new Task<'diff.compare'>();
+  #callError = $state.raw<unknown>(null);
   /** An empty page is being loaded. */
   readonly #pages = new SvelteMap<number, readonly DiffRow[]>();
   #listing = new AbortController();
@@ -44,15 +47,26 @@ export class DiffResult {
     this.sides = sides;
     this.only = filter.only;
     this.text = filter.text;
-    this.#stream = client.open('diff.compare', sides, {
-      onItems: (items) => {
-        this.progress = items.at(-1) ?? this.progress;
-        if (this.progress?.isDone) void this.#load(0);
-      },
-      onEnd: (error) => {
-        this.error = error;
+    this.#scan.run(client, 'diff.compare', sides, {
+      onLatest: ({ isDone }) => {
+        if (isDone) void this.#load(0);
       },
     });
+  }
+
+  get progress(): DiffProgress | null {
+    return this.#scan.latest;
+  }
+
+  get error(): unknown {
+    return this.#scan.error ?? this.#callError;
+  }
+
+  /** The user has selected, opened or scrolled to a difference. The only key of a comparison opens automatically. */
+  get hasPlace(): boolean {
+    return (
+      !this.marks.isEmpty || (this.opened !== null && !this.sides.isKey) || this.scroll.topPx > 0
+    );
   }
 
   get id(): string {
@@ -104,6 +118,7 @@ export class DiffResult {
     this.#listing = new AbortController();
     this.#pages.clear();
     this.rowCount = null;
+    this.scroll.topPx = 0;
     this.opened = null;
     this.setMarks(new Marks());
     if (this.isDone) void this.#load(0);
@@ -139,7 +154,7 @@ export class DiffResult {
   dispose(): void {
     this.#listing.abort();
     this.#counting.abort();
-    this.#stream.close();
+    this.#scan.cancel();
   }
 
   async #load(page: number): Promise<void> {
@@ -162,6 +177,6 @@ export class DiffResult {
   }
 
   #fail(error: unknown, signal: AbortSignal): void {
-    if (!signal.aborted) this.error = error;
+    if (!signal.aborted) this.#callError = error;
   }
 }

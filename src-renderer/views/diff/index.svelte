@@ -1,13 +1,12 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { followNewest } from '#api/follow.ts';
+import { Task } from '#api/task.svelte.ts';
+import Button from '#components/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import IconButton from '#components/IconButton.svelte';
 import Notice from '#components/Notice.svelte';
-import Segments from '#components/Segments.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { StoreProduct } from '#contract/clusters/store-address.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { DiffEntry, SideName } from '#contract/diff/diff.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import { followAccess, useAccess } from '#lib/access.svelte.ts';
@@ -23,12 +22,10 @@ import { Marks } from './marks.ts';
 import { diffMessages } from './messages.ts';
 import ObstacleList from './ObstacleList.svelte';
 import ResultPane from './ResultPane.svelte';
-import { type DiffRequest, paramsOf, requestOf, type SideForm } from './request.ts';
+import { paramsOf, requestOf, type SideForm } from './request.ts';
 import ScanState from './ScanState.svelte';
 import SelectionBar from './SelectionBar.svelte';
 import SidesBar from './SidesBar.svelte';
-import SinceBar from './SinceBar.svelte';
-import { Visits } from './visits.ts';
 import { type Direction, wordingOf } from './wording.ts';
 
 const { cluster, client, params }: ViewProps = $props();
@@ -36,20 +33,25 @@ const app = useApp();
 const w = useMessages(diffMessages);
 const access = useAccess();
 
-const model = untrack(() => {
-  const store = `${cluster.id}.${cluster.etcdClusterId ?? ''}`;
-  const visits = app.keep(cluster.id, 'diff', () => new Visits(app.workspace.of(cluster), store));
-  return new DiffModel(client, (now) => visits.record(now), Date.now);
+const clusterId = untrack(() => cluster.id);
+const compared = app.keep(clusterId, 'diff', () => new DiffModel(client));
+/** A copy has its own comparison, so that it does not replace the user's. */
+const copied = untrack(() => new DiffModel(client));
+const model = $derived(params.copy ? copied : compared);
+$effect(() => () => {
+  compared.leave();
+  copied.dispose();
 });
-$effect(() => () => model.dispose());
-
-let clusters = $state.raw<readonly ClusterSummary[] | null>(null);
 $effect(() => {
-  const onState = (all: readonly ClusterSummary[]) => {
-    clusters = all;
-  };
-  const stream = followNewest(client, 'clusters.follow', {}, { onState });
-  return () => stream.close();
+  const place = params;
+  if (!place.copy) untrack(() => app.setPlace(clusterId, 'diff', place, false));
+});
+
+const clusterList = new Task<'clusters.follow'>();
+const clusters = $derived(clusterList.latest);
+$effect(() => {
+  clusterList.follow(client, 'clusters.follow', {});
+  return () => clusterList.cancel();
 });
 
 // The default second cluster is chosen once per route, so that a change of health cannot redirect a write.
@@ -62,9 +64,10 @@ const request = $derived.by(() => {
 const requestText = $derived(isLoaded ? JSON.stringify(request) : '');
 $effect(() => {
   if (requestText === '') return;
+  const shown = model;
   untrack(() => {
     choice = null;
-    void model.start(request);
+    shown.show(request);
   });
 });
 
@@ -74,22 +77,12 @@ const accesses = {
   right: followAccess(() => ({ client, cluster: named.clusters.right ?? null })),
 };
 const wording = $derived({ ...named, directions: named.directions.map(withPermission) });
-const captions = $derived(captionsOf(w, model, wording, app.nowMs));
-const result = $derived(model.result?.isDone ? model.result : null);
-const isOtherPeriod = $derived(Boolean(model.past?.start.caveat));
+const captions = $derived(captionsOf(w, model, wording));
+const result = $derived(isLoaded && model.result?.isDone ? model.result : null);
 let choice = $state.raw<ApplyChoice | null>(null);
 /** The ZooKeeper or Consul side whose obstacles are listed before all differences are applied. */
 let checked = $state.raw<{ from: SideName; product: StoreProduct } | null>(null);
 let isChecked = $state(false);
-
-$effect(() =>
-  app.offer(() => [
-    ...(can(cluster, 'history')
-      ? [{ id: 'diff.changes', label: () => w('paletteChanges'), run: () => setMode('changes') }]
-      : []),
-    { id: 'diff.compare', label: () => w('paletteCompare'), run: () => setMode('compare') },
-  ]),
-);
 
 /** A restricted user starts with the first prefix that they can read. */
 function withReadablePrefix(given: ViewParams): ViewParams {
@@ -108,11 +101,7 @@ function withPermission(direction: Direction): Direction {
 function go(next: ViewParams): void {
   const before = requestText;
   app.navigate('diff', next);
-  if (requestText === before) void model.refresh();
-}
-
-function setMode(mode: DiffRequest['mode']): void {
-  go({ mode, prefix: request.isKey ? '' : request.left.prefix });
+  if (requestText === before) model.refresh();
 }
 
 function compare(left: SideForm, right: SideForm, more: ViewParams = {}): void {
@@ -132,39 +121,32 @@ function startApply({ to }: Direction, entry?: DiffEntry): void {
     : {
         create: true,
         overwrite: true,
-        ...(source?.unreadable ? {} : { delete: isPicked && !isOtherPeriod }),
+        ...(source?.unreadable ? {} : { delete: isPicked }),
       };
   choice = { to, selection: one ?? result.selection, effects, includesLeased: entry !== undefined };
 }
 
 function closeDialog(hasWritten: boolean): void {
   choice = null;
-  if (params.copy)
-    app.navigate('diff', {
-      ...paramsOf(request.left, request.right, request.isKey),
-      only: request.only,
-    });
-  if (hasWritten) void model.refresh();
+  if (hasWritten) model.refresh();
+}
+
+/** Returns to the keys. A migration from ZooKeeper or Consul continues with a comparison, which verifies it. */
+function closeCopy(hasWritten: boolean): void {
+  copied.dispose();
+  if (!hasWritten || wording.product === undefined) app.navigate('keys');
+  else {
+    compared.dispose();
+    app.navigate('diff', paramsOf(request.left, request.right, request.isKey));
+  }
 }
 </script>
 
 <div class="view">
   <header class="view-head">
-    <h1>{w(request.mode)}</h1>
+    <h1>{w('compare')}</h1>
     <p class="say ell" role="status" data-testid="diff-say">{captions.headline}</p>
     <div class="acts">
-      {#if can(cluster, 'history')}
-        <Segments
-          value={request.mode}
-          label={w('mode')}
-          options={[
-            { value: 'changes', label: w('changes') },
-            { value: 'compare', label: w('compare') },
-          ]}
-          testid="diff-mode"
-          onchange={setMode}
-        />
-      {/if}
       <IconButton
         icon="refresh"
         label={w('refresh')}
@@ -174,15 +156,12 @@ function closeDialog(hasWritten: boolean): void {
       />
     </div>
   </header>
-  {#if request.mode === 'changes'}
-    <SinceBar
-      {request}
-      hasTimes={can(cluster, 'live')}
-      {isOtherPeriod}
-      onchoose={(since, prefix) => go({ mode: 'changes', since, prefix })}
-    />
-  {:else}
-    <SidesBar {request} clusters={clusters ?? [cluster]} onchoose={compare} />
+  <SidesBar {request} clusters={clusters ?? [cluster]} onchoose={compare} />
+  {#if model.isKept}
+    <Notice testid="diff-kept">
+      {w('kept')}
+      {#snippet action()}<Button size="sm" onclick={() => model.refresh()}>{w('compareAgain')}</Button>{/snippet}
+    </Notice>
   {/if}
   {#each captions.notices as { text, tone } (text)}<Notice {tone} testid="diff-notice">{text}</Notice>{/each}
   <div class="body">
@@ -193,8 +172,7 @@ function closeDialog(hasWritten: boolean): void {
     {:else if result === null}
       <ScanState {model} />
     {:else}
-      {@const timeline = model.past?.history.timeline ?? null}
-      <ResultPane {client} {result} {wording} {timeline} onapply={startApply} />
+      <ResultPane {client} {result} {wording} onapply={startApply} />
     {/if}
   </div>
   {#if result !== null}
@@ -210,7 +188,7 @@ function closeDialog(hasWritten: boolean): void {
     {wording}
     {clusters}
     onchoose={(right) => compare(request.left, right, { copy: '1', within: request.within })}
-    onclose={closeDialog}
+    onclose={closeCopy}
   />
 {:else if choice !== null}
   <ApplyDialog {client} {model} {wording} verb={wording.verb} {choice} isSettled={checked === null || isChecked} onclose={closeDialog}>

@@ -12,8 +12,6 @@ export interface SideForm {
 }
 
 export interface DiffRequest {
-  mode: 'changes' | 'compare';
-  since: string;
   left: SideForm;
   right: SideForm;
   /** Each prefix is a full key. */
@@ -32,17 +30,10 @@ export function requestOf(
 ): DiffRequest {
   const isFrozen = !can(cluster, 'watch');
   const { from = cluster.id, key, rev = '' } = params;
-  const wanted = can(cluster, 'history') ? params.mode : undefined;
-  const mode = wanted ?? (isFrozen ? 'compare' : 'changes');
   const prefix = key ?? params.prefix ?? '';
   const left = { clusterId: from, prefix, revision: rev };
-  const since = params.since ?? (isFrozen ? 'oldest' : '10m');
-  const only = DIFF_KINDS.find((kind) => kind === params.only);
-  const common = { since, isKey: key !== undefined, within: params.within ?? '', left };
-  if (mode !== 'compare') {
-    const right = { ...left, revision: '' };
-    return { ...common, mode: 'changes', right, only: only ?? 'all', isReady: true };
-  }
+  const only = [...DIFF_KINDS, 'all' as const].find((kind) => kind === params.only);
+  const extent = { isKey: key !== undefined, within: params.within ?? '' };
   const { to = counterpartOf(cluster, clusters).id, toPrefix = prefix, toRev = '' } = params;
   const right = { clusterId: to, prefix: toPrefix, revision: toRev };
   const isDistinct = from !== to || prefix !== toPrefix || rev !== toRev;
@@ -50,7 +41,7 @@ export function requestOf(
   const isRecovery =
     can(cluster, 'snapshot') && from === cluster.id && key === undefined && !params.copy;
   const shown = only ?? (isRecovery ? 'left' : 'all');
-  return { ...common, mode: 'compare', right, only: shown, isReady: isDistinct && isChosen };
+  return { ...extent, left, right, only: shown, isReady: isDistinct && isChosen };
 }
 
 export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewParams {

@@ -46,7 +46,9 @@ export function wordingOf(
   const isLive = (side: SideName) => clusters[side] !== undefined && can(clusters[side], 'write');
   const isSnapshot =
     clusters.left !== undefined && can(clusters.left, 'snapshot') && isLive('right');
-  const verb = request.mode === 'changes' ? 'revert' : isSnapshot ? 'restore' : 'apply';
+  const isSameKeys = left.clusterId === right.clusterId && left.prefix === right.prefix;
+  const isRevert = isSameKeys && Number(left.revision) > 0 && Number(right.revision) === 0;
+  const verb = isRevert ? 'revert' : isSnapshot ? 'restore' : 'apply';
   const label = (side: SideName) => {
     const { clusterId, prefix, revision } = request[side];
     if (verb === 'revert') return w(side === 'left' ? 'before' : 'now');

@@ -2,7 +2,7 @@
 import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { NOTHING_DONE } from './bulk-runner.ts';
-import { editOf, type Work } from './operation-file.ts';
+import { editedKeys, editOf, type Work } from './operation-file.ts';
 import type { StoredOperation, UnreadableOperation } from './operation-folder.ts';
 
 type All = readonly StoredOperation[];
@@ -47,7 +47,9 @@ export function toView(stored: StoredOperation, all: All, isRunning: boolean): K
   const { id, begun, now } = stored;
   const { work, startedAtMs } = begun;
   const edit = editOf(work);
-  const edited = work.kind === 'edit' ? [{ key: begun.place, isPrefix: false }] : [];
+  const edited =
+    work.kind === 'edit' ? editedKeys(begun).map((key) => ({ key, isPrefix: false })) : [];
+  const count = edit?.keys && { count: edit.keys.length };
   const places = work.kind === 'bulk' ? placesOf(work.scope) : edited;
   const undone = all.find((one) => one.id === undoneOf(stored));
   const total = undone?.now.changed ?? now.total;
@@ -58,10 +60,11 @@ export function toView(stored: StoredOperation, all: All, isRunning: boolean): K
     action: work.kind === 'bulk' ? work.action : null,
     places: places.slice(0, MAX_BULK_SAMPLE),
     placeCount: places.length,
-    ...(edit === null ? {} : { edit: { verb: edit.verb, key: begun.place } }),
+    ...(edit === null ? {} : { edit: { verb: edit.verb, key: begun.place, ...count } }),
     ...(work.kind === 'import' && work.fileName ? { file: work.fileName } : {}),
     ...(isRedo(stored, all) ? { isRedo: true } : {}),
     ...(work.kind === 'apply' ? { applied: { prefix: work.prefix, source: work.source } } : {}),
+    ...(work.kind === 'apply' && work.reverts ? { reverts: work.reverts } : {}),
     undoes: undoneOf(stored),
     startedAtMs,
     looked: undone === undefined ? total - now.behind : now.passed,

@@ -10,6 +10,8 @@ export interface ApplyWork {
   revision: number;
   /** The name of the source's cluster. Revision 0 was the current one. */
   source: { name: string; prefix: Uint8Array; revision: number };
+  /** The revision that is reverted, if the changes come from the history instead of a comparison. */
+  reverts?: number;
   count: number;
 }
 

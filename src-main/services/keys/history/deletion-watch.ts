@@ -1,7 +1,7 @@
 /** Replays the history of one member to a watch. The hard part is detecting when the replay is complete. */
 import type { Clock } from '#base/clock.ts';
 import { keysMessage } from '#messages/keys.ts';
-import type { KeyValue } from '#proto/etcd/kv.ts';
+import { Event_EventType, type KeyValue } from '#proto/etcd/kv.ts';
 import {
   WatchCreateRequest,
   WatchCreateRequest_FilterType,
@@ -34,6 +34,12 @@ export interface Plan {
   clock: Clock;
   /** May receive a deletion twice, if a member fails and the next one repeats the replay. */
   onDeletion: (kv: KeyValue) => void;
+  /** Without it, the server filters out the puts. */
+  onPut?: ((kv: KeyValue) => void) | undefined;
+  /** Called whenever a member starts the replay. */
+  onStart?: () => void;
+  /** Ends the replay once an event shows that `newest` is complete, instead of catching up with the store. */
+  stopsAtNewest?: boolean;
   signal: AbortSignal | undefined;
   /** Makes the server split its responses, which is expensive; see remote/watch-responses.ts. */
   fragment?: boolean;
@@ -177,6 +183,7 @@ export class DeletionWatch {
   }
 
   async run(): Promise<ReplayEnd> {
+    this.#plan.onStart?.();
     this.#supportsProgress = await supportsProgress(this.#channel, this.#plan);
     this.#checkedAtMs = this.#plan.clock.nowMs();
     return listen(
@@ -192,14 +199,14 @@ export class DeletionWatch {
   }
 
   #requests(): WatchRequest[] {
-    const { range, from, fragment = false } = this.#plan;
+    const { range, from, onPut, fragment = false } = this.#plan;
     const replay = { ...WatchCreateRequest.create(), ...range, fragment };
     const fence = { ...WatchCreateRequest.create(), key: range.key };
     return [
       createRequest({
         ...replay,
         startRevision: from,
-        filters: [WatchCreateRequest_FilterType.NOPUT],
+        filters: onPut === undefined ? [WatchCreateRequest_FilterType.NOPUT] : [],
       }),
       PROGRESS,
       createRequest({ ...fence, filters: NOTHING }),
@@ -207,7 +214,7 @@ export class DeletionWatch {
   }
 
   #onResponse(response: WatchResponse, send: Send): ReplayEnd | null {
-    const { newest, onDeletion } = this.#plan;
+    const { newest } = this.#plan;
     const now = this.#plan.clock.nowMs();
     if (response.created) this.#ids.push(response.watchId);
     const isWitness = this.#ids.lastIndexOf(response.watchId) > FENCE;
@@ -233,8 +240,19 @@ export class DeletionWatch {
       return hasAll ? { kind: 'done' } : null;
     }
     this.#quietAtMs = Math.max(this.#quietAtMs, now + ROUND_MS);
-    for (const { kv } of response.events) if (kv !== undefined) onDeletion(kv);
-    return null;
+    return this.#onEvents(response);
+  }
+
+  #onEvents({ events, fragment }: WatchResponse): ReplayEnd | null {
+    const { newest, stopsAtNewest, onDeletion, onPut } = this.#plan;
+    for (const { kv, type } of events) {
+      if (kv === undefined) continue;
+      if (type === Event_EventType.PUT) onPut?.(kv);
+      else onDeletion(kv);
+    }
+    // A fragment may end in the middle of a revision.
+    const complete = (events.at(-1)?.kv?.modRevision ?? 0) - (fragment ? 1 : 0);
+    return stopsAtNewest && complete >= newest ? { kind: 'done' } : null;
   }
 
   #openWitness(send: Send): void {

@@ -5,6 +5,7 @@ import Button from '#components/Button.svelte';
 import Icon from '#components/Icon.svelte';
 import Notice from '#components/Notice.svelte';
 import Select from '#components/Select.svelte';
+import { Latest } from '#components/values/latest.svelte.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatDateTime, formatDuration, formatInteger } from '#lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
@@ -29,8 +30,10 @@ const TYPE_MS = 400;
 
 let field: HTMLInputElement | undefined = $state();
 
-const when = $derived(model.timeOf(model.wanted));
-const times = $derived(model.times(untrack(() => app.nowMs)));
+const writtenAt = new Latest(() => model.timeOf(model.wanted));
+const ages = new Latest(() => model.times(untrack(() => app.nowMs)));
+const when = $derived(writtenAt.value ?? null);
+const times = $derived(ages.value ?? []);
 const isCompacted = $derived(
   browser.pages.problem !== null && asCallError(browser.pages.problem).code === 'Compacted',
 );

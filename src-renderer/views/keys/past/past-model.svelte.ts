@@ -1,5 +1,4 @@
 import type { ContractClient } from '#api/client.ts';
-import type { RevisionAt } from '#contract/storage/storage.ts';
 
 /** The ages offered in the "Go back by" menu. */
 const AGES_MS = [60_000, 300_000, 900_000, 3_600_000, 14_400_000, 86_400_000, 604_800_000];
@@ -14,7 +13,6 @@ export class PastModel {
   /** The oldest and newest revisions known to be readable. */
   oldest = $state(1);
   newest = $state(1);
-  timeline = $state.raw<readonly RevisionAt[]>([]);
   /** The typed or dragged revision. The list follows after a debounce delay. */
   wanted = $state(0);
   readonly #client: ContractClient;
@@ -41,12 +39,6 @@ export class PastModel {
     this.wanted = revision;
     this.newest = revision;
     await this.readBounds();
-    try {
-      const input = { clusterId: this.#clusterId };
-      this.timeline = await this.#client.call('storage.timeline', input);
-    } catch {
-      // Without a timeline the user can choose only by revision, not by time.
-    }
   }
 
   /** Reloads the range of readable revisions. */
@@ -70,32 +62,22 @@ export class PastModel {
     this.#timer = setTimeout(() => this.#showRevision(within), pauseMs);
   }
 
-  /** Returns the time of the last sample at or before a revision, in Unix ms, or null if there is none. */
-  timeOf(revision: number): number | null {
-    let found: number | null = null;
-    for (const entry of this.timeline) {
-      if (entry.revision > revision) break;
-      found = entry.atMs;
-    }
-    return found;
+  /** Returns about when a revision was written, in Unix ms, or null if that is unknown. */
+  async timeOf(revision: number): Promise<number | null> {
+    const input = { clusterId: this.#clusterId, revisions: [revision] };
+    return (await this.#client.call('history.times', input))[0] ?? null;
   }
 
-  /** Returns the revision that was current at each age, where it is recorded and still readable. */
-  times(nowMs: number): PastTime[] {
-    const first = this.timeline[0];
-    if (first === undefined) return [];
-    const times: PastTime[] = [];
-    for (const ageMs of AGES_MS) {
-      const atMs = nowMs - ageMs;
-      if (atMs < first.atMs) break;
-      const entry = this.timeline.findLast((one) => one.atMs <= atMs);
+  /** Returns the revision that was current at each age, where it is known and still readable. */
+  async times(nowMs: number): Promise<PastTime[]> {
+    const { oldest } = this;
+    const input = { clusterId: this.#clusterId, timesMs: AGES_MS.map((ageMs) => nowMs - ageMs) };
+    const revisions = await this.#client.call('history.revisions', input);
+    return AGES_MS.flatMap((ageMs, i) => {
+      const revision = revisions[i] ?? 0;
       // Without writes in between, several ages map to the same revision.
-      if (entry?.revision === times.at(-1)?.revision) continue;
-      if (entry !== undefined && entry.revision >= this.oldest) {
-        times.push({ ageMs, revision: entry.revision });
-      }
-    }
-    return times;
+      return revision >= oldest && revisions.indexOf(revision) === i ? { ageMs, revision } : [];
+    });
   }
 
   dispose(): void {

@@ -26,10 +26,7 @@ describe('PastModel', () => {
     const went: number[] = [];
     const fake = new FakeClient();
     fake.answer('keys.bounds', bounds);
-    fake.answer('storage.timeline', () => [
-      { atMs: 1_000_000, revision: 40 },
-      { atMs: 2_000_000, revision: 60 },
-    ]);
+    fake.answer('history.revisions', () => [60, 60, 40, null]);
     const below = () => bytes('/');
     return { model: new PastModel(fake.client, 'c1', below, (to) => went.push(to)), went };
   }
@@ -52,9 +49,7 @@ describe('PastModel', () => {
     const { model } = setup(async () => ({ compactedAt: 50, newest: 70 }));
     await model.begin(65);
     // A minute ago revision 60 was current; 15 minutes ago 40, which is compacted.
-    expect(model.times(2_070_000)).toEqual([{ ageMs: 60_000, revision: 60 }]);
-    expect(model.timeOf(59)).toBe(1_000_000);
-    expect(model.timeOf(39)).toBeNull();
+    expect(await model.times(2_070_000)).toEqual([{ ageMs: 60_000, revision: 60 }]);
   });
 
   it('offers revisions from 1 if the bounds cannot be read', async () => {

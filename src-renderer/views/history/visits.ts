@@ -18,14 +18,17 @@ export class Visits {
     this.#previous = atMs ? { revision: Number(revision), atMs: Number(atMs) } : null;
   }
 
-  /** Records the current revision, and returns the end of the previous visit. */
-  record(now: RevisionAt): RevisionAt | null {
+  /** Returns the end of the previous visit. */
+  previous(nowMs: number): RevisionAt | null {
     const latest = this.#latest;
-    if (latest !== null && now.atMs - latest.atMs > SAME_VISIT_MS) this.#previous = latest;
-    this.#latest = now;
-    this.#storage.setItem(this.#key, `${now.revision} ${now.atMs}`);
-    return this.#previous;
+    return latest !== null && nowMs - latest.atMs > SAME_VISIT_MS ? latest : this.#previous;
   }
 
-  dispose(): void {}
+  /** Records the newest revision that the user has seen. */
+  record(now: RevisionAt): void {
+    this.#previous = this.previous(now.atMs);
+    if (now.revision !== this.#latest?.revision)
+      this.#storage.setItem(this.#key, `${now.revision} ${now.atMs}`);
+    this.#latest = now;
+  }
 }

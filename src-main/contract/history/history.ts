@@ -1,0 +1,132 @@
+/** The changes to a cluster's keys, from the server's history and from the journals of this app's operations. */
+import { z } from 'zod';
+import { type Calls, gives } from '../define.ts';
+import type { DiffSummary } from '../diff/diff.ts';
+import { inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
+import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.ts';
+import type { HistoryBounds } from '../keys/past.ts';
+
+const MAX_TIMES = 1_000;
+
+/** With `isKey`, the prefix is a full key. */
+const filter = z
+  .object({ prefix: keyBytes, isKey: z.boolean(), onlyDeletions: z.boolean() })
+  .strict();
+export type HistoryFilter = z.output<typeof filter>;
+
+/** Revision 1 is the empty store, so the first change has revision 2. */
+const changeRevision = revision.refine((r) => r > 1, 'expected a revision above 1');
+const reverted = { filter, revision: changeRevision, includesLeased: z.boolean() };
+
+export const HISTORY_CALLS = {
+  /** Returns the newest entries after revision `after` and up to `upTo`, which defaults to the current revision. */
+  'history.page': {
+    input: inCluster({
+      filter,
+      after: revision.default(0),
+      upTo: revision.optional(),
+      /** The compact revision of an earlier page, which saves the search for it. */
+      compactedAt: revision.default(0),
+    }),
+    output: gives<HistoryPage>(),
+    effect: 'read',
+    needs: 'history',
+  },
+  /** Describes an operation from its journal, which outlasts a compaction. */
+  'history.operation': {
+    input: inCluster({ filter, id: bulkId }),
+    output: gives<OperationHistory>(),
+    effect: 'read',
+  },
+  /** Returns the values of a key before and after a revision. Throws Compacted, unless `operation` wrote it. */
+  'history.values': {
+    input: inCluster({ key: nonEmptyKey, revision: changeRevision, operation: bulkId.optional() }),
+    output: gives<ChangedValues>(),
+    effect: 'read',
+    needs: 'history',
+  },
+  /** Returns when each existing revision was first seen, in Unix ms and up to 90 seconds late; null if unknown. */
+  'history.times': {
+    input: inCluster({ revisions: z.array(revision).max(MAX_TIMES) }),
+    output: gives<(number | null)[]>(),
+    effect: 'app',
+    needs: 'history',
+  },
+  /** Returns the revision that was current at each time, or up to 90 seconds earlier; null if unknown. */
+  'history.revisions': {
+    input: inCluster({ timesMs: z.array(z.number()).max(MAX_TIMES) }),
+    output: gives<(number | null)[]>(),
+    effect: 'app',
+    needs: 'history',
+  },
+  /** Previews the revert of a revision's changes that pass the filter. Throws Compacted. */
+  'history.revertCheck': {
+    input: inCluster(reverted),
+    output: gives<RevertCheck>(),
+    effect: 'read',
+    needs: 'history',
+  },
+} as const satisfies Calls;
+
+export const HISTORY_STREAMS = {
+  /** Runs a previewed revert as a bulk operation, which skips keys that have changed since the preview. */
+  'history.revert': {
+    input: inCluster({ ...reverted, checkedAt: changeRevision, digest: z.string().max(64), stays }),
+    output: gives<BulkProgress>(),
+    effect: 'destroy',
+    needs: 'write',
+  },
+} as const satisfies Calls;
+
+export type ChangeKind = 'created' | 'changed' | 'deleted';
+
+export interface KeyChange {
+  key: Uint8Array;
+  kind: ChangeKind;
+  revision: number;
+}
+
+/** The changes of one revision or operation that pass the filter. */
+export interface HistoryEntry {
+  /** The revision of the last change. */
+  revision: number;
+  counts: Record<ChangeKind, number>;
+  /** The first few changes. */
+  changes: KeyChange[];
+  /** Describes the first change. Null if its values are unknown or too large. */
+  summary: DiffSummary | null;
+  atMs: number | null;
+}
+
+/** The revisions above `after`, up to and including `upTo`. */
+export interface RevisionSpan {
+  after: number;
+  upTo: number;
+}
+
+/** The span is the part of the request that was read. It never includes the compact revision. */
+export interface HistoryPage extends RevisionSpan, HistoryBounds {
+  /** Newest first. */
+  entries: HistoryEntry[];
+  /** False if the server, usually a proxy, did not confirm that it has sent every event of the span. */
+  isConfirmed: boolean;
+}
+
+export interface OperationHistory {
+  entry: HistoryEntry;
+  /** The revisions that it wrote, oldest first. Empty if the cluster has been replaced or restored since. */
+  spans: RevisionSpan[];
+}
+
+/** A value is null if the key did not exist, or if an operation changed only its lease. */
+export type ChangedValues = Record<'before' | 'after', Uint8Array | null>;
+
+export interface RevertCheck extends UndoCheck {
+  /** Keys that already have their previous value. */
+  same: number;
+  /** Keys that have or had a lease. They are reverted only with `includesLeased`. */
+  leased: number;
+  /** The revision and the hash of the preview, to pass to `history.revert`. */
+  checkedAt: number;
+  digest: string;
+}

@@ -1,0 +1,22 @@
+// Messages about the history of a cluster's keys.
+import { defineMessages } from '#base/message.ts';
+
+export const historyMessage = defineMessages('history', {
+  timeout: {
+    en: 'the server did not replay its history in time',
+    zh: '服务器未能及时回放历史',
+  },
+  timeoutHint: { en: 'Try again, or enter a longer prefix.', zh: '请重试，或输入更长的前缀。' },
+  previousUnknown: {
+    en: 'the values before revision {revision} are no longer in the history',
+    zh: '历史中已没有修订版本 {revision} 之前的值',
+  },
+  previousUnknownHint: {
+    en: 'Open an earlier snapshot to restore them.',
+    zh: '如需恢复，请打开更早的快照。',
+  },
+  previewOutdated: {
+    en: 'the cluster’s history no longer matches the preview',
+    zh: '集群的历史与预览不再一致',
+  },
+});

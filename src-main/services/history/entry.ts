@@ -1,0 +1,71 @@
+/** Builds one entry of the history, and reads the values of its changes. */
+import { CodedError } from '#base/errors.ts';
+import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { ChangedValues, HistoryEntry, KeyChange } from '#contract/history/history.ts';
+import { historyMessage } from '#messages/history.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { type Decoder, MAX_SUMMARY_VALUE_BYTES, summarize } from '../diff/summary.ts';
+import { failure } from '../shared/errors.ts';
+
+const MAX_CHANGES_NAMED = 50;
+
+export function emptyEntry(): HistoryEntry {
+  const counts = { created: 0, changed: 0, deleted: 0 };
+  return { revision: 0, counts, changes: [], summary: null, atMs: null };
+}
+
+export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChange): void {
+  entry.revision = revision;
+  entry.counts[kind] += 1;
+  if (entry.changes.length < MAX_CHANGES_NAMED) {
+    entry.changes.push({ key: new Uint8Array(key), kind, revision });
+  }
+}
+
+export async function summaryOf(
+  decoder: Decoder,
+  key: Uint8Array,
+  { before, after }: ChangedValues,
+): Promise<DiffSummary | null> {
+  if (Math.max(before?.length ?? 0, after?.length ?? 0) > MAX_SUMMARY_VALUE_BYTES) return null;
+  return summarize(
+    before && { key, value: before, decoder },
+    after && { key, value: after, decoder },
+  );
+}
+
+/** Throws Compacted if the previous value is unknown. */
+export async function readValues(
+  etcd: EtcdConnection,
+  { key, revision }: Pick<KeyChange, 'key' | 'revision'>,
+  signal: AbortSignal,
+): Promise<ChangedValues> {
+  const read = async (at: number) =>
+    (await etcd.range({ key: Buffer.from(key), revision: at }, { signal })).kvs[0] ?? null;
+  try {
+    const [before, after] = await Promise.all([read(revision - 1), read(revision)]);
+    requirePrevious(before, after, revision);
+    return { before: before?.value ?? null, after: after?.value ?? null };
+  } catch (error) {
+    throw isCompacted(error) ? previousUnknown(revision) : error;
+  }
+}
+
+/** A missing previous version, as in a damaged store, must not be mistaken for the creation of the key. */
+export function requirePrevious(
+  before: KeyValue | null,
+  after: KeyValue | null,
+  revision: number,
+): void {
+  if (before === null && after?.createRevision !== revision) throw previousUnknown(revision);
+}
+
+export function previousUnknown(revision: number): Error {
+  const message = historyMessage('previousUnknown', { revision });
+  return failure('Compacted', message, historyMessage('previousUnknownHint'));
+}
+
+export function isCompacted(error: unknown): boolean {
+  return error instanceof CodedError && error.code === 'Compacted';
+}

@@ -1,0 +1,66 @@
+/** Reads the changes in a span of revisions, by replaying the server's history to a watch. */
+import { equalBytes, startsWith } from '#base/bytes.ts';
+import type { Clock } from '#base/clock.ts';
+import type {
+  ChangeKind,
+  HistoryFilter,
+  KeyChange,
+  RevisionSpan,
+} from '#contract/history/history.ts';
+import { historyMessage } from '#messages/history.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import type { Decoder } from '../diff/summary.ts';
+import { replayAnywhere } from '../keys/history/deletion-replay.ts';
+import type { ReplayEnd } from '../keys/history/deletion-watch.ts';
+import { listedRange } from '../keys/key-list.ts';
+import { failure } from '../shared/errors.ts';
+
+const REPLAY_TIMEOUT_MS = 30_000;
+
+export interface HistorySource {
+  etcd: EtcdConnection;
+  values: Decoder;
+  times: { clock: Clock };
+}
+
+interface ChangeCollector {
+  /** Discards the changes so far, because a member starts the replay from the beginning. */
+  reset(): void;
+  /** Receives the changes oldest first. The key is a view into a whole response. */
+  add(change: KeyChange): void;
+}
+
+/** Throws Timeout, PermissionDenied and connection errors. */
+export async function replayChanges(
+  { etcd, times: { clock } }: HistorySource,
+  { filter, after, upTo }: RevisionSpan & { filter: HistoryFilter },
+  collector: ChangeCollector,
+  signal?: AbortSignal,
+): Promise<ReplayEnd> {
+  const { key, end: rangeEnd } = listedRange(filter);
+  const add = (kv: KeyValue, kind: ChangeKind) => {
+    if (kv.modRevision <= upTo) collector.add({ key: kv.key, kind, revision: kv.modRevision });
+  };
+  const onPut = (kv: KeyValue) =>
+    add(kv, kv.createRevision === kv.modRevision ? 'created' : 'changed');
+  const end = await replayAnywhere(etcd, {
+    range: filter.isKey ? { key } : { key, rangeEnd },
+    from: after + 1,
+    newest: upTo,
+    stopsAtNewest: true,
+    deadline: clock.nowMs() + REPLAY_TIMEOUT_MS,
+    clock,
+    signal,
+    onStart: () => collector.reset(),
+    onPut: filter.onlyDeletions ? undefined : onPut,
+    onDeletion: (kv) => add(kv, 'deleted'),
+  });
+  if (end.kind !== 'late') return end;
+  throw failure('Timeout', historyMessage('timeout'), historyMessage('timeoutHint'));
+}
+
+export function passes({ key, kind }: KeyChange, filter: HistoryFilter): boolean {
+  if (filter.onlyDeletions && kind !== 'deleted') return false;
+  return filter.isKey ? equalBytes(key, filter.prefix) : startsWith(key, filter.prefix);
+}

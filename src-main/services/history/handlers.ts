@@ -1,0 +1,60 @@
+import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
+import { historyBounds } from '../keys/history/history-bounds.ts';
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { readValues } from './entry.ts';
+import type { HistorySource } from './events.ts';
+import { describeOperation, journaledValues } from './operation-history.ts';
+import { readPage } from './page.ts';
+import { checkRevert, revertChanges } from './revert.ts';
+import type { RevisionTimes } from './revision-times.ts';
+
+interface HistoryCluster extends HistorySource {
+  name: string;
+  bulk: BulkOperations;
+  revisionTimes: RevisionTimes;
+}
+
+export function historyHandlers(
+  cluster: ClusterLookup<HistoryCluster>,
+): FeatureHandlers<`history.${string}`> {
+  return {
+    calls: {
+      'history.page': async (input, { signal }) => {
+        const source = cluster(input);
+        const { compactedAt, filter } = input;
+        const bounds = await historyBounds(source.etcd, compactedAt, { signal }, filter.prefix);
+        const page = await readPage(source, input, bounds, signal);
+        const times = source.revisionTimes.timesOf(page.entries.map(({ revision }) => revision));
+        for (const [i, entry] of page.entries.entries()) entry.atMs = times[i] ?? null;
+        return page;
+      },
+      'history.operation': (input, { signal }) =>
+        cluster(input).bulk.readJournal(input.id, (journal) =>
+          describeOperation(cluster(input), journal, input.filter, signal),
+        ),
+      'history.values': (input, { signal }) => {
+        const { etcd, bulk } = cluster(input);
+        if (input.operation === undefined) return readValues(etcd, input, signal);
+        return bulk.readJournal(input.operation, (journal) =>
+          journaledValues(journal, input, signal),
+        );
+      },
+      'history.times': (input) => cluster(input).revisionTimes.timesOf(input.revisions),
+      'history.revisions': (input) => cluster(input).revisionTimes.revisionsAt(input.timesMs),
+      'history.revertCheck': (input, { signal }) => checkRevert(cluster(input), input, signal),
+    },
+    streams: {
+      'history.revert': {
+        mode: 'latest',
+        open: (input, sink) => {
+          const target = cluster(input);
+          const { revision, checkedAt, stays } = input;
+          const { prefix } = input.filter;
+          const source = { name: target.name, prefix, revision: revision - 1 };
+          const work = { prefix, revision: checkedAt, source, reverts: revision };
+          return target.bulk.runChanges({ work, stays }, revertChanges(target, input), sink);
+        },
+      },
+    },
+  };
+}

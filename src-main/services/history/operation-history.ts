@@ -1,0 +1,76 @@
+/** Reads the changes of an operation from its journal. */
+import { CodedError } from '#base/errors.ts';
+import type {
+  ChangedValues,
+  HistoryFilter,
+  KeyChange,
+  OperationHistory,
+  RevisionSpan,
+} from '#contract/history/history.ts';
+import type { AppliedTxn, OperationFile } from '../keys/bulk/operation-file.ts';
+import { checkSameCluster } from '../keys/bulk/same-cluster.ts';
+import { addChange, emptyEntry, previousUnknown, summaryOf } from './entry.ts';
+import { type HistorySource, passes } from './events.ts';
+
+export async function describeOperation(
+  source: HistorySource,
+  journal: OperationFile,
+  filter: HistoryFilter,
+  signal: AbortSignal,
+): Promise<OperationHistory> {
+  const entry = emptyEntry();
+  const spans: RevisionSpan[] = [];
+  for await (const txn of journal.done()) {
+    signal.throwIfAborted();
+    const changes = changesOf(txn);
+    // A transaction that writes nothing reports the revision of an earlier write.
+    if (changes.length > 0) addRevision(spans, txn.revision);
+    for (const change of changes.filter((one) => passes(one, filter))) {
+      if (entry.changes.length === 0)
+        entry.summary = await summaryOf(source.values, change.key, change);
+      addChange(entry, change);
+    }
+  }
+  entry.atMs = journal.begun.startedAtMs;
+  return { entry, spans: (await isInHistory(source, journal)) ? spans : [] };
+}
+
+export async function journaledValues(
+  journal: OperationFile,
+  { key, revision }: Pick<KeyChange, 'key' | 'revision'>,
+  signal: AbortSignal,
+): Promise<ChangedValues> {
+  for await (const txn of journal.done()) {
+    signal.throwIfAborted();
+    if (txn.revision !== revision) continue;
+    const change = changesOf(txn).find((one) => Buffer.compare(one.key, key) === 0);
+    if (change !== undefined) return { before: change.before, after: change.after };
+  }
+  throw previousUnknown(revision);
+}
+
+function changesOf({ steps, revision }: AppliedTxn): (KeyChange & ChangedValues)[] {
+  const changes = steps.flatMap((step) => step.changes);
+  return changes.flatMap(({ key, put, old }) => {
+    if (put === 'stays' || (put === null && old === null)) return [];
+    const kind = put === null ? 'deleted' : old === null ? 'created' : 'changed';
+    return { key, kind, revision, before: old?.value ?? null, after: put?.value ?? null };
+  });
+}
+
+function addRevision(spans: RevisionSpan[], revision: number): void {
+  const last = spans.at(-1);
+  if (last?.upTo === revision - 1) last.upTo = revision;
+  else spans.push({ after: revision - 1, upTo: revision });
+}
+
+/** After a restore, the operation's revision numbers belong to other changes. */
+async function isInHistory({ etcd }: HistorySource, journal: OperationFile): Promise<boolean> {
+  try {
+    await checkSameCluster(etcd, journal);
+    return true;
+  } catch (error) {
+    if (error instanceof CodedError && error.code === 'FailedPrecondition') return false;
+    throw error;
+  }
+}

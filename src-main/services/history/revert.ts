@@ -1,0 +1,137 @@
+/** Plans the writes that revert one revision. The plan reads fixed revisions, so the run repeats the preview. */
+import { createHash } from 'node:crypto';
+import type { CallParsed } from '#contract/calls.ts';
+import type { RevertCheck } from '#contract/history/history.ts';
+import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { historyMessage } from '#messages/history.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import { locate } from '../diff/scan.ts';
+import type { BulkChange } from '../keys/bulk/bulk-change.ts';
+import { copyChange } from '../keys/bulk/copy-plan.ts';
+import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
+import { failure } from '../shared/errors.ts';
+import { encodeRecord } from '../shared/record-format.ts';
+import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
+import { type HistorySource, replayChanges } from './events.ts';
+
+/** Limits the values in memory. */
+const LOOKUP_KEYS = 128;
+
+type Revert = CallParsed<'history.revertCheck'> & { checkedAt: number };
+
+/** A key before and after the reverted revision, and at the time of the preview. */
+type Versions = Record<'before' | 'after' | 'present', KeyValue | null>;
+
+export async function checkRevert(
+  source: HistorySource,
+  input: CallParsed<'history.revertCheck'>,
+  signal: AbortSignal,
+): Promise<RevertCheck> {
+  const { revision: checkedAt } = await locate(source.etcd, input.filter.prefix, signal);
+  if (checkedAt < input.revision) throw previousUnknown(input.revision);
+  const counts = { restores: 0, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
+  const sample: RevertCheck['sample'] = [];
+  const hash = createHash('sha256');
+  for await (const versions of readVersions(source, { ...input, checkedAt }, signal)) {
+    const change = inverseOf(versions, checkedAt);
+    if (typeof change === 'string') {
+      counts[change] += 1;
+      continue;
+    }
+    if (isLeased(versions)) counts.leased += 1;
+    if (isLeased(versions) && !input.includesLeased) continue;
+    const isDeleted = change.put === null;
+    counts[isDeleted ? 'deletes' : 'restores'] += 1;
+    if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
+    hash.update(encodeRecord(change));
+  }
+  return { ...counts, sample, checkedAt, digest: hash.digest('hex') };
+}
+
+/** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */
+export async function* revertChanges(
+  source: HistorySource,
+  input: StreamParsed<'history.revert'>,
+): AsyncGenerator<BulkChange> {
+  const hash = createHash('sha256');
+  for await (const versions of readVersions(source, input)) {
+    const change = inverseOf(versions, input.checkedAt);
+    if (typeof change === 'string' || (isLeased(versions) && !input.includesLeased)) continue;
+    hash.update(encodeRecord(change));
+    yield change;
+  }
+  if (hash.digest('hex') !== input.digest) {
+    throw failure('FailedPrecondition', historyMessage('previewOutdated'));
+  }
+}
+
+/** Values are compared instead of revisions, so that the changes to a key can be reverted one after the other. */
+function inverseOf(
+  { before, after, present }: Versions,
+  checkedAt: number,
+): BulkChange | 'same' | 'skipped' {
+  if (isSameValue(present, before)) return 'same';
+  if (!isSameValue(present, after)) return 'skipped';
+  if (before !== null) {
+    const { key, value } = before;
+    return copyChange({ key, value }, present, checkedAt, { keepsLeases: true });
+  }
+  // A key that was deleted and created again is not the one that this revision created.
+  if (present === null || present.createRevision !== after?.createRevision) return 'skipped';
+  const { key, value, lease, modRevision } = present;
+  return { key, expectModRevision: modRevision, put: null, old: { value, lease } };
+}
+
+function isSameValue(a: KeyValue | null, b: KeyValue | null): boolean {
+  return a === null || b === null ? a === b : a.value.equals(b.value);
+}
+
+function isLeased({ before, present }: Versions): boolean {
+  return Boolean(before?.lease || present?.lease);
+}
+
+async function* readVersions(
+  source: HistorySource,
+  revert: Revert,
+  signal?: AbortSignal,
+): AsyncGenerator<Versions> {
+  const { revision, checkedAt } = revert;
+  const keys = await changedKeys(source, revert, signal);
+  const lookup = new KeyLookup(source.etcd, { keysOnly: false });
+  for (let first = 0; first < keys.length; first += LOOKUP_KEYS) {
+    const some = keys.slice(first, first + LOOKUP_KEYS);
+    const read = (at: number) =>
+      lookup.find(some, at, signal ? { signal } : {}).catch((error: unknown) => {
+        throw isCompacted(error) ? previousUnknown(revision) : error;
+      });
+    const [befores, afters, presents] = await Promise.all([
+      read(revision - 1),
+      read(revision),
+      read(checkedAt),
+    ]);
+    for (const [i, before] of befores.entries()) {
+      const after = afters[i] ?? null;
+      requirePrevious(before, after, revision);
+      yield { before, after, present: presents[i] ?? null };
+    }
+  }
+}
+
+async function changedKeys(
+  source: HistorySource,
+  { filter, revision }: Revert,
+  signal?: AbortSignal,
+): Promise<Uint8Array[]> {
+  // A nested transaction can change a key twice.
+  const keys = new Map<string, Uint8Array>();
+  const end = await replayChanges(
+    source,
+    { filter, after: revision - 1, upTo: revision },
+    { reset: () => keys.clear(), add: ({ key }) => keys.set(nameOf(key), key) },
+    signal,
+  );
+  // Some etcd versions omit the deletions of the compact revision without an error.
+  if (end.kind === 'compacted' || keys.size === 0) throw previousUnknown(revision);
+  return [...keys.values()];
+}

@@ -1,0 +1,50 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { type Position, RevisionTimes } from './revision-times.ts';
+
+const HOUR_MS = 3_600_000;
+let file: string;
+
+function at(atMs: number, revision: number): Position {
+  return { atMs, revision, clusterId: 'a', term: 3, index: revision + 10 };
+}
+
+function restarted(now: Position): RevisionTimes {
+  const times = new RevisionTimes(file, () => now.atMs);
+  times.record(now);
+  return times;
+}
+
+beforeEach(() => {
+  const dir = mkdtempSync(join(tmpdir(), 'raftdeck-times-'));
+  file = join(dir, 'times.json');
+  const times = restarted(at(1_000, 10));
+  times.record(at(5_000, 11));
+  times.record(at(5_500, 12));
+  times.dispose();
+  return () => rmSync(dir, { recursive: true });
+});
+
+it('dates only the revisions that were written while the cluster was observed', () => {
+  expect(restarted(at(HOUR_MS, 20)).timesOf([10, 12, 13])).toEqual([null, 5_500, null]);
+});
+
+it('knows the revision within a gap only if nothing was written during the gap', () => {
+  const timesMs = [0, 6_000, HOUR_MS / 2];
+  expect(restarted(at(HOUR_MS, 12)).revisionsAt(timesMs)).toEqual([null, 12, 12]);
+  expect(restarted(at(HOUR_MS, 20)).revisionsAt(timesMs)).toEqual([null, 12, null]);
+});
+
+it.each([{ clusterId: 'b' }, { revision: 11 }, { term: 2 }, { index: 9 }])(
+  'discards the saved times if the cluster comes back with %j',
+  (change) => {
+    expect(restarted({ ...at(HOUR_MS, 20), ...change }).timesOf([11])).toEqual([null]);
+  },
+);
+
+it('ignores a damaged file', () => {
+  writeFileSync(file, '{"schemaVersion":1,');
+  expect(restarted(at(HOUR_MS, 20)).timesOf([12])).toEqual([null]);
+});

@@ -1,0 +1,145 @@
+/** Maps revisions to times and back. etcd records no times, so the app samples them and keeps them across restarts. */
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { z } from 'zod';
+import type { Disposable } from '#base/disposable.ts';
+import { firstIndex } from '#base/first-index.ts';
+import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
+import { RevisionTimeline } from '../storage/revision-timeline.ts';
+
+/** A change between two samples that are further apart than this has no known time. */
+const MAX_GAP_MS = 90_000;
+const SAVE_INTERVAL_MS = 60_000;
+
+/** The last observed state. The term and the log index are the leader's, and null without Raft. */
+const position = z.object({
+  atMs: z.number(),
+  revision: z.number(),
+  clusterId: z.string().nullable(),
+  term: z.number().nullable(),
+  index: z.number().nullable(),
+});
+export type Position = z.output<typeof position>;
+
+/** The file's format. Each sample is a Unix time in ms and a revision, oldest first. */
+const stored = z.object({
+  schemaVersion: z.literal(1),
+  last: position,
+  samples: z.array(z.tuple([z.number(), z.number()])),
+});
+
+export class RevisionTimes implements Disposable {
+  readonly #file: string;
+  readonly #wallClockMs: () => number;
+  #timeline = new RevisionTimeline();
+  /** Null until the cluster has been observed. Saved times are not used before that. */
+  #last: Position | null = null;
+  #savedAtMs = Number.NEGATIVE_INFINITY;
+  #hasUnsavedRevisions = false;
+
+  constructor(file: string, wallClockMs: () => number) {
+    this.#file = file;
+    this.#wallClockMs = wallClockMs;
+  }
+
+  /** Ignores a cluster that does not respond, because its overview repeats the last known revision. */
+  observe({ cluster, atMs, revision, clusterIdHex, nodes }: ClusterOverview): void {
+    const isServing = cluster.health === 'healthy' || cluster.health === 'degraded';
+    if (!isServing || revision === null) return;
+    const leader = nodes.find(({ role }) => role === 'leader');
+    const [term, index] = [leader?.term ?? null, leader?.commitIndex ?? null];
+    this.record({ atMs, revision, clusterId: clusterIdHex, term, index });
+  }
+
+  record(now: Position): void {
+    let last = this.#last ?? this.#load();
+    if (last !== null && isOtherHistory(last, now)) {
+      this.#timeline = new RevisionTimeline();
+      this.#hasUnsavedRevisions = true;
+      this.#savedAtMs = Number.NEGATIVE_INFINITY;
+      last = null;
+    }
+    if (last !== null) {
+      this.#hasUnsavedRevisions ||= last.revision !== now.revision;
+      // The timeline may have skipped the last observation before a gap, which dates the changes just before it.
+      if (this.#last === null || now.atMs - last.atMs > MAX_GAP_MS) this.#timeline.append(last);
+    }
+    this.#timeline.record(now.atMs, now.revision);
+    this.#last = {
+      ...now,
+      term: now.term ?? last?.term ?? null,
+      index: now.index ?? last?.index ?? null,
+    };
+    if (now.atMs - this.#savedAtMs >= SAVE_INTERVAL_MS) this.#save();
+  }
+
+  timesOf(revisions: readonly number[]): (number | null)[] {
+    const samples = this.#samples();
+    return revisions.map((revision) => {
+      const index = firstIndex(0, samples.length, (i) => (samples[i]?.revision ?? 0) >= revision);
+      const before = samples[index - 1];
+      const seenAtMs = samples[index]?.atMs ?? this.#wallClockMs();
+      return before !== undefined && seenAtMs - before.atMs <= MAX_GAP_MS ? seenAtMs : null;
+    });
+  }
+
+  revisionsAt(timesMs: readonly number[]): (number | null)[] {
+    const samples = this.#samples();
+    return timesMs.map((atMs) => {
+      const index = firstIndex(0, samples.length, (i) => (samples[i]?.atMs ?? 0) > atMs);
+      const before = samples[index - 1];
+      if (before === undefined) return null;
+      const isKnown =
+        atMs - before.atMs <= MAX_GAP_MS || samples[index]?.revision === before.revision;
+      return isKnown ? before.revision : null;
+    });
+  }
+
+  dispose(): void {
+    this.#save();
+  }
+
+  #samples(): RevisionAt[] {
+    return this.#last === null ? [] : [...this.#timeline.entries(), this.#last];
+  }
+
+  #load(): Position | null {
+    try {
+      const { last, samples } = stored.parse(JSON.parse(readFileSync(this.#file, 'utf8')));
+      for (const [atMs, revision] of samples) this.#timeline.append({ atMs, revision });
+      return last;
+    } catch {
+      // Without a readable file, earlier times are unknown.
+      return null;
+    }
+  }
+
+  /** Writes synchronously, so that no write is pending when the app quits or deletes the cluster's folder. */
+  #save(): void {
+    const last = this.#last;
+    if (last === null || !this.#hasUnsavedRevisions) return;
+    this.#savedAtMs = last.atMs;
+    const samples = this.#timeline.entries().map(({ atMs, revision }) => [atMs, revision]);
+    const temporary = `${this.#file}.new`;
+    try {
+      mkdirSync(dirname(this.#file), { recursive: true, mode: 0o700 });
+      writeFileSync(temporary, JSON.stringify({ schemaVersion: 1, last, samples }), {
+        mode: 0o600,
+      });
+      renameSync(temporary, this.#file);
+      this.#hasUnsavedRevisions = false;
+    } catch {
+      // The times remain in memory, and the next interval tries again.
+    }
+  }
+}
+
+/** A restored cluster can keep its ID and overtake its former revision, but its Raft log starts again. */
+function isOtherHistory(last: Position, now: Position): boolean {
+  if (now.clusterId !== last.clusterId || now.revision < last.revision) return true;
+  if (now.term === null || last.term === null) return false;
+  // A newly elected leader may not know the latest commit index yet.
+  const mayLag = now.term > last.term && now.atMs - last.atMs <= MAX_GAP_MS;
+  return now.term < last.term || (!mayLag && (now.index ?? 0) < (last.index ?? 0));
+}

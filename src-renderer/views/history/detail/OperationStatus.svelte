@@ -1,0 +1,133 @@
+<!-- The progress and outcome of an operation, with the actions to cancel, resume or remove it. -->
+<script lang="ts">
+import { asSentence, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import ExactText from '#components/ExactText.svelte';
+import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
+import Meter from '#components/Meter.svelte';
+import Notice from '#components/Notice.svelte';
+import BulkOutcome from '#components/operations/BulkOutcome.svelte';
+import { keysOperationsMessages } from '#components/operations/messages.ts';
+import { outcomeVerb } from '#components/operations/operation-title.ts';
+import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import { displayBytes, equalBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes, formatDateTime } from '#lib/format.ts';
+import { MAX_EDIT_BYTES_KEPT, MAX_EDITS_KEPT, MAX_OPERATIONS_KEPT } from '#lib/limits.ts';
+
+interface Props {
+  model: OperationsModel;
+  operation: KeyOperation;
+  refusal: string | null;
+}
+
+const { model, operation, refusal }: Props = $props();
+const w = useMessages(keysOperationsMessages);
+
+const { id, action, places, placeCount, progress, isRunning } = $derived(operation);
+const { looked, total } = $derived(model.progressOf(operation));
+const state = $derived(model.stateOf(operation));
+const verb = $derived(outcomeVerb(operation));
+const retention = $derived.by(() => {
+  if (state === 'unreadable') return w('unreadableKept');
+  if (operation.edit === undefined) return w('kept', { max: MAX_OPERATIONS_KEPT });
+  return w('keptEdit', { max: MAX_EDITS_KEPT, size: formatBytes(MAX_EDIT_BYTES_KEPT) });
+});
+const renaming = $derived(action?.kind === 'move' || action?.kind === 'copy' ? action : null);
+const written = $derived.by(() => {
+  if (operation.edit !== undefined) return [{ key: operation.edit.key, isPrefix: false }];
+  // An import or an undo does not list its keys, and a long list is truncated, so these can write anywhere.
+  if (places.length === 0 || placeCount > places.length)
+    return [{ key: new Uint8Array(), isPrefix: true }];
+  return renaming === null ? places : [...places, { key: renaming.to, isPrefix: true }];
+});
+const isAllOfFrom = $derived(
+  placeCount === 1 && renaming !== null && equalBytes(places[0]?.key ?? renaming.to, renaming.from),
+);
+</script>
+
+{#if refusal === null && operation.canGoOn}<KubernetesWriteWarning places={written} />{/if}
+{#if model.actionError?.id === id}
+  <Notice tone="danger" testid="operation-refused">
+    {w('refused', { error: errorText(model.actionError.error) })}
+  </Notice>
+{/if}
+<div class="body">
+  {#if isRunning || looked < total}
+    <div class="progress">
+      <Meter value={looked / total} label={w('progress')} tone="plain" />
+      <span class="sm dim" data-testid="operation-looked">{w('looked', { looked, total })}</span>
+    </div>
+  {/if}
+  {#if state === 'cutOff'}
+    <p class="t-warn" data-testid="operation-error">
+      {operation.error === null ? w('cutOffText') : w('failed', { error: asSentence(operation.error) })}
+    </p>
+  {:else if state === 'unreadable'}
+    <p class="t-warn">{w('unreadableText')}</p>
+    <p class="sm dim key" data-testid="operation-error">{asSentence(operation.error ?? '')}</p>
+  {/if}
+  <dl class="kv">
+    <dt>{w(state === 'unreadable' ? 'modified' : 'begun')}</dt>
+    <dd>{formatDateTime(operation.startedAtMs)}</dd>
+    {#if operation.file !== undefined}
+      <dt>{w('file')}</dt>
+      <dd class="key">{operation.file}</dd>
+    {:else if action !== null && !isAllOfFrom}
+      <dt>{w('place')}</dt>
+      <dd>
+        {#each places as { key, isPrefix }, index (index)}
+          <div class="mono key">
+            {isPrefix ? w('folder', { place: displayBytes(key) }) : displayBytes(key)}
+          </div>
+        {/each}
+        {#if placeCount > places.length}{w('others', { n: placeCount - places.length })}{/if}
+      </dd>
+    {/if}
+    {#if renaming !== null}
+      <dt>{w('from')}</dt>
+      <dd class="mono key"><ExactText shown={displayBytes(renaming.from)} /></dd>
+      <dt>{w('to')}</dt>
+      <dd class="mono key"><ExactText shown={displayBytes(renaming.to)} /></dd>
+    {/if}
+  </dl>
+  {#if !isRunning && state !== 'unreadable'}
+    <BulkOutcome {progress} {verb} writesPerKey={operation.writesPerKey} client={model.client} clusterId={model.clusterId} />
+  {/if}
+  <footer>
+    {#if operation.canGoOn}
+      <Button size="sm" variant="primary" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-go-on" onclick={() => model.resume(id)}>{w('resume')}</Button>
+    {/if}
+    {#if isRunning}
+      <Button size="sm" testid="operation-cancel" onclick={() => void model.cancel(id)}>{w('cancel')}</Button>
+    {:else if state !== 'undoneInPart'}
+      <!-- Resuming an incomplete undo needs the journal of this operation. -->
+      <Button size="sm" testid="operation-put-away" onclick={() => void model.forget(id)}>{w('forget')}</Button>
+      <p class="xs faint">{retention}</p>
+    {/if}
+  </footer>
+</div>
+
+<style>
+  .body {
+    display: grid;
+    gap: var(--s-2);
+    padding: var(--s-3) var(--gutter);
+    border-bottom: 1px solid var(--line-1);
+  }
+  .progress {
+    display: grid;
+    gap: 6px;
+  }
+  .key {
+    max-height: 110px;
+    overflow: auto;
+    overflow-wrap: anywhere;
+  }
+  footer {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+  }
+</style>

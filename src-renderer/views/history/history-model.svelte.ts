@@ -1,0 +1,182 @@
+import { SvelteMap } from 'svelte/reactivity';
+import type { ContractClient } from '#api/client.ts';
+import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
+import type { HistoryFilter, OperationHistory, RevisionSpan } from '#contract/history/history.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+import type { RevisionAt } from '#contract/storage/storage.ts';
+import { EventLog } from './list/event-log.svelte.ts';
+import { type HistoryRow, keyCount, mergeRows, operationRow, revisionOf } from './list/rows.ts';
+import { AGES_MS, filterOf, type HistoryQuery } from './query.ts';
+
+interface StartOptions {
+  nowMs: number;
+  visit: RevisionAt | null;
+  /** The revisions that were listed when the user left the view, if they are to be listed again. */
+  span: RevisionSpan | null;
+  /** The revision of the selected entry, or 0. */
+  selected: number;
+}
+
+/** The rows for one query. Create another model for another query, or once this one is outdated. */
+export class HistoryModel {
+  readonly client: ContractClient;
+  readonly clusterId: string;
+  readonly query: HistoryQuery;
+  readonly filter: HistoryFilter;
+  readonly operations: OperationsModel;
+  /** The period starts after this revision. Null until it has been looked up. */
+  since = $state.raw<{ revision: number; atMs: number | null } | 'unknown' | null>(null);
+  /** Null if only operations are listed, or while the period is unknown. */
+  log = $state.raw<EventLog | null>(null);
+  isStarting = $state(true);
+  #error = $state.raw<unknown>(null);
+  readonly #histories = new SvelteMap<string, OperationHistory>();
+  /** The progress at which each operation's journal was last requested. */
+  readonly #requested = new Map<string, number | 'running'>();
+  readonly #abort = new AbortController();
+  #polledRevision = 0;
+
+  constructor(operations: OperationsModel, query: HistoryQuery) {
+    this.operations = operations;
+    this.client = operations.client;
+    this.clusterId = operations.clusterId;
+    this.query = query;
+    this.filter = filterOf(query);
+  }
+
+  readonly #own: HistoryRow[] = $derived.by(() => {
+    const isFiltered = this.filter.onlyDeletions || this.filter.prefix.length > 0;
+    return (this.operations.all ?? [])
+      .map((operation) => operationRow(operation, this.#histories.get(operation.id)))
+      .filter(({ entry }) => !isFiltered || entry === null || keyCount(entry) > 0);
+  });
+
+  readonly rows: HistoryRow[] = $derived.by(() => {
+    const { since, log } = this;
+    if (since === null || since === 'unknown') return [];
+    if (this.query.only === 'own') {
+      return this.#own.filter((row) => since.revision === 0 || revisionOf(row) > since.revision);
+    }
+    if (!log?.shown) return [];
+    // Journals reach back further than a compacted history.
+    const after = log.end === 'unread' ? log.shown.after : since.revision;
+    return mergeRows(log.shown.entries, this.#own, { after, upTo: log.shown.upTo });
+  });
+
+  get isLoading(): boolean {
+    return this.isStarting || (this.query.only === 'own' && this.operations.all === null);
+  }
+
+  get error(): unknown {
+    return this.log?.error ?? this.#error ?? this.operations.error;
+  }
+
+  get hasNewer(): boolean {
+    return Boolean(this.log?.hasGap || this.log?.held?.entries.length);
+  }
+
+  /** True if the cluster was replaced, or if a removed operation stood for revisions that the log may have skipped. */
+  get isOutdated(): boolean {
+    if (this.log === null) return false;
+    const isRemoved = (id: string) => !this.operations.all?.some((one) => one.id === id);
+    return (
+      this.log.isReplaced ||
+      [...this.#histories].some(([id, { spans }]) => isRemoved(id) && spans.some(isLong))
+    );
+  }
+
+  async start(options: StartOptions): Promise<void> {
+    try {
+      this.since = await this.#findStart(options);
+      if (this.since !== 'unknown' && this.query.only !== 'own')
+        await this.#openLog(this.since.revision, options);
+    } catch (error) {
+      this.#error = error;
+    }
+    this.isStarting = false;
+  }
+
+  /** Reads the journals of new operations. A running one is read again only when it stops, because that is slow. */
+  describe(operations: readonly KeyOperation[]): void {
+    const { clusterId, filter } = this;
+    for (const { id, kind, isRunning, progress } of operations) {
+      const state = isRunning ? 'running' : progress.transactions;
+      if (kind === 'unreadable' || this.#requested.get(id) === state) continue;
+      this.#requested.set(id, state);
+      this.client
+        .call('history.operation', { clusterId, filter, id }, { signal: this.#abort.signal })
+        .then(
+          (history) => {
+            if (this.#requested.get(id) === state) this.#histories.set(id, history);
+          },
+          (error: unknown) => {
+            // Under the other filters, the server's events take the place of the operation.
+            const isListed = this.operations.all?.some((one) => one.id === id);
+            if (isListed && this.query.only === 'own') this.#error = error;
+          },
+        );
+    }
+  }
+
+  /** Reads new entries if the cluster has moved on to another revision. */
+  poll(revision: number): void {
+    const { log } = this;
+    if (!log?.shown || log.reading !== null || log.hasGap || this.isStarting) return;
+    // The transactions of a running operation would be listed one by one.
+    if (this.operations.all?.some(({ isRunning }) => isRunning)) return;
+    if (revision === (log.held ?? log.shown).upTo || revision === this.#polledRevision) return;
+    this.#polledRevision = revision;
+    void log.readNewer();
+  }
+
+  async readOlder(): Promise<void> {
+    await this.log?.readOlder(this.#own.flatMap(({ spans }) => spans).filter(isLong));
+  }
+
+  dispose(): void {
+    this.#abort.abort();
+  }
+
+  async #openLog(since: number, { span, selected }: StartOptions): Promise<void> {
+    const { clusterId, filter } = this;
+    const { signal } = this.#abort;
+    const log = new EventLog(
+      (wanted) => this.client.call('history.page', { clusterId, filter, ...wanted }, { signal }),
+      since,
+    );
+    this.log = log;
+    await log.open(span?.upTo);
+    const lacks = (revision: number) =>
+      log.error === null &&
+      !log.isReplaced &&
+      log.end === 'unread' &&
+      revision <= (log.shown?.after ?? 0);
+    while (span !== null && lacks(span.after + 1) && !log.isFull) await this.readOlder();
+    if (selected > Math.max(since, log.shown?.compactedAt ?? 0) && lacks(selected))
+      await log.open(selected);
+  }
+
+  async #findStart({ nowMs, visit }: StartOptions): Promise<NonNullable<HistoryModel['since']>> {
+    const { clusterId, query, filter } = this;
+    if (query.since === 'visit') {
+      const { newest } = await this.client.call('keys.bounds', {
+        clusterId,
+        prefix: filter.prefix,
+      });
+      // A visit with a later revision was to a cluster that has been replaced since.
+      return visit !== null && visit.revision <= newest ? visit : 'unknown';
+    }
+    const ageMs = AGES_MS[query.since];
+    if (ageMs === undefined) return { revision: Number(query.since), atMs: null };
+    const atMs = nowMs - ageMs;
+    const [revision = null] = await this.client.call('history.revisions', {
+      clusterId,
+      timesMs: [atMs],
+    });
+    return revision === null ? 'unknown' : { revision, atMs };
+  }
+}
+
+function isLong({ after, upTo }: RevisionSpan): boolean {
+  return upTo - after > 1;
+}

@@ -1,0 +1,100 @@
+import { describe, expect, it } from 'vitest';
+import type { HistoryEntry } from '#contract/history/history.ts';
+import { EventLog, MAX_ENTRIES } from './list/event-log.svelte.ts';
+import { mergeRows } from './list/rows.ts';
+import { Visits } from './visits.ts';
+
+function entryAt(revision: number): HistoryEntry {
+  return {
+    revision,
+    counts: { created: 1, changed: 0, deleted: 0 },
+    changes: [],
+    summary: null,
+    atMs: null,
+  };
+}
+
+/** Opens a log on a store that has an entry at every revision, and pages of 100. */
+async function openLog(newest: number, compactedAt = 0, since = 0) {
+  const store = { newest, compactedAt };
+  const log = new EventLog(async (wanted) => {
+    const upTo = wanted.upTo ?? store.newest;
+    const after = Math.min(upTo, Math.max(upTo - 100, wanted.after, compactedAt, 1));
+    const entries = Array.from({ length: upTo - after }, (_, i) => entryAt(upTo - i));
+    return { ...store, after, upTo, entries, isConfirmed: true };
+  }, since);
+  await log.open();
+  const advance = (revisions: number) => {
+    store.newest += revisions;
+    return log.readNewer();
+  };
+  return { log, advance };
+}
+
+describe('the event log', () => {
+  it('distinguishes unread, compacted and complete history', async () => {
+    const logs = await Promise.all([
+      openLog(500),
+      openLog(500, 450),
+      openLog(500, 450, 450),
+      openLog(50),
+    ]);
+    expect(logs.map(({ log }) => log.end)).toEqual(['unread', 'compacted', 'complete', 'complete']);
+  });
+
+  it('drops the oldest entries beyond its limit, and reports them as unread', async () => {
+    const { log, advance } = await openLog(50);
+    for (let i = 0; i < 12; i++) {
+      await advance(100);
+      log.release();
+    }
+    expect(log.shown?.entries).toHaveLength(MAX_ENTRIES);
+    expect([log.shown?.after, log.end]).toEqual([1_250 - MAX_ENTRIES, 'unread']);
+  });
+
+  it('holds new entries, and never joins them across unread revisions', async () => {
+    const { log, advance } = await openLog(50);
+    await advance(500);
+    expect([log.shown?.upTo, log.hasGap]).toEqual([50, true]);
+    log.release();
+    expect([log.shown?.entries.length, log.shown?.after]).toEqual([100, 450]);
+  });
+
+  it('skips the revisions of a long operation', async () => {
+    const { log } = await openLog(9_000);
+    await log.readOlder([{ after: 20, upTo: 9_000 }]);
+    expect([log.shown?.entries[100]?.revision, log.end]).toEqual([20, 'complete']);
+  });
+
+  it('detects a restored cluster', async () => {
+    const { log, advance } = await openLog(50);
+    await advance(-10);
+    expect(log.isReplaced).toBe(true);
+  });
+});
+
+it('lists an operation once, and keeps the write of another client between its transactions', () => {
+  const spans = [
+    { after: 2, upTo: 4 },
+    { after: 5, upTo: 6 },
+  ];
+  const own = { id: 'b1', entry: null, operation: null, spans };
+  const rows = mergeRows([7, 6, 5, 4, 3, 2].map(entryAt), [own], { after: 1, upTo: 7 });
+  expect(rows.map(({ id }) => id)).toEqual(['7', 'b1', '5', '2']);
+});
+
+it('keeps the previous visit until the user has been away for a while', () => {
+  const sample = (minute: number, revision: number) => ({ atMs: minute * 60_000, revision });
+  const items = new Map<string, string>();
+  const storage = {
+    getItem: (key: string) => items.get(key) ?? null,
+    setItem: (key: string, value: string) => void items.set(key, value),
+  };
+  new Visits(storage, 'dev').record(sample(0, 1));
+  const visits = new Visits(storage, 'dev');
+  const previous = [sample(1, 2), sample(2, 3), sample(60, 4)].map((now) => {
+    visits.record(now);
+    return visits.previous(now.atMs);
+  });
+  expect(previous).toEqual([sample(0, 1), sample(0, 1), sample(2, 3)]);
+});

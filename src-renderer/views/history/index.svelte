@@ -1,0 +1,182 @@
+<script lang="ts">
+import { untrack } from 'svelte';
+import Button from '#components/Button.svelte';
+import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { RevisionSpan } from '#contract/history/history.ts';
+import { useAccess } from '#lib/access.svelte.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { formatWhen } from '#lib/format.ts';
+import type { ViewProps } from '#lib/view.ts';
+import { useKept, usePlace, useScroll } from '#lib/workspace/view-state.svelte.ts';
+import EntryDetail from './detail/EntryDetail.svelte';
+import FilterBar from './FilterBar.svelte';
+import { HistoryModel } from './history-model.svelte.ts';
+import EntryList from './list/EntryList.svelte';
+import ListFoot from './list/ListFoot.svelte';
+import ListState from './list/ListState.svelte';
+import { historyMessages } from './messages.ts';
+import { type HistoryQuery, placeOf, queryOf } from './query.ts';
+import RevertDialog from './revert/RevertDialog.svelte';
+import type { RevertTarget } from './revert/revert-run.svelte.ts';
+import { Visits } from './visits.ts';
+
+const { cluster, overview, client }: ViewProps = $props();
+const app = useApp();
+const w = useMessages(historyMessages);
+const access = useAccess();
+
+const operations = untrack(
+  () => new OperationsModel(client, cluster.id, () => {}, can(cluster, 'write')),
+);
+$effect(() => () => operations.dispose());
+const store = untrack(() => `${cluster.id}.${cluster.etcdClusterId ?? ''}`);
+const visits = useKept(`visits ${store}`, () => new Visits(app.workspace.of(cluster), store));
+const scroll = useScroll('list');
+/** What was listed last. `span` is set while the user holds the list. */
+const kept = useKept('list', () => ({ source: '', span: null as RevisionSpan | null }));
+
+let wanted = $state.raw(queryOf({}));
+let selectedId = $state('');
+let model = $state.raw<HistoryModel | null>(null);
+let reverted = $state.raw<RevertTarget | null>(null);
+
+usePlace({
+  read: () => ({
+    ...placeOf(wanted),
+    only: wanted.only === 'all' ? '' : wanted.only,
+    since: wanted.since,
+    entry: selectedId,
+  }),
+  go: (params) => {
+    wanted = queryOf(params);
+    selectedId = params.entry ?? '';
+  },
+  steps: ['prefix', 'only', 'since'],
+});
+
+/** A restricted user starts with the first prefix that they can read. */
+const query = $derived.by((): HistoryQuery => {
+  const [first] = access.readable;
+  if (first === undefined || wanted.prefix !== '' || wanted.only === 'own') return wanted;
+  return { ...wanted, prefix: displayBytes(first.key), isKey: !first.isPrefix };
+});
+const source = $derived(
+  access.isLoaded ? JSON.stringify([query, cluster.etcdClusterId, access.user?.name]) : '',
+);
+const selected = $derived(model?.rows.find(({ id }) => id === selectedId));
+const health = $derived(cluster.health);
+const headline = $derived.by(() => {
+  const since = model?.since ?? null;
+  if (since === null || since === 'unknown') return '';
+  if (since.revision === 0) return w(query.only === 'own' ? 'sayOwn' : 'sayAll');
+  return since.atMs === null
+    ? w('sayRevision', since)
+    : w('sayTime', { time: formatWhen(since.atMs, app.nowMs) });
+});
+
+$effect(() => {
+  if (source !== '') untrack(() => load(source === kept.source ? kept.span : null));
+});
+$effect(() => {
+  if (model?.isOutdated) untrack(() => load());
+});
+// The history and the saved times become available when the cluster responds.
+$effect(() => {
+  if (health !== 'healthy' && health !== 'degraded') return;
+  untrack(() => {
+    if (model?.error || model?.since === 'unknown') load(kept.span);
+  });
+});
+$effect(() => () => model?.dispose());
+$effect(() => model?.describe(operations.all ?? []));
+// The clock limits the polls to one a second.
+$effect(() => {
+  const atMs = Math.round(app.nowMs);
+  untrack(() => {
+    if (!overview?.revision) return;
+    model?.poll(overview.revision);
+    if (model?.log?.shown) visits.record({ atMs, revision: model.log.shown.upTo });
+  });
+});
+
+function load(span: RevisionSpan | null = null): void {
+  if (span === null) scroll.topPx = 0;
+  kept.source = source;
+  kept.span = span;
+  model?.dispose();
+  model = new HistoryModel(operations, query);
+  const { nowMs } = app;
+  void model.start({
+    nowMs,
+    visit: visits.previous(nowMs),
+    span,
+    selected: Number(selectedId) || 0,
+  });
+}
+
+function choose(change: Partial<HistoryQuery>): void {
+  wanted = { ...wanted, ...change };
+  selectedId = '';
+}
+
+function showNewest(id = ''): void {
+  selectedId = id;
+  load();
+}
+
+/** Replaces a full list with the entries before it. */
+function showOlder(upTo: number): void {
+  selectedId = '';
+  scroll.topPx = 0;
+  load({ after: upTo, upTo });
+}
+
+function closeRevert(operationId: string | null): void {
+  reverted = null;
+  if (operationId !== null) showNewest(operationId);
+}
+</script>
+
+<div class="view" data-testid="history-view">
+  <header class="view-head">
+    <h1>{w('title')}</h1>
+    <p class="say ell">{headline}</p>
+    <div class="acts">
+      {#if model?.hasNewer}
+        <Button testid="history-newer" onclick={() => showNewest()}>{w('showNewer')}</Button>
+      {/if}
+    </div>
+  </header>
+  <FilterBar {cluster} {query} onchoose={choose} />
+  {#if model !== null}
+    {#key model}
+      <ListState {model} {cluster} onchoose={choose} onretry={() => load(kept.span)} />
+      <div class="beside">
+        {#if !model.isLoading}
+          <EntryList {model} {scroll} bind:selectedId onhold={(span) => (kept.span = span)} />
+          {#if selected !== undefined}
+            {#key selected.id}
+              <EntryDetail {model} {cluster} row={selected} onrevert={(target) => (reverted = target)} onclose={() => (selectedId = '')} />
+            {/key}
+          {/if}
+        {/if}
+      </div>
+      <ListFoot {model} onolder={showOlder} />
+    {/key}
+  {/if}
+</div>
+
+{#if reverted !== null}<RevertDialog {client} {cluster} target={reverted} onclose={closeRevert} />{/if}
+
+<style>
+  .beside {
+    display: grid;
+    grid-auto-flow: column;
+    grid-auto-columns: minmax(0, 1fr);
+    grid-template-rows: minmax(0, 1fr);
+    flex: 1;
+    min-height: 0;
+  }
+</style>

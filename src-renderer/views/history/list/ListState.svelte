@@ -1,0 +1,67 @@
+<!-- Explains why the list is empty, or why it may be incomplete or outdated. -->
+<script lang="ts">
+import { asCallError, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import Notice from '#components/Notice.svelte';
+import ReadableRanges from '#components/ReadableRanges.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { isUnreliable } from '#contract/snapshots/info.ts';
+import { useMessages, useT } from '#lib/context.ts';
+import type { HistoryModel } from '../history-model.svelte.ts';
+import { historyMessages } from '../messages.ts';
+import type { HistoryQuery } from '../query.ts';
+
+interface Props {
+  model: HistoryModel;
+  cluster: ClusterSummary;
+  onchoose: (change: Partial<HistoryQuery>) => void;
+  onretry: () => void;
+}
+
+const { model, cluster, onchoose, onretry }: Props = $props();
+const t = useT();
+const w = useMessages(historyMessages);
+
+const { log, error } = $derived(model);
+const isDamaged = $derived(isUnreliable(cluster.snapshot));
+const isUnconfirmed = $derived(log?.shown?.isConfirmed === false);
+const emptyTitle = $derived.by(() => {
+  if (!log?.shown) return w('noneOwn');
+  if (isDamaged || isUnconfirmed) return w('noneFound');
+  const { after, upTo, newest } = log.shown;
+  if (upTo < newest) return w('noneBetween', { after, upTo });
+  return log.end === 'complete' ? w('none') : w('noneAfter', { revision: after });
+});
+</script>
+
+{#snippet retry()}
+  <Button size="sm" onclick={onretry}>{t('common.retry')}</Button>
+{/snippet}
+
+{#if isDamaged}<Notice tone="warn">{w('damaged')}</Notice>{/if}
+{#if isUnconfirmed}<Notice tone="warn">{w('unconfirmed')}</Notice>{/if}
+{#if log?.shown && cluster.health === 'unreachable'}<Notice tone="warn">{w('unreachable')}</Notice>{/if}
+{#if error !== null && model.rows.length > 0}
+  <Notice tone="warn" action={retry} testid="history-failed">{w('incomplete', { error: errorText(error) })}</Notice>
+{:else if error !== null}
+  <EmptyState title={w('failed')} text={errorText(error)} testid="history-failed">
+    {#if asCallError(error).code === 'PermissionDenied'}
+      <ReadableRanges
+        users={() => model.client.call('users.table', { clusterId: cluster.id })}
+        onchoose={(prefix, isPrefix) => onchoose({ prefix, isKey: !isPrefix })}
+      />
+    {:else}
+      {@render retry()}
+    {/if}
+  </EmptyState>
+{:else if model.isLoading}
+  <Skeleton label={w('reading')} />
+{:else if model.since === 'unknown'}
+  <EmptyState title={w('periodUnknown')} text={w(model.query.since === 'visit' ? 'noVisit' : 'timeUnknown')} testid="history-unknown">
+    <Button onclick={() => onchoose({ since: '' })}>{w('showAll')}</Button>
+  </EmptyState>
+{:else if model.rows.length === 0}
+  <EmptyState title={emptyTitle} text={log === null ? w('noneOwnText') : undefined} testid="history-none" />
+{/if}

@@ -1,0 +1,117 @@
+import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
+
+export const MAX_ENTRIES = 1_000;
+
+type ReadPage = (span: {
+  after: number;
+  upTo?: number | undefined;
+  compactedAt: number;
+}) => Promise<HistoryPage>;
+
+/** A window on the server's history, without gaps and with about MAX_ENTRIES at most. It reads one page at a time. */
+export class EventLog {
+  shown = $state.raw<HistoryPage | null>(null);
+  /** Newer entries that are not shown yet. There may be unread revisions between them and the shown ones. */
+  held = $state.raw<HistoryPage | null>(null);
+  reading = $state<'older' | 'newer' | null>(null);
+  error = $state.raw<unknown>(null);
+  /** The cluster's revision has decreased, so the entries belong to its former history. */
+  isReplaced = $state(false);
+  readonly #readPage: ReadPage;
+  readonly #since: number;
+
+  /** Only the revisions above `since` are read. */
+  constructor(readPage: ReadPage, since: number) {
+    this.#readPage = readPage;
+    this.#since = since;
+  }
+
+  /** Why the list ends. */
+  get end(): 'unread' | 'compacted' | 'complete' {
+    if (this.shown === null) return 'unread';
+    const { after, compactedAt } = this.shown;
+    if (after <= Math.max(1, this.#since)) return 'complete';
+    return after <= compactedAt ? 'compacted' : 'unread';
+  }
+
+  get isFull(): boolean {
+    return (this.shown?.entries.length ?? 0) >= MAX_ENTRIES;
+  }
+
+  /** Whether there are more new entries than the held ones. */
+  get hasGap(): boolean {
+    return this.held !== null && this.shown !== null && this.held.after > this.shown.upTo;
+  }
+
+  /** Replaces the list with the page that ends at a revision, by default the current one. */
+  open(upTo?: number): Promise<void> {
+    return this.#read('older', { after: this.#since, upTo }, (page) => {
+      this.shown = page;
+      this.held = null;
+    });
+  }
+
+  /** Appends the next page. It skips the revisions in `known`, which the caller lists from another source. */
+  async readOlder(known: readonly RevisionSpan[]): Promise<void> {
+    const { shown } = this;
+    if (shown === null || this.end !== 'unread' || this.isFull) return;
+    const skipped = known.find(({ after, upTo }) => after < shown.after && shown.after <= upTo);
+    await this.#read('older', { after: this.#since, upTo: (skipped ?? shown).after }, (page) => {
+      this.shown = concatenate(shown, page);
+    });
+  }
+
+  async readNewer(): Promise<void> {
+    const newest = this.held ?? this.shown;
+    if (newest === null) return;
+    await this.#read('newer', { after: Math.max(newest.upTo, this.#since) }, (page) => {
+      this.held = this.held === null ? page : prepend(page, this.held);
+    });
+  }
+
+  /** Shows the held entries. */
+  release(): void {
+    if (this.held === null || this.shown === null || this.reading === 'older') return;
+    this.shown = prepend(this.held, this.shown);
+    this.held = null;
+  }
+
+  async #read(
+    direction: 'older' | 'newer',
+    span: { after: number; upTo?: number | undefined },
+    take: (page: HistoryPage) => void,
+  ): Promise<void> {
+    if (this.reading !== null) return;
+    this.reading = direction;
+    const last = this.held ?? this.shown;
+    try {
+      const page = await this.#readPage({ ...span, compactedAt: last?.compactedAt ?? 0 });
+      this.error = null;
+      if (page.newest < (last?.newest ?? 0)) this.isReplaced = true;
+      else take(page);
+    } catch (error) {
+      this.error = error;
+    } finally {
+      this.reading = null;
+    }
+  }
+}
+
+function concatenate(newer: HistoryPage, older: HistoryPage): HistoryPage {
+  return {
+    ...newer,
+    entries: [...newer.entries, ...older.entries],
+    after: older.after,
+    compactedAt: Math.max(newer.compactedAt, older.compactedAt),
+    isConfirmed: newer.isConfirmed && older.isConfirmed,
+  };
+}
+
+/** Drops the entries beyond the limit, and all older ones if unread revisions separate them from the newer ones. */
+function prepend(newer: HistoryPage, older: HistoryPage): HistoryPage {
+  if (newer.after > older.upTo) return newer;
+  const both = concatenate(newer, older);
+  const dropped = newer.entries.length > 0 ? both.entries[MAX_ENTRIES] : undefined;
+  if (dropped === undefined) return both;
+  return { ...both, entries: both.entries.slice(0, MAX_ENTRIES), after: dropped.revision };
+}

@@ -1,0 +1,65 @@
+/** Merges the server's events with this app's operations, so that an operation is one row. */
+import type { HistoryEntry, OperationHistory, RevisionSpan } from '#contract/history/history.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
+
+export const SIGN_OF = { created: 'right', changed: 'changed', deleted: 'left' } as const;
+
+export interface HistoryRow {
+  /** The id of an operation, or a revision. */
+  id: string;
+  /** Null for an operation whose journal has not been read. */
+  entry: HistoryEntry | null;
+  operation: KeyOperation | null;
+  /** The revisions that it wrote, oldest first. Empty if it has none in the cluster's present history. */
+  spans: readonly RevisionSpan[];
+}
+
+export function eventRow(entry: HistoryEntry): HistoryRow {
+  const { revision } = entry;
+  return {
+    id: String(revision),
+    entry,
+    operation: null,
+    spans: [{ after: revision - 1, upTo: revision }],
+  };
+}
+
+export function operationRow(
+  operation: KeyOperation,
+  history: OperationHistory | undefined,
+): HistoryRow {
+  return {
+    id: operation.id,
+    entry: history?.entry ?? null,
+    operation,
+    spans: history?.spans ?? [],
+  };
+}
+
+export function revisionOf({ spans }: HistoryRow): number {
+  return spans.at(-1)?.upTo ?? 0;
+}
+
+export function keyCount({ counts }: HistoryEntry): number {
+  return counts.created + counts.changed + counts.deleted;
+}
+
+/** Returns the rows of a span, newest first. Operations that are running or can be resumed come before them. */
+export function mergeRows(
+  entries: readonly HistoryEntry[],
+  own: readonly HistoryRow[],
+  span: RevisionSpan,
+): HistoryRow[] {
+  const overlaps = ({ after, upTo }: RevisionSpan) => upTo > span.after && after < span.upTo;
+  const ownSpans = own.flatMap(({ spans }) => spans).filter(overlaps);
+  const others = entries.filter(
+    ({ revision }) => !ownSpans.some(({ after, upTo }) => after < revision && revision <= upTo),
+  );
+  const finished = own.filter((row) => !isUnfinished(row) && row.spans.some(overlaps));
+  const rows = [...others.map(eventRow), ...finished].sort((a, b) => revisionOf(b) - revisionOf(a));
+  return [...own.filter(isUnfinished), ...rows];
+}
+
+function isUnfinished({ operation }: HistoryRow): boolean {
+  return operation !== null && (operation.isRunning || operation.canGoOn);
+}

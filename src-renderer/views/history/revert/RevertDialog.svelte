@@ -1,0 +1,105 @@
+<script lang="ts">
+import { untrack } from 'svelte';
+import type { ContractClient } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import Checkbox from '#components/Checkbox.svelte';
+import ChangeDialog from '#components/operations/ChangeDialog.svelte';
+import { outcomeVerb } from '#components/operations/operation-title.ts';
+import TruncatedKey from '#components/TruncatedKey.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { historyMessages } from '../messages.ts';
+import { RevertRun, type RevertTarget } from './revert-run.svelte.ts';
+
+interface Props {
+  client: ContractClient;
+  cluster: ClusterSummary;
+  target: RevertTarget;
+  /** Receives the last operation that the dialog has started, if any. */
+  onclose: (operationId: string | null) => void;
+}
+
+const { client, cluster, target: given, onclose }: Props = $props();
+const app = useApp();
+const w = useMessages(historyMessages);
+
+const target = untrack(() => given);
+const run = untrack(() => new RevertRun(client, cluster.id, target));
+run.startCheck();
+
+const { check } = $derived(run);
+const undoVerb =
+  'operation' in target && outcomeVerb(target.operation) === 'undo' ? 'redo' : 'undo';
+const isFiltered =
+  'filter' in target && (target.filter.onlyDeletions || target.filter.prefix.length > 0);
+const count = $derived((check?.restores ?? 0) + (check?.deletes ?? 0));
+const names = $derived(check?.sample.map(({ key }) => displayBytes(key)) ?? []);
+/** The written keys if the preview names them all, and otherwise the prefix that contains them. */
+const places = $derived.by(() => {
+  if (count > names.length) {
+    return [{ key: 'filter' in target ? target.filter.prefix : new Uint8Array(), isPrefix: true }];
+  }
+  return check?.sample.map(({ key }) => ({ key, isPrefix: false })) ?? [];
+});
+const runLabel = $derived.by(() => {
+  if (!check?.deletes) return w('runRestore', { n: count });
+  return check.restores === 0
+    ? w('runDelete', { n: count })
+    : w('runBoth', { restores: check.restores, deletes: check.deletes });
+});
+</script>
+
+<ChangeDialog
+  {run}
+  name="revert"
+  title={'operation' in target ? w(`${undoVerb}Title`) : w('revertTitle', { revision: target.revision })}
+  intro={'operation' in target ? target.title : w(isFiltered ? 'revertFiltered' : 'revertIntro')}
+  progressText={w(run.isWriting ? 'writing' : 'reading')}
+  checkFailed={(error) => w('checkFailed', { error })}
+  place={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}
+  {places}
+  verb={'operation' in target ? undoVerb : 'change'}
+  onclose={() => onclose(run.progress?.id ?? null)}
+>
+  {#if run.phase === 'checked' && check !== null}
+    {#if count > 0}
+      <ul class="sample sm" data-testid="revert-sample">
+        {#each check.sample as { key, isDeleted }, i (i)}
+          <li title={names[i]}>
+            <span class="grow mono"><TruncatedKey shown={displayBytes(key)} above={names[i - 1]} below={names[i + 1]} /></span>
+            <span class={isDeleted ? 't-danger' : 'dim'}>{w(isDeleted ? 'willDelete' : 'willRestore')}</span>
+          </li>
+        {/each}
+        {#if count > names.length}<li class="faint">{w('andMore', { n: count - names.length })}</li>{/if}
+      </ul>
+    {/if}
+    {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('operation' in target ? 'undoSkipped' : 'skipped', { n: check.skipped })}</p>{/if}
+    {#if check.same > 0}<p>{w('same', { n: check.same })}</p>{/if}
+    {#if check.uncertain > 0}<p class="t-warn">{w('uncertain', { n: check.uncertain })}</p>{/if}
+    {#if check.leased > 0}
+      <Checkbox checked={run.includesLeased} testid="revert-leased" onchange={(isOn) => run.includeLeased(isOn)}>
+        {w('includeLeased', { n: check.leased })}
+      </Checkbox>
+      <p class="sm faint">{w('leaseHint')}</p>
+    {/if}
+    {#if run.canRun}<p class="sm dim">{w('safety')}</p>{/if}
+  {/if}
+  {#snippet actions()}
+    <Button variant={check?.deletes ? 'dangerFill' : 'primary'} disabled={!run.canRun} testid="revert-run" onclick={() => run.run()}>{runLabel}</Button>
+  {/snippet}
+</ChangeDialog>
+
+<style>
+  .sample {
+    padding: var(--s-2) var(--s-3);
+    border-radius: var(--r-2);
+    background: var(--bg-1);
+  }
+  li {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+    height: 22px;
+  }
+</style>

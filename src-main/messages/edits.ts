@@ -1,4 +1,4 @@
-// Messages about undoing a change to one key.
+// Messages about undoing an edit.
 import { defineMessages } from '#base/message.ts';
 
 export const editsMessage = defineMessages('edits', {
@@ -9,6 +9,10 @@ export const editsMessage = defineMessages('edits', {
   deletedLater: {
     en: 'the key was deleted later, and stays deleted',
     zh: '该键之后已被删除，将保持删除状态',
+  },
+  blockedBy: {
+    en: 'no key was changed because of {key}: {cause}',
+    zh: '由于 {key}，未更改任何键：{cause}',
   },
   seeHistory: {
     en: 'Undo the later change first, or restore a version from the history of the key.',

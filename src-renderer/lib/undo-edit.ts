@@ -6,7 +6,7 @@ import type { Toast } from './toasts.svelte.ts';
 import { undoMessages } from './undo-messages.ts';
 
 /**
- * Returns the toast action that undoes a change to one key, or undefined if the change was not recorded. `onundone` is
+ * Returns the toast action that undoes an edit, or undefined if the change was not recorded. `onundone` is
  * called after the key has been written, also by a redo.
  */
 export function undoAction(
@@ -36,8 +36,14 @@ export function undoAction(
         app.toasts.failed(w(isRedo ? 'redoFailed' : 'undoFailed', { error: cause }));
         return;
       }
-      const done = last.isLeaseDropped ? 'leaseDropped' : isRedo ? 'redone' : 'undone';
-      app.toasts.done(w(done, { revision: last.revision }), action(last.id, !isRedo));
+      const { changed, revision } = last;
+      const skipped = last.conflicts + last.leaseEnded;
+      const dropped = changed > 1 ? 'leasesDropped' : 'leaseDropped';
+      const done = last.isLeaseDropped ? dropped : isRedo ? 'redone' : 'undone';
+      const reverse = action(last.id, !isRedo);
+      if (skipped > 0)
+        app.toasts.failed(w('partial', { changed, total: changed + skipped }), reverse);
+      else app.toasts.done(w(done, { revision }), reverse);
       onundone();
     };
     client.open('keys.bulkUndo', { clusterId, id, stays: true }, { onItems, onEnd });

@@ -8,6 +8,9 @@ const en = {
   undone: 'Undone at revision {revision}.',
   redone: 'Redone at revision {revision}.',
   leaseDropped: 'Restored at revision {revision} without its lease, which has expired.',
+  leasesDropped: 'Restored at revision {revision}. Keys whose lease has expired now have none.',
+  partial:
+    'Restored only {changed} of {total} keys. The others or their leases have changed since.',
   skipped: 'The key or its lease has changed since.',
   undoFailed: 'Cannot undo: {error}',
   redoFailed: 'Cannot redo: {error}',
@@ -23,6 +26,8 @@ export const undoMessages: Messages<typeof en> = {
     undone: '已撤销，修订版本 {revision}。',
     redone: '已重做，修订版本 {revision}。',
     leaseDropped: '已在修订版本 {revision} 恢复；原租约已过期，因此不带租约。',
+    leasesDropped: '已在修订版本 {revision} 恢复；租约已过期的键不再带租约。',
+    partial: '仅恢复了 {total} 个键中的 {changed} 个，其余的键或其租约之后已发生变化。',
     skipped: '该键或其租约之后已发生变化。',
     undoFailed: '无法撤销：{error}',
     redoFailed: '无法重做：{error}',

@@ -1,7 +1,16 @@
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
-import { asProgram, expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
+import {
+  asProgram,
+  copied,
+  expect,
+  goTo,
+  healthy,
+  inShell,
+  screenshots,
+  test,
+} from './fixtures.ts';
 
 test.describe('transactions', () => {
   test('are built, run, copied as code, and reopened after a reload', async ({
@@ -37,16 +46,16 @@ test.describe('transactions', () => {
     await screenshots(page, 'txn-else');
 
     // The generated command and program have the same effect.
-    const code = (await page.getByTestId('txn-code').locator('code').textContent()) ?? '';
+    await page.getByTestId('txn-copy-as').click();
+    await page.getByTestId('menu-run-etcdctl').click();
+    const code = await copied(page);
     expect(inShell(code)).toContain('FAILURE');
     await client.delete().key('/lock');
     expect(inShell(code)).toContain('SUCCESS');
     expect(await client.get('/lock')).toBe('me "1"');
-    await page.evaluate(
-      'navigator.clipboard.writeText = async (text) => { globalThis.copied = text; }',
-    );
-    await page.getByTestId('txn-copy-ts').click();
-    const program = await page.evaluate<string>('globalThis.copied');
+    await page.getByTestId('txn-copy-as').click();
+    await page.getByTestId('menu-run-typescript').click();
+    const program = await copied(page);
     await client.delete().key('/lock');
     expect(asProgram(program, 'txn').trim()).toBe('true');
     expect(asProgram(program, 'txn').trim()).toBe('false');
@@ -71,7 +80,8 @@ test.describe('transactions', () => {
       await goTo(page, 'keys');
       for (const i of [1, 2, 3]) await client.put(`/p/${i}`).value(`v${i}`);
       await client.put('/p/1').value('\u0000bin');
-      await page.getByTestId('keys-txn').click();
+      await page.getByTestId('keys-more').click();
+      await page.getByTestId('menu-txn').click();
       await page.getByTestId('txn-compare-key').fill('/p/1');
       await page.getByTestId('txn-compare-target').selectOption('value');
       await page.getByTestId('txn-compare-value').fill('\\x00bin');
@@ -102,7 +112,8 @@ test.describe('transactions', () => {
     inFull,
     async ({ page, etcd3: client }) => {
       await goTo(page, 'keys');
-      await page.getByTestId('keys-txn').click();
+      await page.getByTestId('keys-more').click();
+      await page.getByTestId('menu-txn').click();
       const row = page.getByTestId('txn-success').first();
       await page.getByTestId('txn-run').click();
       await expect(row).toContainText('Enter a key');

@@ -1,11 +1,12 @@
-/** Decides whether a change to one key can be undone. */
+/** Decides whether an edit can be undone. */
+import { CodedError } from '#base/errors.ts';
 import { isLockKey } from '#contract/leases/lock-keys.ts';
 import { editsMessage } from '#messages/edits.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
 import { leaseToHex } from '../shared/ids.ts';
 
-interface RecordedEdit {
+export interface RecordedEdit {
   key: Buffer;
   /** The revision of the change. */
   revision: number;
@@ -49,4 +50,22 @@ export async function planUndo(
     throw failure('FailedPrecondition', editsMessage('lockExpired'));
   }
   return { ...plan, dropsLease: true };
+}
+
+/** Plans the undo of keys that were saved together. If one has changed since, it throws and names that key. */
+export async function planUndoOfAll(
+  etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
+  edits: readonly RecordedEdit[],
+): Promise<({ key: Buffer } & UndoPlan)[]> {
+  const plans = [];
+  for (const edit of edits) {
+    try {
+      plans.push({ key: edit.key, ...(await planUndo(etcd, edit)) });
+    } catch (error) {
+      if (!(error instanceof CodedError) || error.code !== 'Conflict') throw error;
+      const message = editsMessage('blockedBy', { key: edit.key.toString(), cause: error.text });
+      throw failure('Conflict', message, error.hintText);
+    }
+  }
+  return plans;
 }

@@ -1,7 +1,9 @@
 import type { Clock } from '#base/clock.ts';
 import type { KEY_CALLS } from '#contract/keys/keys.ts';
 import type { KEY_LEVEL_CALLS } from '#contract/keys/level.ts';
+import type { KEY_LIVE_STREAMS } from '#contract/keys/live.ts';
 import type { KEY_PAST_CALLS } from '#contract/keys/past.ts';
+import type { KEY_SAVE_CALLS } from '#contract/keys/save.ts';
 import type { KEY_PREVIEW_CALLS, KEY_SEARCH_STREAMS } from '#contract/keys/search.ts';
 import type { KEY_TRASH_CALLS } from '#contract/keys/trash.ts';
 import type { KEY_TXN_CALLS } from '#contract/keys/txn.ts';
@@ -18,8 +20,10 @@ import { listKeys } from './key-list.ts';
 import { previewKeys } from './key-previews.ts';
 import { runTxn } from './key-txn.ts';
 import { countKeys, deleteKeyRange, getKey } from './keys.ts';
+import { KeyFollower } from './live/key-follower.ts';
 import type { PageEnds } from './page-ends.ts';
 import { addSampleKeys } from './sample-keys.ts';
+import { saveChanges } from './save-changes.ts';
 import { openSearch, weighSearch } from './search/key-search.ts';
 import { type KeyReader, readerOf } from './stale-reads.ts';
 import type { StoreKeys } from './store-keys.ts';
@@ -27,8 +31,10 @@ import { markPartial } from './unreadable-keys.ts';
 
 type Names = keyof (typeof KEY_CALLS &
   typeof KEY_LEVEL_CALLS &
+  typeof KEY_LIVE_STREAMS &
   typeof KEY_PAST_CALLS &
   typeof KEY_PREVIEW_CALLS &
+  typeof KEY_SAVE_CALLS &
   typeof KEY_SEARCH_STREAMS &
   typeof KEY_TRASH_CALLS &
   typeof KEY_TXN_CALLS);
@@ -92,12 +98,18 @@ export function keyHandlers(
       // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
       'keys.addSamples': (input) => addSampleKeys(etcd(input)),
       'keys.put': (input) => editKey(cluster(input), input),
+      'keys.putAll': (input) => saveChanges(cluster(input), input),
+      'keys.changeAll': (input) => saveChanges(cluster(input), input),
       'keys.delete': (input) => removeKeys(cluster(input), input),
       'keys.deleteRange': (input) => deleteKeyRange(etcd(input), input, {}),
       'keys.history': (input, context) => keyHistory(reader(input), input, context),
       'keys.deletions': (input, context) => keyDeletions(etcd(input), input, context, clock(input)),
     },
     streams: {
+      'keys.follow': {
+        mode: 'latest',
+        open: (input, sink) => new KeyFollower(etcd(input), input.spans, sink, clock(input)),
+      },
       'keys.search': {
         mode: 'queue',
         weigh: weighSearch,

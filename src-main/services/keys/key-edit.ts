@@ -20,7 +20,7 @@ export interface AppliedEdit {
 export interface EditCluster {
   etcd: EtcdConnection;
   /** `recordEdit` returns the id of the new operation. */
-  bulk: { recordEdit(edit: AppliedEdit): Promise<string> };
+  bulk: { recordEdit(...edits: [AppliedEdit, ...AppliedEdit[]]): Promise<string> };
 }
 
 // Writes get no abort signal, because the outcome of a cancelled write would be unknown.

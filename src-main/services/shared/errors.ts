@@ -51,7 +51,7 @@ export function failure(
  * Converts any thrown value into the error that clients receive. Unexpected errors become Internal and are logged with
  * their stack.
  */
-export function toContractError(error: unknown, logger: Logger): ContractError {
+export function toContractError(error: unknown, logger?: Logger): ContractError {
   if (error instanceof z.ZodError) return { code: 'InvalidArgument', message: zodMessage(error) };
   if (error instanceof CodedError) {
     const code = contractCode(error.code);
@@ -70,7 +70,9 @@ export function toContractError(error: unknown, logger: Logger): ContractError {
     const text = clustersMessage('cancelled');
     return { code: 'Cancelled', message: String(text), messageRef: text.ref };
   }
-  logger.error('unexpected error', { error: error instanceof Error ? error.stack : String(error) });
+  logger?.error('unexpected error', {
+    error: error instanceof Error ? error.stack : String(error),
+  });
   return { code: 'Internal', message: errorMessage(error) };
 }
 

@@ -1,6 +1,5 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
 import Button from '#components/Button.svelte';
 import CancelButton from '#components/CancelButton.svelte';
 import Notice from '#components/Notice.svelte';
@@ -11,10 +10,10 @@ import type { Reach } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { hasTypedBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
-import { toEtcdctl } from '#lib/code/etcdctl.ts';
-import { toTypeScript } from '#lib/code/typescript.ts';
 import { useMessages } from '#lib/context.ts';
 import type { CreateForm } from './create-form.svelte.ts';
+import CopyAs from './detail/CopyAs.svelte';
+import { type Editor, MAX_DRAFTS } from './detail/editor.svelte.ts';
 import LeaseField from './LeaseField.svelte';
 import { keysMessages } from './messages.ts';
 import ValueInput from './ValueInput.svelte';
@@ -22,19 +21,20 @@ import ValueInput from './ValueInput.svelte';
 interface Props {
   form: CreateForm;
   reach: Reach;
+  editor: Editor;
+  oncollected: (key: Uint8Array) => void;
   oncreated: (key: Uint8Array) => void;
   /** Opens the existing key of the same name. */
   onopen: (key: Uint8Array) => void;
   onclose: () => void;
 }
 
-const { form, reach, oncreated, onopen, onclose }: Props = $props();
+const { form, reach, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
 
-/** Above this size the equivalent command is too long to paste, so it is hidden. */
-const MAX_COMMAND_BYTES = 2_000;
+let laterError = $state<string | null>(null);
 let element: HTMLFormElement | undefined = $state();
 
 const isDenied = $derived(form.key !== '' && !access.canWrite(form.keyBytes));
@@ -54,15 +54,22 @@ const valueError = $derived.by(() => {
   return w('tooLarge', { size: problem.bytes, max: problem.maxBytes });
 });
 const leaseError = $derived(form.problem('lease') === null ? null : w('leaseNotHex'));
-const canCommand = $derived(
-  form.problems.length === 0 && form.keyBytes.length + form.valueBytes.length <= MAX_COMMAND_BYTES,
-);
 
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
   const key = form.keyBytes;
   if (isDenied) form.tried = true;
   else if ((await form.submit()) === 'created') oncreated(key);
+}
+
+async function collect(): Promise<void> {
+  const key = form.keyBytes;
+  form.tried = true;
+  laterError = null;
+  const outcome = isDenied ? 'refused' : await form.collect(editor);
+  if (outcome === 'collected') oncollected(key);
+  else if (outcome === 'hasDraft') laterError = w('hasDraft');
+  else if (outcome === 'full') laterError = w('tooManyDrafts', { max: MAX_DRAFTS });
 }
 
 async function attach(key: Uint8Array): Promise<void> {
@@ -113,14 +120,7 @@ function onkeydown(event: KeyboardEvent): void {
     />
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>
-  {#if canCommand}
-    {@const lease = form.leaseHex === '' ? {} : { lease: form.leaseHex }}
-    {@const action = putIf(form.keyBytes, form.valueBytes, 0, lease)}
-    <ActionCode
-      etcdctl={toEtcdctl(action, reach)}
-      typescript={toTypeScript(action, reach)}
-    />
-  {/if}
+  {#if laterError !== null}<Notice tone="danger" testid="create-later-error">{laterError}</Notice>{/if}
   {#if form.existing !== null || form.error !== null}
     <div {@attach (notice) => notice.scrollIntoView({ block: 'nearest' })}>
       {#if form.existing !== null}
@@ -144,7 +144,14 @@ function onkeydown(event: KeyboardEvent): void {
     </div>
   {/if}
   {#snippet footer()}
+    {#if form.problems.length === 0}
+      {@const lease = form.leaseHex === '' ? {} : { lease: form.leaseHex }}
+      {@const action = () => putIf(form.keyBytes, form.valueBytes, 0, lease)}
+      <CopyAs {reach} testid="create-copy-as" actions={[{ verb: 'Save', action }]} />
+    {/if}
+    <span class="grow"></span>
     <CancelButton running={form.saving} {onclose} />
+    <Button title={w('laterHint')} testid="create-later" onclick={() => void collect()}>{w('createLater')}</Button>
     <Button
       variant="primary"
       busy={form.saving}

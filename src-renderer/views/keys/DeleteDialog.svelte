@@ -22,10 +22,12 @@ interface Props {
   ondone: (revision: number) => void;
   /** Reloads the key after a conflict. */
   onreload: () => void;
+  /** Collects the deletion instead. */
+  onlater: () => void;
   onclose: () => void;
 }
 
-const { plan, reach, ondone, onreload, onclose }: Props = $props();
+const { plan, reach, ondone, onreload, onlater, onclose }: Props = $props();
 const w = useMessages(keysMessages);
 
 const row = $derived(plan.row);
@@ -60,6 +62,7 @@ async function run(): Promise<void> {
   <ActionCode
     etcdctl={toEtcdctl(action, reach)}
     typescript={toTypeScript(action, reach)}
+    folded
   />
   {#if plan.error !== null}
     <Notice tone="danger" testid="delete-error">
@@ -71,6 +74,9 @@ async function run(): Promise<void> {
   {/if}
   {#snippet footer()}
     <span data-autofocus><CancelButton running={plan.isRunning} {onclose} /></span>
+    <Button disabled={isConflict || plan.isRunning} title={w('laterHint')} testid="delete-later" onclick={onlater}>
+      {w('deleteLater')}
+    </Button>
     <Button
       variant="dangerFill"
       disabled={isConflict}

@@ -1,14 +1,16 @@
 <script lang="ts">
-import { tick } from 'svelte';
+import { tick, untrack } from 'svelte';
 import { displayShort, equalBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { undoAction } from '#lib/undo-edit.ts';
 import type { ViewProps } from '#lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
 import CreateDialog from './CreateDialog.svelte';
+import ReviewDialog from './changes/ReviewDialog.svelte';
 import type { CreateForm } from './create-form.svelte.ts';
 import DeleteDialog from './DeleteDialog.svelte';
 import type { DeletePlan } from './delete-plan.svelte.ts';
+import { MAX_DRAFTS } from './detail/editor.svelte.ts';
 import type { KeysDialog, KeysModel } from './keys-model.svelte.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';
@@ -21,15 +23,19 @@ interface Props {
   model: KeysModel;
   dialog: KeysDialog;
   cluster: ViewProps['cluster'];
+  /** The reason that writes are disabled, or null. */
+  refusal: string | null;
   /** Moves the focus when the element that had it before the dialog no longer exists. */
   onfocus: () => void;
 }
 
-const { model, dialog, cluster, onfocus }: Props = $props();
+const { model, dialog, cluster, refusal, onfocus }: Props = $props();
 const { browser } = $derived(model);
 const app = useApp();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
+const clusterName = untrack(() => cluster.name);
+const named = (key: Uint8Array) => ({ key: displayShort(key, 80), cluster: clusterName });
 const place = $derived({
   cluster,
   dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null,
@@ -66,14 +72,25 @@ function undoOf(key: Uint8Array, undoId: string | undefined): ReturnType<typeof 
 async function created({ written }: CreateForm, key: Uint8Array): Promise<void> {
   const undo = undoOf(key, written?.undoId);
   await open(key);
-  app.toasts.done(w('created', { revision: written?.revision ?? 0 }), undo);
+  app.toasts.done(w('created', { ...named(key), revision: written?.revision ?? 0 }), undo);
 }
 
 async function deleted({ row, undoId }: DeletePlan, revision: number): Promise<void> {
   onclose();
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
-  app.toasts.done(w('deleted', { revision }), undoOf(row.key, undoId));
+  app.toasts.done(w('deleted', { ...named(row.key), revision }), undoOf(row.key, undoId));
   await browser.deleted(isIt, revision);
+}
+
+function collected(key: Uint8Array): void {
+  onclose();
+  model.tabs.keep(key);
+}
+
+function deleteLater({ row }: DeletePlan): void {
+  if (!model.deleteLater([row]))
+    app.toasts.failed(refusal ?? w('tooManyDrafts', { max: MAX_DRAFTS }));
+  onclose();
 }
 
 function restored({ old, revision, undoId }: RestorePlan): void {
@@ -103,16 +120,21 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
   <CreateDialog
     {form}
     reach={cluster}
+    editor={browser.editor}
+    oncollected={collected}
     oncreated={(key) => void created(form, key)}
     onopen={(key) => void open(key)}
     {onclose}
   />
+{:else if dialog.kind === 'review'}
+  <ReviewDialog {model} review={dialog.review} {cluster} {refusal} />
 {:else if dialog.kind === 'delete'}
   {@const { plan } = dialog}
   <DeleteDialog
     {plan}
     reach={cluster}
     ondone={(revision) => void deleted(plan, revision)}
+    onlater={() => deleteLater(plan)}
     onreload={refresh}
     {onclose}
   />

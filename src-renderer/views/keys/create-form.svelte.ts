@@ -3,6 +3,8 @@ import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { typedBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_KEY_BYTES } from '#lib/limits.ts';
+import { Draft } from './detail/draft.svelte.ts';
+import type { Editor } from './detail/editor.svelte.ts';
 
 export type CreateProblem =
   | { field: 'key'; kind: 'empty' }
@@ -82,6 +84,25 @@ export class CreateForm {
       this.existing = null;
       this.saving = false;
     }
+  }
+
+  /** Adds the key to the unsaved changes instead of writing it. */
+  async collect(editor: Editor): Promise<'collected' | 'hasDraft' | 'full' | 'refused'> {
+    this.tried = true;
+    if (this.problems.length > 0 || this.saving) return 'refused';
+    const draft = Draft.ofNewKey(this.keyBytes, this.valueBytes, this.leaseHex || undefined);
+    const { key } = draft;
+    this.saving = true;
+    // If the key cannot be read now, the save still refuses to overwrite it.
+    const current = await this.#client
+      .call('keys.get', { clusterId: this.#clusterId, key })
+      .catch(() => null);
+    this.saving = false;
+    this.existing = current && key;
+    if (current !== null) return 'refused';
+    if (editor.changeOf(key) !== null) return 'hasDraft';
+    this.#isDone = editor.add([draft]);
+    return this.#isDone ? 'collected' : 'full';
   }
 
   async submit(): Promise<CreateOutcome> {

@@ -11,7 +11,8 @@ import { displayBytes, displayText } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { acceptFiles, isSnapshotFile } from '#lib/file-drop.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
-import type { ViewProps } from '#lib/view.ts';
+import type { ViewParams, ViewProps } from '#lib/view.ts';
+import ChangesBar from './changes/ChangesBar.svelte';
 import KeyPane from './detail/KeyPane.svelte';
 import KeysDialogs from './KeysDialogs.svelte';
 import KeysHead from './KeysHead.svelte';
@@ -23,20 +24,19 @@ import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
 import { copyParams } from './list/scope-items.ts';
 import { keysMessages } from './messages.ts';
-import OperationsView from './operations/OperationsView.svelte';
 import { keysPastMessages } from './past/messages.ts';
 import PastBar from './past/PastBar.svelte';
 import { keysStoreMessages } from './store-messages.ts';
-import { keysTrashMessages } from './trash/messages.ts';
-import TrashView from './trash/TrashView.svelte';
+import TabbedPane from './tabs/TabbedPane.svelte';
+import { keysTxnMessages } from './txn/messages.ts';
 import TxnView from './txn/TxnView.svelte';
 
-const { cluster, overview, client, params }: ViewProps = $props();
+const { cluster, client, params }: ViewProps = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
-const trashMessages = useMessages(keysTrashMessages);
+const txnMessages = useMessages(keysTxnMessages);
 const listMessages = useMessages(keysListMessages);
 const storeMessages = useMessages(keysStoreMessages);
 const writeText = useMessages(writeMessages);
@@ -107,8 +107,8 @@ const actions: KeysActions = {
     if (!isDone) app.toasts.failed(listMessages('starLimit'));
   },
   past: () => (model.past === null ? model.openPast() : leave()),
-  trash: () => (place === 'trash' ? leave() : model.openTrash()),
-  operations: () => (place === 'operations' ? leave() : model.openOperations()),
+  trash: () => openHistory({ only: 'deletions', prefix: displayBytes(browser.results.prefix) }),
+  operations: () => openHistory({ only: 'own' }),
   txn: () => (place === 'txn' ? leave() : model.openTxn()),
   kind: () => {
     model.setKind(mode.kind === 'flat' ? 'tree' : 'flat');
@@ -119,7 +119,7 @@ const actions: KeysActions = {
   },
   edit: () => pane?.edit(),
   save: () => void pane?.save(),
-  bulk: () => withScope((scope) => model.change('move', scope)),
+  bulk: (kind) => withScope((scope) => model.change(kind, scope)),
   exportKeys: () => withScope((scope) => model.export(scope)),
   importKeys: () => model.import(),
   copyTo: () => withScope((scope) => app.navigate('diff', copyParams(scope))),
@@ -129,7 +129,7 @@ const isAway = $derived(place !== 'list' || model.past !== null);
 /** Esc returns to the current key list from anywhere in the view. */
 const back = {
   keys: 'escape',
-  label: () => (place === 'list' ? pastMessages('back') : trashMessages('close')),
+  label: () => (place === 'list' ? pastMessages('back') : txnMessages('close')),
   group: () => w('title'),
   inFields: true,
   when: () => isAway,
@@ -161,6 +161,14 @@ function ondrop(event: DragEvent): void {
   void isSnapshotFile(file).then(take, () => take(false));
 }
 
+function openHistory(filter: ViewParams): void {
+  if (model.hasRevisions) app.navigate('history', filter);
+}
+
+function focusList(): void {
+  list?.focus();
+}
+
 function leave(): void {
   model.leave();
   void tick().then(() => list?.focus());
@@ -179,7 +187,7 @@ function leave(): void {
   ondragover={acceptFiles}
   {ondrop}
 >
-  <KeysHead {model} {cluster} {actions} newest={overview?.revision ?? 0} {refusal} />
+  <KeysHead {model} {cluster} {actions} {refusal} />
   {#if outage !== null && pages.loaded}
     <Notice
       tone={outage === 'stopped' ? 'plain' : 'warn'}
@@ -192,24 +200,11 @@ function leave(): void {
     {@const keys = [...sample.map((key) => displayText(key) || '""'), ...(count > sample.length ? ['…'] : [])]}
     <Notice testid="keys-unreadable">{storeMessages('unreadable', { n: count, keys: keys.join(', ') })}</Notice>
   {/if}
-  {#if place !== 'operations'}
-    <OperationsNotice model={model.operations} onshow={actions.operations} />
-  {/if}
+  <OperationsNotice model={model.operations} onshow={actions.operations} />
   {#if model.past !== null && place === 'list'}
     <PastBar model={model.past} {browser} onback={actions.past} />
   {/if}
-  {#if place === 'trash' && model.trash !== null}
-    <TrashView
-      model={model.trash}
-      users={model.browser.users}
-      prefix={displayBytes(browser.results.prefix)}
-      reach={cluster}
-      {refusal}
-      onclose={leave}
-    />
-  {:else if place === 'operations'}
-    <OperationsView model={model.operations} {refusal} onclose={leave} />
-  {:else if place === 'txn'}
+  {#if place === 'txn'}
     <TxnView
       {client}
       clusterId={cluster.id}
@@ -220,23 +215,26 @@ function leave(): void {
       onclose={leave}
     />
   {/if}
-  <ListPane bind:this={list} {model} {cluster} {refusal} onedit={actions.edit}>
-    <KeyPane
-      bind:this={pane}
-      {browser}
-      {client}
-      clusterId={cluster.id}
-      reach={cluster}
-      isWritable={model.isWritable && !isKeyDenied}
-      refusal={isKeyDenied ? textOf('denied') : refusal}
-      restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
-      ondelete={(row) => model.delete(row)}
-      onback={() => list?.focus()}
-      onrestore={(detail) => model.restore(detail)}
-    />
+  <ListPane bind:this={list} {model} {cluster} {refusal}>
+    <TabbedPane {model} {client} {clusterId} onback={focusList}>
+      <KeyPane
+        bind:this={pane}
+        {browser}
+        {client}
+        {cluster}
+        isWritable={model.isWritable && !isKeyDenied}
+        refusal={isKeyDenied ? textOf('denied') : refusal}
+        restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
+        onedit={(key) => model.tabs.keep(key)}
+        ondelete={(row) => model.delete(row)}
+        onback={focusList}
+        onrestore={(detail) => model.restore(detail)}
+      />
+    </TabbedPane>
   </ListPane>
+  <ChangesBar {model} onback={focusList} />
 </div>
 
 {#if model.dialog !== null}
-  <KeysDialogs {model} dialog={model.dialog} {cluster} onfocus={() => list?.focus()} />
+  <KeysDialogs {model} dialog={model.dialog} {cluster} {refusal} onfocus={focusList} />
 {/if}

@@ -1,8 +1,11 @@
+import { on } from 'svelte/events';
 import type { ContractClient } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import type { AppContext, RetainedState } from '#lib/context.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
+import { StoredDrafts } from './changes/stored-drafts.svelte.ts';
+import { keyDetailMessages } from './detail/messages.ts';
 import { KeysModel } from './keys-model.svelte.ts';
 
 /** Owns the model of the Keys view while other views are shown, with the inputs that the view last gave it. */
@@ -34,5 +37,22 @@ export function keepKeys(
 ): KeptKeys {
   // A connection that switches to another store must not show the keys of the previous one.
   const name = `keys of ${cluster.etcdClusterId ?? ''} ${cluster.databaseUrl ?? ''}`;
-  return app.keep(cluster.id, name, () => new KeptKeys(client, cluster, app.workspace.of(cluster)));
+  const kept = app.keep(
+    cluster.id,
+    name,
+    () => new KeptKeys(client, cluster, app.workspace.of(cluster)),
+  );
+  const drafts = app.keep(cluster.id, 'drafts', () => storeDrafts(cluster.id));
+  void drafts.attach(kept.model.browser.editor).then((n) => {
+    if (n > 0) app.toasts.done(app.i18n.messages(keyDetailMessages)('restoredDrafts', { n }));
+  });
+  return kept;
+}
+
+/** Its effects outlast the view, because a save can finish after the user has left. */
+function storeDrafts(clusterId: string): StoredDrafts {
+  const drafts = new StoredDrafts(clusterId);
+  $effect.pre(() => drafts.persist());
+  $effect.pre(() => on(window, 'pagehide', () => drafts.dispose()));
+  return drafts;
 }

@@ -9,6 +9,7 @@ import { OpenKey } from './detail/open-key.svelte.ts';
 import type { KeyPages } from './key-pages.svelte.ts';
 import { DEFAULT_SEPARATOR } from './list/list-mode.svelte.ts';
 import type { Listed } from './list/listed.ts';
+import { LiveRows } from './list/live/live-rows.svelte.ts';
 import { isWithin, MAX_MARKED, MarkedFolders } from './list/marked-folders.svelte.ts';
 import { KeyResults } from './search/key-results.svelte.ts';
 import { parseQuery, type QueryOptions } from './search/query.ts';
@@ -26,12 +27,16 @@ interface BrowserHost {
   readsLevels?: () => boolean;
   /** Called for a key that the user chose, but not for one that the cursor only passed. */
   onchosen?: (key: Uint8Array) => void;
+  /** Called after the detail pane has switched to a key, and after it has closed one. */
+  onopened?: (key: Uint8Array) => void;
+  onclosed?: (key: Uint8Array) => void;
 }
 
 /** The state of the key browser: the search box, its rows, the cursor, the open key and the selection (`marked`). */
 export class KeyBrowser {
   readonly results: KeyResults;
   readonly pages: KeyPages;
+  readonly live: LiveRows;
   readonly opened: OpenKey;
   readonly editor: Editor;
   /** Reads the users and roles, to suggest readable ranges after a permission error. */
@@ -70,6 +75,7 @@ export class KeyBrowser {
     this.#host = host;
     this.results = new KeyResults(client, clusterId, host.readable ?? (() => []), host.readsLevels);
     this.pages = this.results.pages;
+    this.live = new LiveRows(client, clusterId);
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);
     this.editor = new Editor(client, clusterId, (key, revision) => this.wrote(revision, key));
@@ -166,8 +172,8 @@ export class KeyBrowser {
     this.#openTimer = undefined;
     this.#follow(row.key);
     const { key } = this.opened;
-    if (key !== null && equalBytes(key, row.key)) return;
-    void this.opened.open(row.key);
+    if (key === null || !equalBytes(key, row.key)) void this.opened.open(row.key);
+    this.#host.onopened?.(row.key);
   }
 
   /** Opens a key after the debounce delay. */
@@ -186,7 +192,9 @@ export class KeyBrowser {
     clearTimeout(this.#openTimer);
     this.#openTimer = undefined;
     this.#wantsOpen = false;
+    const { key } = this.opened;
     this.opened.close();
+    if (key !== null) this.#host.onclosed?.(key);
   }
 
   #show(key: Uint8Array): void {
@@ -195,14 +203,23 @@ export class KeyBrowser {
     this.#wantsOpen = false;
     this.cursor = this.#indexOf(key);
     void this.opened.open(key);
+    this.#host.onopened?.(key);
   }
 
   /** Reloads the list and the open key. A large scan is repeated only with `isRequested`. */
   async refresh(isRequested = false): Promise<void> {
     const reading = this.opened.reload();
+    this.dropDeleted();
     await this.results.refresh(isRequested);
     this.locate();
     await reading;
+  }
+
+  /** Removes the keys that are shown as deleted from the matches and the selection. */
+  dropDeleted(): void {
+    const { scan } = this.results;
+    scan.hits = scan.hits.filter(({ row }) => !this.live.isDeleted(row));
+    this.marked = new Map([...this.marked].filter(([, row]) => !this.live.isDeleted(row)));
   }
 
   /** Puts the cursor on the open key. */
@@ -214,6 +231,7 @@ export class KeyBrowser {
   /** Shows the list and the open key at a past revision, or at the latest if it is null. */
   async showRevision(revision: number | null): Promise<void> {
     this.past = revision;
+    this.live.clear();
     this.pages.pinned = revision;
     this.opened.pinned = revision;
     this.clearMarks();
@@ -241,7 +259,7 @@ export class KeyBrowser {
     const place = this.cursor;
     this.results.scan.forget(keys);
     if (key === null || !keys(key)) return this.refresh();
-    this.opened.close();
+    this.closeKey();
     await this.results.refresh(false);
     if (place >= 0 && this.results.count > 0) this.moveTo(place, true);
     else this.cursor = -1;
@@ -251,8 +269,8 @@ export class KeyBrowser {
   rowOf(key: Uint8Array): KeyRow | undefined {
     const { detail } = this.opened;
     if (detail !== null && equalBytes(detail.key, key)) return detail;
-    const marked = this.marked.get(toHex(key));
-    return marked ?? this.results.row(this.#indexOf(key));
+    const row = this.results.row(this.#indexOf(key)) ?? this.marked.get(toHex(key));
+    return row && this.live.current(row);
   }
 
   isMarked(row: KeyRow): boolean {
@@ -271,6 +289,11 @@ export class KeyBrowser {
   /** The number of selected keys and folders. */
   get markedCount(): number {
     return this.marked.size + this.folders.count;
+  }
+
+  /** The selected rows, or none if a folder is selected too. */
+  get markedRows(): KeyRow[] {
+    return this.folders.count > 0 ? [] : [...this.marked.values()];
   }
 
   /** The selection as the scope of a bulk operation. */

@@ -1,12 +1,11 @@
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
-import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { type PaletteAction, useMessages } from '#lib/context.ts';
 import type { Shortcut } from '#lib/keyboard.ts';
+import type { BulkKind } from './bulk/bulk-model.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import { keysTransferMessages } from './transfer/messages.ts';
-import { keysTrashMessages } from './trash/messages.ts';
 import { keysTxnMessages } from './txn/messages.ts';
 
 /** The actions of the Keys view, shared by its buttons, shortcuts and palette entries. */
@@ -22,16 +21,18 @@ export interface KeysActions {
   kind(): void;
   edit(): void;
   save(): void;
-  bulk(): void;
+  bulk(kind: BulkKind): void;
   exportKeys(): void;
   importKeys(): void;
   copyTo(): void;
 }
 
+const BULK_KINDS: readonly BulkKind[] = ['copy', 'move', 'lease', 'delete'];
+
 /** The palette items that change keys. */
 export const WRITE_ACTIONS: readonly string[] = [
   'keys.create',
-  'keys.bulk',
+  ...BULK_KINDS.map((kind) => `keys.bulk-${kind}`),
   'keys.import',
   'keys.operations',
 ];
@@ -47,10 +48,8 @@ export function useKeysActions(actions: KeysActions): {
   const w = useMessages(keysMessages);
   const bulkMessages = useMessages(keysBulkMessages);
   const listMessages = useMessages(keysListMessages);
-  const operationsMessages = useMessages(keysOperationsMessages);
   const pastMessages = useMessages(keysPastMessages);
   const transferMessages = useMessages(keysTransferMessages);
-  const trashMessages = useMessages(keysTrashMessages);
   const txnMessages = useMessages(keysTxnMessages);
   const { create, refresh, bulk, focusSearch, past, trash, exportKeys, importKeys, txn, kind } =
     actions;
@@ -59,7 +58,14 @@ export function useKeysActions(actions: KeysActions): {
     { keys: '/', label: () => w('searchLabel'), run: focusSearch },
     { keys: 'n', id: 'create', icon: 'plus', label: () => w('newKey'), run: create },
     { keys: 'r', id: 'refresh', icon: 'refresh', label: () => w('refresh'), run: refresh },
-    { id: 'bulk', icon: 'more', label: () => bulkMessages('open'), run: bulk },
+    ...BULK_KINDS.map(
+      (action): ActionEntry => ({
+        id: `bulk-${action}`,
+        icon: 'more',
+        label: () => bulkMessages(`title_${action}`, { what: bulkMessages('whatCurrent') }),
+        run: () => bulk(action),
+      }),
+    ),
     { keys: 'f', id: 'find', icon: 'search', label: () => w('searchLabel'), run: focusSearch },
     {
       keys: 's',
@@ -69,12 +75,12 @@ export function useKeysActions(actions: KeysActions): {
       run: actions.star,
     },
     { keys: 'p', id: 'past', icon: 'history', label: () => pastMessages('open'), run: past },
-    { keys: 'b', id: 'trash', icon: 'trash', label: () => trashMessages('open'), run: trash },
+    { keys: 'b', id: 'trash', icon: 'trash', label: () => w('showDeleted'), run: trash },
     {
       keys: 'o',
       id: 'operations',
       icon: 'list',
-      label: () => operationsMessages('open'),
+      label: () => w('showOwn'),
       run: operations,
     },
     {

@@ -9,6 +9,7 @@ import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { type BulkKind, BulkModel } from './bulk/bulk-model.svelte.ts';
 import { folderAround } from './bulk/common-folder.ts';
+import { ChangeReview } from './changes/change-review.svelte.ts';
 import { CreateForm } from './create-form.svelte.ts';
 import { DeletePlan } from './delete-plan.svelte.ts';
 import { browserStorage } from './detail/preferences.svelte.ts';
@@ -20,9 +21,9 @@ import { type ListKind, ListMode, type TextStore } from './list/list-mode.svelte
 import { END_OF_KEYS, type Listed, listedText } from './list/listed.ts';
 import { PastModel } from './past/past-model.svelte.ts';
 import { RestorePlan } from './past/restore-plan.svelte.ts';
+import { KeyTabs } from './tabs/key-tabs.svelte.ts';
 import { ExportRun } from './transfer/export-run.svelte.ts';
 import { ImportRun } from './transfer/import-run.svelte.ts';
-import { TrashModel } from './trash/trash-model.svelte.ts';
 import { TxnDraft } from './txn/txn-draft.svelte.ts';
 import { RecentTxns } from './txn/txn-recent.svelte.ts';
 
@@ -32,6 +33,7 @@ export const RETRY_MS = 3_000;
 /** The dialogs of the Keys view. Only one is open at a time. */
 export type KeysDialog =
   | { kind: 'create'; form: CreateForm }
+  | { kind: 'review'; review: ChangeReview }
   | { kind: 'delete'; plan: DeletePlan }
   | { kind: 'restore'; plan: RestorePlan }
   | { kind: 'export'; run: ExportRun; scope: BulkScope }
@@ -55,6 +57,7 @@ export type Refusal =
 /** The state of the Keys view for one cluster: the browser, the other panels and the open dialog. */
 export class KeysModel {
   readonly browser: KeyBrowser;
+  readonly tabs: KeyTabs;
   readonly tree: KeyTree;
   readonly bookmarks: KeyBookmarks;
   readonly previews: KeyPreviews;
@@ -65,8 +68,7 @@ export class KeysModel {
   readonly recentTxns: RecentTxns;
   dialog = $state.raw<KeysDialog | null>(null);
   /** The visible panel. */
-  place = $state<'list' | 'txn' | 'trash' | 'operations'>('list');
-  trash = $state.raw<TrashModel | null>(null);
+  place = $state<'list' | 'txn'>('list');
   /** The revision picker, or null while the latest revision is shown. */
   past = $state.raw<PastModel | null>(null);
   /** The first constructor arguments of every model created here. */
@@ -99,7 +101,10 @@ export class KeysModel {
         this.#chosen = displayBytes(key);
         this.bookmarks.visit(key);
       },
+      onopened: (key) => this.tabs.opened(key),
+      onclosed: (key) => this.tabs.closed(key),
     });
+    this.tabs = new KeyTabs(this.browser, workspace, id);
     this.tree = new KeyTree(client, id);
     this.mode = new ListMode(workspace, id, can(cluster(), 'etcd') ? 'flat' : 'tree');
     this.operations = new OperationsModel(
@@ -187,13 +192,15 @@ export class KeysModel {
     if (text !== '' && isRegex) params.regex = '1';
     if (text !== '' && inValues) params.values = '1';
     if (opened.key !== null) params.key = displayBytes(opened.key);
+    if (this.tabs.compared !== null) params.compare = displayBytes(this.tabs.compared);
     if (this.place !== 'list') params.panel = this.place;
     return params;
   }
 
   /** Returns whether the user has chosen another key than that of the route, as opposed to passing it with the cursor. */
   isStepFrom(route: ViewParams): boolean {
-    const { key } = this.params;
+    const { key, compare } = this.params;
+    if (compare !== undefined && compare !== route.compare) return true;
     return key !== undefined && key !== route.key && key === this.#chosen;
   }
 
@@ -210,19 +217,16 @@ export class KeysModel {
     this.browser.results.scan.cancel();
     this.previews.dispose();
     this.dialog = null;
-    this.trash = null;
     this.#outage = undefined;
-    // The key pane stores the drafts, and restores them unless another window has taken them over.
-    this.browser.editor.drafts = [];
   }
 
   /**
    * Moves to the place of a route, and changes only what differs. Besides `params`, a link may list a `prefix`, `find` a
-   * text even in a large cluster, or create a key on a `lease`.
+   * text even in a large cluster, create a key on a `lease`, or show the past revision `rev`.
    */
   async go(params: ViewParams): Promise<void> {
     const { browser } = this;
-    const { search, prefix, find, key, panel = 'list', lease } = params;
+    const { search, prefix, find, panel, lease, rev } = params;
     const now = this.params;
     const isLink = find !== undefined || prefix !== undefined;
     const isSame = ['search', 'regex', 'values'].every((name) => params[name] === now[name]);
@@ -233,23 +237,23 @@ export class KeysModel {
       browser.results.order = null;
       listing = browser.start(search ?? find ?? prefix ?? this.#landing, find !== undefined);
     }
-    if (key === undefined && now.key !== undefined) browser.closeKey();
-    else if (key !== undefined && key !== now.key) {
-      browser.openKey(typedBytes(key));
-      this.#chosen = undefined;
-    }
-    this.#openPanel(panel);
+    this.#openKeys(params);
+    if (panel === 'txn' && this.place !== 'txn') this.openTxn();
+    else if (panel !== 'txn' && this.place !== 'list') this.leave();
     await listing;
     if (listing !== undefined) browser.locate();
     if (lease !== undefined) this.create(lease);
+    if (/^[1-9]\d{0,14}$/.test(rev ?? '')) this.openPast(Number(rev));
   }
 
-  #openPanel(panel: string): void {
-    if (panel === this.place && (panel !== 'trash' || this.trash !== null)) return;
-    if (panel === 'txn') this.openTxn();
-    else if (panel === 'trash') this.openTrash();
-    else if (panel === 'operations') this.openOperations();
-    else if (this.place !== 'list') this.leave();
+  #openKeys({ key, compare }: ViewParams): void {
+    const now = this.params;
+    if (key !== undefined && key === now.key && compare === now.compare) return;
+    this.tabs.compared = null;
+    if (!key) this.tabs.showDefault();
+    else if (compare) this.tabs.compare(typedBytes(key), typedBytes(compare));
+    else if (key !== now.key) this.browser.openKey(typedBytes(key));
+    this.#chosen = undefined;
   }
 
   /** Shows a restricted user the keys that they can read, once their permissions are known. */
@@ -318,6 +322,17 @@ export class KeysModel {
     this.dialog = { kind: 'delete', plan: new DeletePlan(...this.#source, row) };
   }
 
+  /** Collects deletions for the next review. Returns false, and collects none, if there would be too many changes. */
+  deleteLater(rows: readonly KeyRow[]): boolean {
+    return this.refusal === null && this.browser.editor.deleteLater(rows);
+  }
+
+  reviewChanges(): void {
+    const { editor } = this.browser;
+    if (this.dialog !== null || editor.changed.length === 0) return;
+    this.dialog = { kind: 'review', review: new ChangeReview(...this.#source, editor) };
+  }
+
   /** Opens the bulk dialog. Deleting a single key uses the simpler delete dialog. */
   change(kind: BulkKind, scope: BulkScope): void {
     if (this.refusal !== null) return;
@@ -364,36 +379,18 @@ export class KeysModel {
     if (!can(this.#cluster(), 'transactions')) return;
     this.#leavePast();
     this.place = 'txn';
-    if (!this.txnDraft.isEmpty) return;
-    const { detail } = this.browser.opened;
-    const key = detail === null ? '' : displayBytes(detail.key);
-    this.txnDraft.addCompare(key);
-    this.txnDraft.addOperation('success', 'put', key);
+    if (this.txnDraft.isEmpty) this.txnDraft.preset(this.browser.opened.detail);
   }
 
-  openTrash(): void {
-    if (!this.hasRevisions) return;
-    this.#leavePast();
-    this.trash = new TrashModel(...this.#source);
-    this.place = 'trash';
-  }
-
-  openOperations(): void {
-    if (!this.hasRevisions) return;
-    this.#leavePast();
-    this.dialog = null;
-    this.place = 'operations';
-  }
-
-  /** Opens the revision picker at the revision of the current listing. */
-  openPast(): void {
+  /** Opens the revision picker, by default at the revision of the current listing. */
+  openPast(at = this.browser.pages.revision): void {
     const { pages, results } = this.browser;
     if (!this.hasRevisions || !pages.loaded || pages.revision === 0) return;
     this.place = 'list';
     const showRevision = (revision: number) => void this.browser.showRevision(revision);
     this.past = new PastModel(...this.#source, () => results.prefix, showRevision);
-    void this.past.begin(pages.revision);
-    showRevision(pages.revision);
+    void this.past.begin(at);
+    showRevision(at);
   }
 
   /** Returns to the key list at the latest revision. */

@@ -77,14 +77,13 @@ test('deleting one key opens the delete dialog, and several open the bulk dialog
   expect(model.dialog).toMatchObject({ kind: 'bulk', model: { kind: 'delete', from: '/a/' } });
 });
 
-test('the past revision, trash and transaction modes replace each other', async () => {
+test('the past revision and transaction modes replace each other', async () => {
   const { model, listed } = setup();
   await model.go({});
   model.openPast();
   expect([model.browser.past, model.refusal]).toEqual([10, 'past']);
-  model.openTrash();
-  expect([model.past, model.browser.past, model.place]).toEqual([null, null, 'trash']);
   model.openTxn();
+  expect([model.past, model.browser.past]).toEqual([null, null]);
   expect([model.place, model.txnDraft.compare.length]).toEqual(['txn', 1]);
   const before = listed().length;
   model.leave();

@@ -14,13 +14,15 @@ import type { ApplyWork } from './staged-changes.ts';
 /** The version of the entries. A journal of another version is reported as unreadable. */
 const VERSION = 1;
 
-/** Describes a change to the single key `place`. Its undos and redos carry a copy. */
+/** Describes a change to the key `place`, or to several `keys`. Its undos and redos carry a copy. */
 export interface EditInfo extends UndoPlan {
   verb: EditVerb;
   /** The size of the key and of both values. */
   bytes: number;
   /** True for an undo; false for the edit itself and for a redo. */
   isReverted: boolean;
+  /** The keys that were saved together. In an undo, each has its own plan. */
+  keys?: ({ key: Buffer } & UndoPlan)[];
 }
 
 export type Work =
@@ -49,17 +51,24 @@ export function editOf(work: Work): EditInfo | null {
   return work.kind === 'edit' || work.kind === 'undo' ? (work.edit ?? null) : null;
 }
 
+/** Returns the keys of an edit or of its undo, and none for other operations. */
+export function editedKeys({ work, place }: OperationHeader): Buffer[] {
+  const edit = editOf(work);
+  return edit === null ? [] : (edit.keys?.map(({ key }) => key) ?? [place]);
+}
+
 /** Applies the plan of an edit's undo to the inverse steps. Those of a bulk operation pass unchanged. */
 export async function* adjustUndo(
   steps: AsyncIterable<BulkStep>,
-  plan: UndoPlan | undefined,
+  plan: EditInfo | undefined,
 ): AsyncGenerator<BulkStep> {
   for await (const step of steps) {
     yield plan ? { ...step, changes: step.changes.map((change) => adjusted(change, plan)) } : step;
   }
 }
 
-function adjusted(change: BulkChange, { restoredAt, dropsLease }: UndoPlan): BulkChange {
+function adjusted(change: BulkChange, edit: EditInfo): BulkChange {
+  const { restoredAt, dropsLease } = edit.keys?.find(({ key }) => change.key.equals(key)) ?? edit;
   let { expectModRevision, put } = change;
   if (change.old !== null) expectModRevision = restoredAt ?? expectModRevision;
   // The later deletion was the user's own undo.

@@ -17,11 +17,19 @@ import {
 } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import { planUndo } from '../edit-undo.ts';
+import { planUndo, planUndoOfAll, type RecordedEdit } from '../edit-undo.ts';
 import type { AppliedEdit } from '../key-edit.ts';
+import { nameOf } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import { type Attempt, NOTHING_DONE, progressAfter, type RunProgress } from './bulk-runner.ts';
-import { type EditInfo, editOf, OperationFile, type OperationHeader } from './operation-file.ts';
+import type { RunProgress } from './bulk-runner.ts';
+import { type EditJournal, journalOf } from './edit-journal.ts';
+import {
+  type EditInfo,
+  editedKeys,
+  editOf,
+  OperationFile,
+  type OperationHeader,
+} from './operation-file.ts';
 
 export interface StoredOperation {
   id: string;
@@ -80,24 +88,9 @@ export class OperationFolder {
     });
   }
 
-  /** Records a change to one key as a finished operation of one transaction, and returns its id. */
-  async addEdit({ etcdId, key, before, after, revision }: AppliedEdit): Promise<string> {
-    const expectModRevision = before?.modRevision ?? 0;
-    const old = before === null ? null : { value: before.value, lease: before.lease };
-    const attempt: Attempt = {
-      steps: [{ changes: [{ key, expectModRevision, put: after, old }], at: 0 }],
-      left: { keys: [], size: 0 },
-      reach: { at: 0, behind: 0, total: 1 },
-    };
-    const edit: EditInfo = {
-      verb: before === null ? 'create' : after === null ? 'delete' : 'save',
-      bytes: key.length + (before?.value.length ?? 0) + (after?.value.length ?? 0),
-      isReverted: false,
-    };
-    const work = { kind: 'edit', revision: expectModRevision, edit } as const;
-    const now: RunProgress = { ...progressAfter(NOTHING_DONE, attempt, revision), ended: 'done' };
-    const begun = { startedAtMs: Date.now(), etcdId, place: key, work };
-    const id = await this.#addFinished(begun, attempt, now);
+  /** Records the edits of one save as a finished operation, and returns its id. */
+  async addEdit(...edits: [AppliedEdit, ...AppliedEdit[]]): Promise<string> {
+    const id = await this.#addFinished(journalOf(edits));
     await this.prune();
     return id;
   }
@@ -107,30 +100,52 @@ export class OperationFolder {
     const info = editOf(undone.begun.work);
     if (info === null) return {};
     const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
-    const journal = await this.open(undone.id);
-    const last = await journal.lastDone().finally(() => journal.close());
-    const change = last?.steps[0]?.changes[0];
-    if (last === null || change === undefined || change.put === 'stays') return { edit };
-    const undos = (await this.all()).filter(
-      ({ begun: { work, place } }) => work.kind === 'undo' && work.edit && change.key.equals(place),
-    );
-    const plan = await planUndo(etcd, {
-      key: change.key,
-      revision: last.revision,
-      written: change.put?.value ?? null,
-      formerLease: change.old?.lease ?? 0n,
-      lastUndoRevision: Math.max(0, ...undos.map(({ now }) => now.revision)),
-    });
-    return { edit: { ...edit, ...plan } };
+    const recorded = await this.#recordedEdits(undone.id);
+    const [first] = recorded;
+    if (first === undefined) return { edit };
+    if (info.keys === undefined) return { edit: { ...edit, ...(await planUndo(etcd, first)) } };
+    const keys = await planUndoOfAll(etcd, recorded);
+    return { edit: { ...edit, keys, dropsLease: keys.some(({ dropsLease }) => dropsLease) } };
   }
 
-  #addFinished(begun: OperationHeader, attempt: Attempt, now: RunProgress): Promise<string> {
+  async #recordedEdits(id: string): Promise<RecordedEdit[]> {
+    const undoneAt = new Map<string, number>();
+    for (const { begun, now } of await this.all()) {
+      if (begun.work.kind !== 'undo') continue;
+      for (const name of editedKeys(begun).map(nameOf)) {
+        undoneAt.set(name, Math.max(undoneAt.get(name) ?? 0, now.revision));
+      }
+    }
+    const edits: RecordedEdit[] = [];
+    const journal = await this.open(id);
+    try {
+      for await (const { steps, revision } of journal.done()) {
+        for (const { key, put, old } of steps.flatMap(({ changes }) => changes)) {
+          if (put === 'stays') continue;
+          edits.push({
+            key,
+            revision,
+            written: put?.value ?? null,
+            formerLease: old?.lease ?? 0n,
+            lastUndoRevision: undoneAt.get(nameOf(key)) ?? 0,
+          });
+        }
+      }
+    } finally {
+      await journal.close();
+    }
+    return edits;
+  }
+
+  #addFinished({ begun, transactions, now }: EditJournal): Promise<string> {
     return this.#creations.take(async () => {
       const stored = await this.#all();
       const { id, journal } = await this.#createJournal(begun);
       try {
-        await journal.tried(attempt);
-        await journal.answered(now.revision, [], now);
+        for (const { attempt, now: progress } of transactions) {
+          await journal.tried(attempt);
+          await journal.answered(progress.revision, [], progress);
+        }
       } catch (error) {
         await journal.close();
         await cleanUp(this.#journalPath(id));

@@ -22,6 +22,8 @@ interface Props {
   tabLeaves?: boolean;
   /** Focuses the editor as soon as it has loaded. */
   autofocus?: boolean;
+  /** Starts with the text selected, so that typing replaces it. */
+  autoselect?: boolean;
   onedit?: (text: string, edits: readonly Edit[]) => void;
   onescape?: () => void;
 }
@@ -38,6 +40,7 @@ const {
   marks = [],
   tabLeaves = false,
   autofocus = false,
+  autoselect = false,
   onedit,
   onescape,
 }: Props = $props();
@@ -63,6 +66,7 @@ onMount(() => {
         onedit: (next, edits) => onedit?.(next, edits),
         onescape: () => onescape?.(),
       });
+      if (autoselect) view.selectAll();
       if (autofocus) view.focus();
     },
     () => {

@@ -10,7 +10,7 @@ import { toTypeScript } from '#lib/code/typescript.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { keyDetailMessages } from './messages.ts';
 
-type Verb = 'Read' | 'Save' | 'Watch' | 'Delete' | 'Restore';
+type Verb = 'Read' | 'Save' | 'Watch' | 'Delete' | 'Restore' | 'Run';
 
 interface Props {
   /** The actions that can be copied as commands. */

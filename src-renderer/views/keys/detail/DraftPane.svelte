@@ -168,6 +168,7 @@ export function focus(): void {
     baseline={draft.baseText}
     {issue}
     autofocus={isBegun || wasReviewed}
+    autoselect={isBegun && !draft.isChanged && draft.mode === 'text' && !draft.text.includes('\n')}
     onedit={(text) => draft.type(text)}
     onescape={onback}
   />
@@ -209,7 +210,9 @@ export function focus(): void {
       })}
     {/if}
   </span>
-  <span class="faint grow ell">{w('mergeGuard', { revision: draft.baseModRevision })}</span>
+  <span class="faint grow ell">
+    {draft.change === 'create' ? viewMessages('createGuard') : w('mergeGuard', { revision: draft.baseModRevision })}
+  </span>
   {#if bytes.ok && draft.message === null}
     <CopyAs
       {reach}
@@ -222,7 +225,7 @@ export function focus(): void {
               draft.key,
               bytes.ok ? bytes.bytes : new Uint8Array(),
               draft.baseModRevision,
-              { ignoreLease: draft.baseModRevision > 0 },
+              draft.lease === undefined ? { ignoreLease: draft.baseModRevision > 0 } : { lease: draft.lease },
             ),
         },
       ]}

@@ -14,13 +14,14 @@ import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatInteger, formatVersion } from '#lib/format.ts';
+import { formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
 import { isTextField } from '#lib/keyboard.ts';
 import { undoAction } from '#lib/undo-edit.ts';
 import CopyAs from './CopyAs.svelte';
 import type { ViewKind } from './content.ts';
 import { type HistoryEntry, KeyHistory } from './key-history.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
+import { useRevisionTimes } from './revision-times.svelte.ts';
 
 interface Props {
   key: Uint8Array;
@@ -64,6 +65,8 @@ let confirmButton: HTMLButtonElement | undefined = $state();
 let problem = $state<string | null>(null);
 
 const { entries, end, entry, comparison } = $derived(history);
+const revisions = () => entries.map(({ revision }) => revision);
+const times = untrack(() => useRevisionTimes(client, clusterId, revisions));
 const restoreRefusal = $derived.by(() => {
   if (refusal !== null) return refusal;
   if (entry === null || entry.kind === 'delete') return w('restoreDeletion');
@@ -143,7 +146,7 @@ function onkey(event: KeyboardEvent): void {
 }
 </script>
 
-<div class="history" data-testid="key-history">
+<div class="history" style:--rows-height="{Math.max(2, entries.length) * app.rowPx}px" data-testid="key-history">
   <div class="versions">
     {#if entries.length === 0 && history.loading}
       <Skeleton rows={6} columns={['72px', '32px', '60px']} />
@@ -170,6 +173,7 @@ function onkey(event: KeyboardEvent): void {
               <span role="columnheader">{w('colRevision')}</span>
               <span role="columnheader" class="num">{w('colVersion')}</span>
               <span role="columnheader">{w('colChange')}</span>
+              <span role="columnheader">{w('colTime')}</span>
               <span role="columnheader"><span class="sr-only">{w('colCompare')}</span></span>
             </div>
           {/snippet}
@@ -177,6 +181,7 @@ function onkey(event: KeyboardEvent): void {
             {@const item = entries[index]}
             {#if item}
               {@const isPinned = item.revision === history.pinned}
+              {@const atMs = times.get(item.revision)}
               <div class="version" data-testid="history-row" data-kind={item.kind}>
                 <span role="gridcell">{formatInteger(item.revision)}</span>
                 <span role="gridcell" class="num dim">
@@ -187,6 +192,9 @@ function onkey(event: KeyboardEvent): void {
                   {#if item.kind === 'put' && item.version.lease !== null}
                     <span class="faint" title={item.version.lease}>· {w('changeLease')}</span>
                   {/if}
+                </span>
+                <span role="gridcell" class="dim" data-testid="version-time">
+                  {atMs === undefined ? '' : formatWhen(atMs, app.nowMs)}
                 </span>
                 <span role="gridcell" class="pin" class:on={isPinned}>
                   <IconButton
@@ -300,7 +308,7 @@ function onkey(event: KeyboardEvent): void {
           title={restoreRefusal ?? ''}
           testid="history-restore"
           onclick={askRestore}
-        >{w('restore', { revision: entry.revision })}</Button>
+        >{w('restore')}</Button>
       {/if}
       <ManifestsButton {client} place={{ key, isPrefix: false }} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
     {/if}
@@ -310,7 +318,7 @@ function onkey(event: KeyboardEvent): void {
 <style>
   .history {
     display: grid;
-    grid-template-columns: minmax(280px, 34%) minmax(0, 1fr);
+    grid-template-columns: 440px minmax(0, 1fr);
     flex: 1;
     min-height: 0;
   }
@@ -326,9 +334,9 @@ function onkey(event: KeyboardEvent): void {
     --edge: var(--s-3);
   }
   /* Give the diff the full width. */
-  @container key (max-width: 520px) {
+  @container key (max-width: 1100px) {
     .history {
-      grid-template: minmax(0, 2fr) minmax(0, 3fr) / minmax(0, 1fr);
+      grid-template: min(45%, var(--rows-height) + 72px) minmax(0, 1fr) / minmax(0, 1fr);
     }
     .difference {
       border-top: 1px solid var(--line-2);
@@ -339,7 +347,7 @@ function onkey(event: KeyboardEvent): void {
   .head,
   .version {
     display: grid;
-    grid-template-columns: 72px 44px minmax(0, 1fr) 24px;
+    grid-template-columns: 72px 44px minmax(0, 1fr) auto 24px;
     align-items: center;
     gap: var(--s-3);
     height: 100%;

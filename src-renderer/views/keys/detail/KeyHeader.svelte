@@ -4,7 +4,6 @@ import type { ContractClient } from '#api/client.ts';
 import Button from '#components/Button.svelte';
 import CopyButton from '#components/CopyButton.svelte';
 import ExactText from '#components/ExactText.svelte';
-import IconButton from '#components/IconButton.svelte';
 import ManifestsButton from '#components/ManifestsButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { Reach } from '#contract/clusters/summary.ts';
@@ -43,7 +42,6 @@ interface Props {
   onedit: () => void;
   onrestore: () => void;
   ondelete: () => void;
-  onclose: () => void;
   /** Called when the lease has expired, which has probably deleted the key. */
   onexpired: () => void;
 }
@@ -64,7 +62,6 @@ const {
   onedit,
   onrestore,
   ondelete,
-  onclose,
   onexpired,
 }: Props = $props();
 const app = useApp();
@@ -181,7 +178,6 @@ const leaseText = $derived.by(() => {
         onclick={ondelete}
       >{viewMessages('delete')}</Button>
     {/if}
-    <IconButton icon="close" size="sm" label={viewMessages('closeKey')} testid="key-close" onclick={onclose} />
   </span>
 </header>
 {#if detail?.metadata !== undefined}

@@ -12,17 +12,19 @@ import Tabs from '#components/Tabs.svelte';
 import { valueMessages } from '#components/values/messages.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, displayShort } from '#lib/bytes.ts';
 import { type PaletteAction, registerAll, useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
 import { reveal } from '#lib/reveal.ts';
 import { undoAction } from '#lib/undo-edit.ts';
+import { keyChangesMessages } from '../changes/messages.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
 import { keysStoreMessages } from '../store-messages.ts';
+import ChangeHighlight from './ChangeHighlight.svelte';
 import ConflictPanel from './ConflictPanel.svelte';
 import { isDecodedKind, type ViewKind } from './content.ts';
 import DecodedPane from './DecodedPane.svelte';
@@ -45,14 +47,15 @@ import { folderOf } from './viewer-memory.ts';
 interface Props {
   browser: KeyBrowser;
   client: ContractClient;
-  clusterId: string;
-  reach: Reach;
+  cluster: ClusterSummary;
   /** False hides Edit, Delete and Restore: on a snapshot, or without permission. */
   isWritable?: boolean;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** The reason that restoring a past value is disabled, or null. */
   restoreRefusal: string | null;
+  /** Called when the user starts to edit a key. */
+  onedit: (key: Uint8Array) => void;
   ondelete: (detail: KeyDetail) => void;
   /** Returns the focus to the list. */
   onback: () => void;
@@ -63,11 +66,11 @@ interface Props {
 const {
   browser,
   client,
-  clusterId,
-  reach,
+  cluster,
   isWritable = true,
   refusal,
   restoreRefusal,
+  onedit,
   ondelete,
   onback,
   onrestore,
@@ -79,9 +82,13 @@ const pastMessages = useMessages(keysPastMessages);
 const decoderText = useMessages(decoderMessages);
 const valueText = useMessages(valueMessages);
 const storeMessages = useMessages(keysStoreMessages);
+const changesMessages = useMessages(keyChangesMessages);
 
+const { id: clusterId, name: clusterName } = untrack(() => cluster);
 const hasHistory = $derived(app.cluster === null || can(app.cluster, 'history'));
-const model = untrack(() => new DetailModel(browser, clusterId));
+const model = untrack(
+  () => new DetailModel(browser, clusterId, app.workspace.of(cluster), app.workspace.shared),
+);
 const { preferences, decoding } = model;
 const { opened, editor } = $derived(browser);
 const { tab, key, detail, draft, text, content, kind, isGone, merge } = $derived(model);
@@ -117,21 +124,10 @@ $effect(() => {
   void key;
   model.tab = 'value';
   model.revealedDraft = null;
+  begun = null;
 });
 
-onMount(() => {
-  void decoding.decoder.refresh();
-  void model.restoreDrafts().then((n) => {
-    if (n > 0) app.toasts.done(w('restoredDrafts', { n }));
-  });
-  const leave = () => model.leave();
-  addEventListener('pagehide', leave);
-  return () => {
-    removeEventListener('pagehide', leave);
-    leave();
-  };
-});
-$effect(() => model.persistDrafts());
+onMount(() => void decoding.decoder.refresh());
 
 const editing = { id: 'keys.edit', label: () => viewMessages('edit'), icon: 'edit', run: edit };
 const history = {
@@ -186,6 +182,7 @@ export function edit(): void {
   else if (outcome === 'refused') app.toasts.failed(editRefusal ?? '');
   else if (outcome === 'open') draftPane?.focus();
   else if (outcome === 'begun') begun = model.draft;
+  if (model.draft !== null) onedit(model.draft.key);
 }
 
 /** Returns to the list, and discards the draft if it has no changes. */
@@ -205,7 +202,8 @@ async function afterSave(outcome: SaveOutcome): Promise<void> {
   if (outcome !== 'saved') return;
   const edit = { key: editor.savedKey, undoId: editor.undoId };
   const undo = undoAction(app, client, clusterId, edit, () => void browser.refresh());
-  app.toasts.done(viewMessages('saved', { revision: browser.savedRevision }), undo);
+  const place = { key: displayShort(edit.key, 80), cluster: clusterName };
+  app.toasts.done(viewMessages('saved', { ...place, revision: browser.savedRevision }), undo);
   await tick();
   // The focused element may have been removed with the editor.
   if (isFocusLost()) onback();
@@ -275,28 +273,32 @@ function choose(next: ViewKind | 'auto'): void {
       {text}
       {key}
       {detail}
-      isEditing={draft !== null}
+      isEditing={draft !== null || model.isToBeDeleted}
       isPast={browser.past !== null}
       {restoreRefusal}
       onrestore={() => {
         if (detail !== null) onrestore(detail, kind);
       }}
-      {reach}
+      reach={cluster}
       {refusal}
       {editRefusal}
       {isWritable}
       {client}
       {clusterId}
-      onclose={() => {
-        browser.opened.close();
-        onback();
-      }}
       onedit={edit}
       ondelete={() => {
         if (detail !== null) ondelete(detail);
       }}
       onexpired={() => void opened.reload()}
     />
+    {#if model.isToBeDeleted}
+      <Notice tone="warn" testid="key-to-delete">
+        {changesMessages('willDelete')}
+        {#snippet action()}
+          <Button size="sm" onclick={() => editor.cancelDeletion(key)}>{changesMessages('cancelDeletion')}</Button>
+        {/snippet}
+      </Notice>
+    {/if}
     {#if live.isOutdated && detail !== null}
       <Notice tone="warn" testid="key-outdated">{w('outdated')}</Notice>
     {/if}
@@ -320,9 +322,7 @@ function choose(next: ViewKind | 'auto'): void {
       />
     {/if}
     <div class="panel" id="key-tabpanel" role={detail === null ? undefined : 'tabpanel'} {@attach showEdit}>
-      {#key opened.changes}
-        {#if opened.changes > 0 && draft === null && tab === 'value'}<div class="changed" data-testid="key-changed"></div>{/if}
-      {/key}
+      <ChangeHighlight changes={opened.changes} testid="key-changed" />
       {#if tab === 'history'}
         {#key `${text} ${detail?.modRevision ?? 0}`}
           <HistoryPane
@@ -334,7 +334,7 @@ function choose(next: ViewKind | 'auto'): void {
             isRaw={model.chosen !== null && !isDecodedKind(kind)}
             {isWritable}
             onundone={() => void browser.refresh()}
-            {reach}
+            reach={cluster}
             {refusal}
             onrestored={() => void browser.refresh()}
             {onback}
@@ -345,7 +345,7 @@ function choose(next: ViewKind | 'auto'): void {
           <RevealButton isRevealed={false} onchange={() => (model.revealedDraft = draft)} />
         </EmptyState>
       {:else if draft !== null}
-        {#if isGone}
+        {#if isGone && draft.change !== 'create'}
           <p class="note sm t-warn" role="status">{viewMessages('detailGone')}</p>
         {/if}
         {#if draft.save.kind === 'conflict'}
@@ -358,6 +358,7 @@ function choose(next: ViewKind | 'auto'): void {
               {draft}
               theirs={merge.theirs}
               base={merge.base}
+              hasOtherChanges={editor.changed.length > 1}
               theirText={merge.theirText}
               {refusal}
               onsave={async (merged) => afterSave(await editor.saveMerged(draft, merged))}
@@ -379,7 +380,7 @@ function choose(next: ViewKind | 'auto'): void {
               bind:this={draftPane}
               {draft}
               isBegun={draft === begun}
-              {reach}
+              reach={cluster}
               {refusal}
               newerRevision={model.newerRevision}
               wrap={preferences.wrap}
@@ -447,32 +448,11 @@ function choose(next: ViewKind | 'auto'): void {
     min-height: 0;
   }
   .pane {
-    border-left: 1px solid var(--line-1);
     container: key / inline-size;
   }
   .panel {
     position: relative;
     flex: 1;
-  }
-  /* Only a border fades, so that a busy key does not flash. */
-  .changed {
-    position: absolute;
-    inset: 0;
-    z-index: 1;
-    border: 2px solid var(--accent);
-    opacity: 0;
-    pointer-events: none;
-    animation: changed 1.5s ease-in;
-  }
-  @keyframes changed {
-    from {
-      opacity: 1;
-    }
-  }
-  @media (prefers-reduced-motion: reduce) {
-    .changed {
-      animation-timing-function: step-end;
-    }
   }
   .note {
     flex: none;

@@ -24,9 +24,21 @@ interface Props {
   onsave: (text: string) => void;
   ondiscard: () => void;
   onkeep: () => void;
+  /** Whether other keys have unsaved changes, with which the merged text can be saved. */
+  hasOtherChanges: boolean;
 }
 
-const { draft, theirs, base, theirText, refusal, onsave, ondiscard, onkeep }: Props = $props();
+const {
+  draft,
+  theirs,
+  base,
+  theirText,
+  refusal,
+  onsave,
+  ondiscard,
+  onkeep,
+  hasOtherChanges,
+}: Props = $props();
 const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
@@ -188,6 +200,11 @@ function choose(index: number, choice: Choice): void {
     <span class="faint grow ell">{w('mergeGuard', { revision: theirs.modRevision })}</span>
     <Button onclick={onkeep} testid="merge-keep">{viewMessages('keepEditing')}</Button>
     <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
+    {#if hasOtherChanges}
+      <Button disabled={model.open > 0} testid="merge-later" onclick={() => draft.rebase(model.text)}>
+        {viewMessages('saveLater')}
+      </Button>
+    {/if}
     <Button
       variant="primary"
       kbd={app.shortcuts.display('mod+s')}

@@ -204,6 +204,10 @@ export class CodeEditorView {
     if (this.#view.hasFocus) this.#view.dispatch({ scrollIntoView: true });
   }
 
+  selectAll(): void {
+    this.#view.dispatch({ selection: { anchor: 0, head: this.#view.state.doc.length } });
+  }
+
   focus(): void {
     this.#view.focus();
   }

@@ -1,14 +1,11 @@
 import type { KeyDetail } from '#contract/keys/rows.ts';
-import { displayBytes, equalBytes, toHex } from '#lib/bytes.ts';
+import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { type Content, inspectContent, type ViewKind } from './content.ts';
 import { Decoding } from './decoding.svelte.ts';
 import type { Draft } from './draft.svelte.ts';
-import { BrowserDraftClaims } from './draft-claims.ts';
-import { DraftJournal } from './draft-journal.ts';
-import { BrowserDraftStore, DraftPersister, type DraftStore } from './draft-store.ts';
 import type { SaveOutcome } from './editor.svelte.ts';
-import { browserStorage, Preferences } from './preferences.svelte.ts';
+import { Preferences } from './preferences.svelte.ts';
 import { type TextStore, ViewerMemory } from './viewer-memory.ts';
 
 /** The state of the detail pane: the viewer and the draft of the open key. */
@@ -20,7 +17,6 @@ export class DetailModel {
   readonly decoding: Decoding;
   readonly #browser: KeyBrowser;
   readonly #memory: ViewerMemory;
-  readonly #persister: DraftPersister;
   /** Incremented when a viewer is chosen, because `ViewerMemory` is not reactive. */
   #choices = $state(0);
   /** The key to edit as soon as its value has loaded. */
@@ -29,17 +25,13 @@ export class DetailModel {
   constructor(
     browser: KeyBrowser,
     clusterId: string,
-    storage: TextStore | null = browserStorage(),
-    drafts: DraftStore = new BrowserDraftStore(),
+    workspace: TextStore | null = null,
+    sharedWorkspace: TextStore | null = null,
   ) {
     this.#browser = browser;
     this.decoding = new Decoding(browser.editor.decoder, () => browser.opened.detail);
-    this.preferences = new Preferences(storage);
-    this.#memory = new ViewerMemory(storage, clusterId);
-    const journal = new DraftJournal(storage, clusterId);
-    const own = new DraftJournal(storage && sessionStorage, clusterId);
-    const claims = new BrowserDraftClaims(clusterId);
-    this.#persister = new DraftPersister(drafts, journal, clusterId, own, claims);
+    this.preferences = new Preferences(sharedWorkspace);
+    this.#memory = new ViewerMemory(workspace, clusterId);
   }
 
   readonly key: Uint8Array | null = $derived.by(() => this.#browser.opened.key);
@@ -48,10 +40,16 @@ export class DetailModel {
   readonly text: string = $derived(this.key === null ? '' : displayBytes(this.key));
   readonly isGone: boolean = $derived.by(() => this.#browser.opened.state.kind === 'gone');
 
+  /** Whether the deletion of the open key has been collected. */
+  readonly isToBeDeleted: boolean = $derived.by(() => {
+    const { editor, past } = this.#browser;
+    return this.key !== null && past === null && editor.changeOf(this.key) === 'delete';
+  });
+
   /** The draft of the open key. Drafts are hidden while a past revision is shown. */
   readonly draft: Draft | null = $derived.by(() => {
     const { editor, past } = this.#browser;
-    return this.key === null || past !== null ? null : editor.of(this.key);
+    return this.key === null || past !== null || this.isToBeDeleted ? null : editor.of(this.key);
   });
 
   readonly isDraftMasked: boolean = $derived(
@@ -109,6 +107,7 @@ export class DetailModel {
    */
   edit(): 'begun' | 'open' | 'full' | 'refused' | 'awaited' {
     const { detail, draft } = this;
+    if (this.isToBeDeleted || (draft !== null && this.isGone)) return 'open';
     const { decoded, isPending } = this.decoding;
     this.#awaited = detail === null || isPending ? this.key : null;
     if (detail === null || isPending) return 'awaited';
@@ -134,8 +133,7 @@ export class DetailModel {
     if (draft === null || !draft.isChanged || !draft.bytes.ok) return 'refused';
     if (draft.save.kind === 'conflict' || this.isDraftMasked) return 'refused';
     if (draft.stage === 'edit' && this.preferences.reviewFirst && draft.baseText !== null) {
-      const fits =
-        draft.message === null || (await this.#browser.editor.encode(draft, draft.message));
+      const fits = draft.message === null || (await this.#browser.editor.encode(draft));
       if (fits) draft.stage = 'review';
       return 'refused';
     }
@@ -157,25 +155,5 @@ export class DetailModel {
     if (this.key === null) return;
     this.#memory.choose(this.key, kind);
     this.#choices++;
-  }
-
-  /** Restores the drafts stored before the last reload and returns their number. */
-  async restoreDrafts(): Promise<number> {
-    // Without IndexedDB, drafts last only until the next reload.
-    const records = await this.#persister.load().catch(() => []);
-    this.#browser.editor.restore(records);
-    return records.length;
-  }
-
-  /** Schedules a write of the changed drafts to IndexedDB, except those with secret data. */
-  persistDrafts(): void {
-    const changed = this.#browser.editor.drafts.filter((one) => one.isChanged && !one.hasSecrets);
-    const tooLarge = this.#persister.sync(changed.map((draft) => draft.record()));
-    for (const draft of changed) draft.isTooLargeToStore = tooLarge.has(toHex(draft.key));
-  }
-
-  /** Stores the drafts before the view is closed or unloaded. */
-  leave(): void {
-    this.#persister.leave();
   }
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
+import { StoredDrafts } from '../changes/stored-drafts.svelte.ts';
 import { KeyBrowser } from '../key-browser.svelte.ts';
 import { DetailModel } from './detail-model.svelte.ts';
 import type { DraftStore } from './draft-store.ts';
@@ -17,9 +18,11 @@ function setup(kept: DraftStore['load'] = async () => [], stored = '{"a":1}') {
   const browser = new KeyBrowser(fake.client, 'c1');
   const written: unknown[] = [];
   const write: DraftStore['write'] = async (_, changes) => void written.push(...changes.values());
-  const model = new DetailModel(browser, 'c1', null, { load: kept, write });
+  const model = new DetailModel(browser, 'c1');
+  const drafts = new StoredDrafts('c1', null, { load: kept, write });
+  const restore = () => drafts.attach(browser.editor);
   const open = (key: string) => browser.opened.open(utf8Encode(key));
-  return { fake, browser, model, open, written };
+  return { fake, browser, model, open, written, drafts, restore };
 }
 
 test('an edit requested while the value is loading starts when that value arrives', async () => {
@@ -74,15 +77,15 @@ test('the draft of a Secret is masked until revealed, and is removed from the st
     text: secret.replace('YQ', 'Yg'),
     oneLine: false,
   };
-  const { model, open, written } = setup(async () => [record], secret);
-  await model.restoreDrafts();
+  const { model, open, written, drafts, restore } = setup(async () => [record], secret);
+  await restore();
   await open('/a');
   expect(model.isDraftMasked).toBe(true);
   expect([await model.save(), model.draft?.stage]).toEqual(['refused', 'edit']);
   model.revealedDraft = model.draft;
   expect(model.isDraftMasked).toBe(false);
-  model.persistDrafts();
-  model.leave();
+  drafts.persist();
+  drafts.dispose();
   expect(written).toEqual([null]);
 });
 
@@ -95,10 +98,10 @@ test('stored drafts are restored after a reload, and an unreadable draft store i
     text: '{"a":7}',
     oneLine: false,
   };
-  const { model, open } = setup(async () => [record]);
-  expect(await model.restoreDrafts()).toBe(1);
+  const { model, open, restore } = setup(async () => [record]);
+  expect(await restore()).toBe(1);
   await open('/a');
   expect([model.draft?.text, model.newerRevision]).toEqual(['{"a":7}', 5]);
   const broken = setup(() => Promise.reject(new Error('no database')));
-  expect(await broken.model.restoreDrafts()).toBe(0);
+  expect(await broken.restore()).toBe(0);
 });

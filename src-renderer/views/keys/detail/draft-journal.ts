@@ -58,14 +58,24 @@ function jsonOf(record: DraftRecord): Record<string, unknown> {
 }
 
 function recordOf(value: unknown): DraftRecord | undefined {
-  const { key, baseValue, baseModRevision, mode, text, oneLine, message } = Object(value);
+  const { key, baseValue, baseModRevision, mode, text, oneLine, message, lease, deleteAt } =
+    Object(value);
   if (typeof key !== 'string' || typeof baseValue !== 'string' || typeof text !== 'string') {
     return undefined;
   }
   const [keyBytes, baseBytes] = [fromBase64(key), fromBase64(baseValue)];
   if (keyBytes === null || baseBytes === null || !isMode(mode)) return undefined;
   if (!Number.isSafeInteger(baseModRevision) || typeof oneLine !== 'boolean') return undefined;
-  const record = { key: keyBytes, baseValue: baseBytes, baseModRevision, mode, text, oneLine };
+  const record: DraftRecord = {
+    key: keyBytes,
+    baseValue: baseBytes,
+    baseModRevision,
+    mode,
+    text,
+    oneLine,
+  };
+  if (typeof lease === 'string') record.lease = lease;
+  if (Number.isSafeInteger(deleteAt)) record.deleteAt = deleteAt;
   if (message == null) return record;
   const stored = fromBase64(String(message.stored));
   return stored === null

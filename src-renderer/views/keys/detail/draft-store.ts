@@ -126,6 +126,8 @@ function sameRecord(a: DraftRecord, b: DraftRecord | undefined): boolean {
     b !== undefined &&
     a.text === b.text &&
     a.mode === b.mode &&
+    a.lease === b.lease &&
+    a.deleteAt === b.deleteAt &&
     a.oneLine === b.oneLine &&
     a.baseModRevision === b.baseModRevision
   );

@@ -47,6 +47,8 @@ export interface DraftRecord {
   text: string;
   oneLine: boolean;
   message?: DraftMessage;
+  lease?: string | undefined;
+  deleteAt?: number | undefined;
 }
 
 /** Shorter single-line JSON is edited without indenting it. */
@@ -56,7 +58,9 @@ const MAX_ONE_LINE_CHARS = 256 * 1024;
 
 const MAX_COUNTED_LINES = 5_000;
 
-/** An unsaved edit of a value, with the value and revision that it is based on. */
+export type ChangeKind = 'edit' | 'create' | 'delete';
+
+/** An unsaved change to a key, with the value and revision that it is based on. */
 export class Draft {
   readonly key: Uint8Array;
   /** The editor uses LF only, so CRLF is restored on save. Values with mixed line endings are edited as hex. */
@@ -81,6 +85,12 @@ export class Draft {
   note = $state<'cannotShow' | 'formatRefused' | null>(null);
   /** Whether the draft is too large to survive a reload. */
   isTooLargeToStore = $state(false);
+  /** If set, the key is to be deleted provided that it has this mod revision. An edited text stays in the draft. */
+  deleteAt = $state<number | undefined>();
+  /** The lease of a new key, in hex. An existing key keeps its own. */
+  lease: string | undefined;
+  /** The draft was part of a transaction whose outcome is unknown. */
+  mayBeSaved = $state(false);
 
   constructor(detail: Pick<KeyDetail, 'key' | 'value' | 'modRevision'>, view?: ViewKind) {
     const content = inspectContent(detail.value);
@@ -106,6 +116,13 @@ export class Draft {
     return draft;
   }
 
+  static ofNewKey(key: Uint8Array, value: Uint8Array, lease: string | undefined): Draft {
+    const draft = new Draft({ key, value, modRevision: 0 });
+    draft.baseValue = new Uint8Array();
+    draft.lease = lease;
+    return draft;
+  }
+
   static restore(record: DraftRecord): Draft {
     const draft = new Draft({
       key: record.key,
@@ -113,6 +130,8 @@ export class Draft {
       modRevision: record.baseModRevision,
     });
     draft.message = record.message ?? null;
+    draft.lease = record.lease;
+    draft.deleteAt = record.deleteAt;
     draft.mode = record.mode;
     draft.oneLine = record.oneLine;
     draft.canBeOneLine ||= record.oneLine;
@@ -123,9 +142,13 @@ export class Draft {
   readonly bytes: DraftBytes = $derived.by(() =>
     encode(this.text, this.mode, this.lineEnding, this.oneLine),
   );
-  readonly isChanged: boolean = $derived(
-    !this.bytes.ok || !equalBytes(this.bytes.bytes, this.baseValue),
-  );
+  /** What a save does to the key, or null if there is nothing to save. */
+  readonly change: ChangeKind | null = $derived.by(() => {
+    if (this.deleteAt !== undefined) return 'delete';
+    if (this.baseModRevision === 0) return 'create';
+    return this.bytes.ok && equalBytes(this.bytes.bytes, this.baseValue) ? null : 'edit';
+  });
+  readonly isChanged: boolean = $derived(this.change !== null);
   /** Whether the draft exposes a Kubernetes Secret or a Helm release. Such a draft is never stored. */
   readonly hasSecrets: boolean = $derived.by(() => {
     const { key, baseValue, bytes, save } = this;
@@ -160,8 +183,24 @@ export class Draft {
   }
 
   record(): DraftRecord {
-    const { key, baseValue, baseModRevision, mode, text, oneLine, message } = this;
-    return { key, baseValue, baseModRevision, mode, text, oneLine, ...(message && { message }) };
+    const { key, baseValue, baseModRevision, mode, text, oneLine, message, lease, deleteAt } = this;
+    const record = { key, baseValue, baseModRevision, mode, text, oneLine, lease, deleteAt };
+    return message === null ? record : { ...record, message };
+  }
+
+  /** Resolves a conflict without saving: the next save replaces the version that the conflict showed. */
+  rebase(text = this.text): void {
+    if (this.save.kind !== 'conflict') return;
+    const { theirs, stored = new Uint8Array() } = this.save;
+    this.save = { kind: 'idle' };
+    if (this.deleteAt !== undefined) {
+      this.deleteAt = theirs?.modRevision ?? 0;
+      return;
+    }
+    this.text = text;
+    this.message &&= { ...this.message, stored };
+    this.baseValue = theirs?.value ?? new Uint8Array();
+    this.baseModRevision = theirs?.modRevision ?? 0;
   }
 
   type(text: string): void {

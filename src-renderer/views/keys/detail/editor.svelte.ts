@@ -1,17 +1,17 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
 import { type DecoderClient, decoderOf } from '#components/values/decoder-client.svelte.ts';
-import type { KeyDetail } from '#contract/keys/rows.ts';
+import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { equalBytes, utf8Encode } from '#lib/bytes.ts';
 import type { ViewKind } from './content.ts';
-import { Draft, type DraftMessage, type DraftRecord } from './draft.svelte.ts';
+import { type ChangeKind, Draft, type DraftRecord } from './draft.svelte.ts';
 
 /** The maximum number of open drafts. Each draft holds its value twice. */
-export const MAX_DRAFTS = 50;
+export const MAX_DRAFTS = 200;
 
 export type SaveOutcome = 'saved' | 'conflict' | 'failed' | 'refused';
 
 /** The bytes of a draft's text and the bytes to store. They differ only for a protobuf message. */
-interface Encoded {
+export interface Encoded {
   typed: Uint8Array;
   value: Uint8Array;
 }
@@ -43,6 +43,44 @@ export class Editor {
     return this.drafts.find((draft) => equalBytes(draft.key, key)) ?? null;
   }
 
+  /** The drafts that have something to save. */
+  get changed(): Draft[] {
+    return this.drafts.filter((draft) => draft.isChanged);
+  }
+
+  changeOf(key: Uint8Array): ChangeKind | null {
+    return this.of(key)?.change ?? null;
+  }
+
+  /** Adds drafts of keys that have no change yet, and drops unchanged drafts. Returns false if there are too many. */
+  add(drafts: readonly Draft[]): boolean {
+    const all = [...this.changed, ...drafts];
+    if (all.length > MAX_DRAFTS) return false;
+    this.drafts = all;
+    return true;
+  }
+
+  /** Collects the deletion of all these keys or, if there would be too many drafts, of none. */
+  deleteLater(rows: readonly KeyRow[]): boolean {
+    const added = rows
+      .filter(({ key }) => this.changeOf(key) === null)
+      .map(({ key, modRevision }) => new Draft({ key, modRevision, value: new Uint8Array() }));
+    if (!this.add(added)) return false;
+    for (const { key, modRevision } of rows) {
+      const draft = this.of(key);
+      if (draft !== null) draft.deleteAt = modRevision;
+    }
+    return true;
+  }
+
+  /** Cancels a collected deletion, which brings back an earlier edit of the key. */
+  cancelDeletion(key: Uint8Array): void {
+    const draft = this.of(key);
+    if (draft === null) return;
+    draft.deleteAt = undefined;
+    if (!draft.isChanged) this.discard(draft);
+  }
+
   /** Adds stored drafts. An open draft of the same key is newer and takes precedence. */
   restore(records: readonly DraftRecord[]): void {
     const kept = records.filter((record) => this.of(record.key) === null);
@@ -61,14 +99,10 @@ export class Editor {
   ): Draft | null {
     const open = this.of(detail.key);
     if (open !== null) return open;
-    // Drop drafts that have no changes.
-    const kept = this.drafts.filter((draft) => draft.isChanged);
-    if (kept.length >= MAX_DRAFTS) return null;
     const draft = message
       ? Draft.ofMessage(detail, message.type, message.json)
       : new Draft(detail, view);
-    this.drafts = [...kept, draft];
-    return draft;
+    return this.add([draft]) ? draft : null;
   }
 
   discard(draft: Draft): void {
@@ -82,10 +116,7 @@ export class Editor {
   /** Resolves a conflict by overwriting the version that was shown. A newer version causes another conflict. */
   overwrite(draft: Draft): Promise<SaveOutcome> {
     if (draft.save.kind !== 'conflict') return Promise.resolve('refused');
-    const { theirs, stored = new Uint8Array() } = draft.save;
-    draft.message &&= { ...draft.message, stored };
-    draft.baseValue = theirs?.value ?? new Uint8Array();
-    draft.baseModRevision = theirs?.modRevision ?? 0;
+    draft.rebase();
     return this.#put(draft, draft.baseModRevision);
   }
 
@@ -113,11 +144,13 @@ export class Editor {
     draft.save = { kind: 'conflict', theirs: shown, stored: theirs.value };
   }
 
-  /** Encodes the JSON of a message. Returns null if it does not fit the type, and the draft then shows the reason. */
-  async encode(draft: Draft, { type, stored }: DraftMessage): Promise<Encoded | null> {
-    const { text } = draft;
+  /** Returns the bytes to store. Returns null if the text is invalid, and the draft then shows the reason. */
+  async encode(draft: Draft): Promise<Encoded | null> {
+    const { text, bytes, message } = draft;
+    if (message === null) return bytes.ok ? { typed: bytes.bytes, value: bytes.bytes } : null;
     try {
-      return { typed: utf8Encode(text), value: await this.decoder.encode(type, text, stored) };
+      const value = await this.decoder.encode(message.type, text, message.stored);
+      return { typed: utf8Encode(text), value };
     } catch (error) {
       draft.save = { kind: 'invalid', error };
       draft.stage = 'edit';
@@ -130,9 +163,7 @@ export class Editor {
     if (!bytes.ok || draft.save.kind === 'saving') return 'refused';
     draft.save = { kind: 'saving' };
     const encoded =
-      message === null
-        ? { typed: bytes.bytes, value: bytes.bytes }
-        : await this.encode(draft, message);
+      message === null ? { typed: bytes.bytes, value: bytes.bytes } : await this.encode(draft);
     if (encoded === null) return 'refused';
     this.undoId = undefined;
     try {
@@ -142,6 +173,7 @@ export class Editor {
         value: encoded.value,
         expectModRevision: expected,
         expectValue: message?.stored ?? draft.baseValue,
+        lease: draft.lease,
         undoable: true,
       });
       this.undoId = undoId;
@@ -153,7 +185,9 @@ export class Editor {
     }
   }
 
-  #saved(draft: Draft, { typed, value }: Encoded, revision: number): SaveOutcome {
+  /** Drops a draft that was saved at this revision. */
+  markSaved(draft: Draft, { typed, value }: Encoded, revision: number): void {
+    draft.mayBeSaved = false;
     const now = draft.bytes;
     if (now.ok && !equalBytes(now.bytes, typed)) {
       // The user kept typing during the save, so rebase the draft on the saved value.
@@ -165,6 +199,10 @@ export class Editor {
     } else {
       this.discard(draft);
     }
+  }
+
+  #saved(draft: Draft, encoded: Encoded, revision: number): SaveOutcome {
+    this.markSaved(draft, encoded, revision);
     this.savedKey = draft.key;
     this.#onSaved(draft.key, revision);
     return 'saved';

@@ -1,5 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
-import { REOPEN_MS } from '#api/follow.ts';
+import type { ContractClient } from '#api/client.ts';
+import { REOPEN_MS, Task } from '#api/task.svelte.ts';
 
 /** The shortest time between two reads of a key that keeps changing. */
 export const REREAD_MS = 250;
@@ -13,20 +13,22 @@ export class LiveKey {
   isOutdated = $state(false);
   readonly #client: ContractClient;
   readonly #clusterId: string;
+  readonly #rereadMs: number;
 
-  constructor(client: ContractClient, clusterId: string) {
+  constructor(client: ContractClient, clusterId: string, rereadMs = REREAD_MS) {
+    this.#rereadMs = rereadMs;
     this.#client = client;
     this.#clusterId = clusterId;
   }
 
   /** Follows the key until the returned function is called. */
   follow(key: Uint8Array, reread: () => Promise<void>): () => void {
-    let stream: StreamHandle | undefined;
+    const watch = new Task<'watch.open'>();
     let timer: ReturnType<typeof setTimeout> | undefined;
     let reading = Promise.resolve();
     let isStopped = false;
     const reopenAfter = (delayMs: number): void => {
-      stream?.close();
+      watch.cancel();
       clearTimeout(timer);
       // A slow read must finish, or the next one would cancel it.
       timer = setTimeout(() => void reading.then(() => isStopped || open()), delayMs);
@@ -37,14 +39,14 @@ export class LiveKey {
     };
     const open = (): void => {
       const input = { clusterId: this.#clusterId, key, prevValue: false };
-      stream = this.#client.open('watch.open', input, {
+      watch.run(this.#client, 'watch.open', input, {
         onItems: (items) => {
           if (items[0]?.kind === 'opened') {
             this.isOutdated = false;
             reading = reread();
           }
           if (items.some(({ kind }) => kind !== 'opened' && kind !== 'events')) onFailure();
-          else if (items.some(({ kind }) => kind === 'events')) reopenAfter(REREAD_MS);
+          else if (items.some(({ kind }) => kind === 'events')) reopenAfter(this.#rereadMs);
         },
         onEnd: onFailure,
       });
@@ -54,7 +56,7 @@ export class LiveKey {
       isStopped = true;
       this.isOutdated = false;
       clearTimeout(timer);
-      stream?.close();
+      watch.cancel();
     };
   }
 }

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import { REOPEN_MS } from '#api/follow.ts';
+import { REOPEN_MS } from '#api/task.svelte.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { LiveKey, REREAD_MS } from './live-key.svelte.ts';

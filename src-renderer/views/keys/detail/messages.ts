@@ -16,6 +16,8 @@ const en = {
   copyFailed: 'Could not copy to the clipboard.',
   actionRead: 'Read: etcdctl',
   actionReadTs: 'Read: TypeScript',
+  actionRun: 'Run: etcdctl',
+  actionRunTs: 'Run: TypeScript',
   actionSave: 'Save: etcdctl',
   actionSaveTs: 'Save: TypeScript',
   actionWatch: 'Watch: etcdctl',
@@ -77,7 +79,7 @@ const en = {
   reviewLabel: 'Changes to save',
   reviewFirst: 'Review before every save',
   reviewNothing: 'No changes.',
-  restoredDrafts: { one: 'Restored 1 unsaved edit.', other: 'Restored {n} unsaved edits.' },
+  restoredDrafts: { one: 'Restored 1 unsaved change.', other: 'Restored {n} unsaved changes.' },
 
   mergeTitle: 'Someone else changed this key',
   mergeText:
@@ -110,6 +112,7 @@ const en = {
 
   historyLabel: 'Versions of this key',
   colRevision: 'Revision',
+  colTime: 'Approx. time',
   colVersion: 'Version',
   colChange: 'Change',
   changeCreated: 'created',
@@ -138,7 +141,7 @@ const en = {
   noDifference: 'The values are identical.',
   emptyBoth: 'Deleted: there is no value.',
   diffFailed: 'Cannot compare: {error}',
-  restore: 'Restore {revision}…',
+  restore: 'Restore this version…',
   restoreCurrent: 'This is the current value.',
   restoreDeletion: 'A deletion has no value to restore.',
   restoreText:
@@ -196,6 +199,8 @@ const zh: Translation<typeof en> = {
   copyFailed: '无法复制到剪贴板。',
   actionRead: '读取：etcdctl',
   actionReadTs: '读取：TypeScript',
+  actionRun: '运行：etcdctl',
+  actionRunTs: '运行：TypeScript',
   actionSave: '保存：etcdctl',
   actionSaveTs: '保存：TypeScript',
   actionWatch: '监听：etcdctl',
@@ -253,7 +258,7 @@ const zh: Translation<typeof en> = {
   reviewLabel: '待保存的改动',
   reviewFirst: '每次保存前核对',
   reviewNothing: '没有改动。',
-  restoredDrafts: '已恢复 {n} 个未保存的编辑。',
+  restoredDrafts: '已恢复 {n} 项未保存的更改。',
 
   mergeTitle: '这个键已被他人修改',
   mergeText: '你的编辑基于修订版本 {base}，但此键已在修订版本 {theirs} 被修改。没有写入任何内容。',
@@ -285,6 +290,7 @@ const zh: Translation<typeof en> = {
 
   historyLabel: '此键的各个版本',
   colRevision: '修订版本',
+  colTime: '大致时间',
   colVersion: '版本',
   colChange: '变更',
   changeCreated: '创建',
@@ -313,7 +319,7 @@ const zh: Translation<typeof en> = {
   noDifference: '两个值相同。',
   emptyBoth: '已删除：没有值。',
   diffFailed: '无法对比：{error}',
-  restore: '恢复 {revision}…',
+  restore: '恢复此版本…',
   restoreCurrent: '这就是当前的值。',
   restoreDeletion: '删除记录没有可恢复的值。',
   restoreText:

@@ -57,9 +57,13 @@ function keyError(id: number): string | null {
 <style>
   .row {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) 140px 64px minmax(0, 0.8fr) auto;
+    grid-template-columns: 140px 64px minmax(0, 1fr) auto;
     align-items: start;
     gap: var(--s-2);
     margin-bottom: var(--s-2);
+  }
+  /* The key has its own line. */
+  .row > :global(:first-child) {
+    grid-column: 1 / -1;
   }
 </style>

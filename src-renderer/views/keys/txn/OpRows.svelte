@@ -4,6 +4,7 @@ import IconButton from '#components/IconButton.svelte';
 import Select from '#components/Select.svelte';
 import TextField from '#components/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
+import ValueInput from '../ValueInput.svelte';
 import { keysTxnMessages } from './messages.ts';
 import type { Branch, Kind, TxnDraft } from './txn-draft.svelte.ts';
 
@@ -16,6 +17,7 @@ interface Props {
 const { draft, branch, tried }: Props = $props();
 const w = useMessages(keysTxnMessages);
 
+const MAX_VALUE_ROWS = 10;
 const KINDS: readonly Kind[] = ['put', 'get', 'delete'];
 const kinds = $derived(KINDS.map((value) => ({ value, label: w(value) })));
 
@@ -39,14 +41,6 @@ function keyError(id: number): string | null {
     />
     {#if row.kind === 'put'}
       <TextField
-        bind:value={row.value}
-        label={w('newValue')}
-        hideLabel
-        placeholder={w('newValue')}
-        mono
-        testid="txn-value"
-      />
-      <TextField
         bind:value={row.lease}
         label={w('lease')}
         hideLabel
@@ -59,6 +53,12 @@ function keyError(id: number): string | null {
       <span class="check"><Checkbox bind:checked={row.isPrefix} testid="txn-prefix">{w('prefix')}</Checkbox></span>
     {/if}
     <IconButton icon="close" label={w('remove')} testid="txn-remove" onclick={() => draft.remove(row.id)} />
+    {#if row.kind === 'put'}
+      {@const rows = Math.max(2, row.value.split('\n', MAX_VALUE_ROWS).length)}
+      <div class="value">
+        <ValueInput bind:value={row.value} label={w('newValue')} withLabel {rows} testid="txn-value" />
+      </div>
+    {/if}
   </div>
 {:else}
   <p class="sm dim">{w('branchNone')}</p>
@@ -73,7 +73,10 @@ function keyError(id: number): string | null {
     margin-bottom: var(--s-2);
   }
   .row.put {
-    grid-template-columns: 104px minmax(0, 1fr) minmax(0, 1fr) 124px auto;
+    grid-template-columns: 104px minmax(0, 1fr) 140px auto;
+  }
+  .value {
+    grid-column: 1 / -2;
   }
   .check {
     padding-top: 5px;

@@ -2,15 +2,12 @@
 import { onDestroy, onMount, tick } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
-import CopyButton from '#components/CopyButton.svelte';
 import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { typedBytes } from '#lib/bytes.ts';
-import { toEtcdctl } from '#lib/code/etcdctl.ts';
-import { toTypeScript } from '#lib/code/typescript.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClockMs } from '#lib/format.ts';
+import CopyAs from '../detail/CopyAs.svelte';
 import CompareRows from './CompareRows.svelte';
 import { keysTxnMessages } from './messages.ts';
 import OpRows from './OpRows.svelte';
@@ -37,14 +34,6 @@ const run = new TxnRun(client, clusterId, recent);
 let tried = $state(false);
 let form: HTMLFormElement | undefined = $state();
 
-/** Above this length the equivalent command is too long to paste, so it is hidden. */
-const MAX_CODE_CHARS = 4_000;
-const command = $derived.by(() => {
-  const { transaction } = draft;
-  if (transaction === null) return null;
-  const text = toEtcdctl(transaction, reach);
-  return (text('bash')?.length ?? 0) <= MAX_CODE_CHARS ? text : null;
-});
 const branches: readonly Branch[] = ['success', 'failure'];
 const kinds: readonly { kind: Kind; label: 'addPut' | 'addGet' | 'addDelete' }[] = [
   { kind: 'put', label: 'addPut' },
@@ -112,6 +101,10 @@ function onkeydown(event: KeyboardEvent): void {
     <footer>
       <Button variant="quiet" testid="txn-close" kbd="Esc" onclick={onclose}>{w('close')}</Button>
       <span class="gap"></span>
+      {#if draft.transaction !== null}
+        {@const { transaction } = draft}
+        <CopyAs {reach} testid="txn-copy-as" actions={[{ verb: 'Run', action: () => transaction }]} />
+      {/if}
       <Button disabled={draft.isEmpty} testid="txn-clear" onclick={() => draft.clear()}>{w('clear')}</Button>
       <Button
         variant="primary"
@@ -127,22 +120,6 @@ function onkeydown(event: KeyboardEvent): void {
   </form>
   <div class="side">
     <TxnResult {run} {client} {clusterId} />
-    {#if command !== null}
-      <section>
-        <div class="section-head">
-          <h2>{w('asCode')}</h2>
-          <div class="acts">
-            <CopyButton
-              text={() => (draft.transaction === null ? '' : toTypeScript(draft.transaction, reach))}
-              label={w('copyTs')}
-              withLabel
-              testid="txn-copy-ts"
-            />
-          </div>
-        </div>
-        <CommandLine {command} testid="txn-code" />
-      </section>
-    {/if}
     {#if recent.list.length > 0}
       <section>
         <div class="section-head"><h2>{w('recent')}</h2></div>
@@ -170,7 +147,7 @@ function onkeydown(event: KeyboardEvent): void {
 <style>
   .split {
     display: grid;
-    grid-template-columns: minmax(560px, 1.3fr) minmax(0, 1fr);
+    grid-template-columns: minmax(560px, 2fr) minmax(0, 1fr);
     flex: 1;
     min-height: 0;
     --upper: 70%;

@@ -1,4 +1,6 @@
-import { typedBytes } from '#lib/bytes.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+import { displayBytes, equalBytes, isPlainText, plainText, typedBytes } from '#lib/bytes.ts';
 import type { Comparison, KeyOperation, Transaction } from '#lib/code/actions.ts';
 
 export type Target = Comparison['target'];
@@ -66,6 +68,18 @@ export class TxnDraft {
     };
   });
 
+  /** Starts a guarded put that keeps a key's value and lease, or a read if the form must not or cannot show the value. */
+  preset(detail: KeyDetail | null): void {
+    const key = detail === null ? '' : displayBytes(detail.key);
+    const value = detail === null ? '' : formText(detail);
+    const kind = value === null ? 'get' : 'put';
+    this.load({
+      compare: [{ key, target: 'mod', operator: '=', value: String(detail?.modRevision ?? 0) }],
+      success: [{ kind, key, isPrefix: false, value: value ?? '', lease: detail?.lease ?? '' }],
+      failure: [],
+    });
+  }
+
   addCompare(key = ''): number {
     const id = this.#nextId++;
     this.compare.push({ id, target: 'mod', key, operator: '=', value: '0' });
@@ -101,6 +115,13 @@ export class TxnDraft {
       failure: this.failure.map(({ id: _, ...row }) => row),
     };
   }
+}
+
+function formText({ key, value }: KeyDetail): string | null {
+  if (!isPlainText(value) || isSensitive(key, value)) return null;
+  const text = plainText(value);
+  // A text area drops carriage returns.
+  return !text.includes('\r') && equalBytes(typedBytes(text), value) ? text : null;
 }
 
 function note(problems: Map<number, RowProblem>, id: number, problem: RowProblem | null): void {

@@ -1,0 +1,143 @@
+/** Saves changes to several keys atomically or, with the user's consent, in as many transactions as the server needs. */
+import type { KeyChange, SaveResult, SaveStop } from '#contract/keys/save.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { TxnResponse } from '#proto/etcd/rpc.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { isOverLimit, RemoteError } from '#remote/errors.ts';
+import { failure, toContractError } from '../shared/errors.ts';
+import { hexToLease } from '../shared/ids.ts';
+import { type BulkChange, toReads, toTxn } from './bulk/bulk-change.ts';
+import type { AppliedEdit, EditCluster } from './key-edit.ts';
+import { nameOf } from './key-lookup.ts';
+
+/** The keys are read separately, because a transaction of reads could exceed the server's limit too. */
+const MAX_PARALLEL_READS = 32;
+
+/** A change, with the state of its key just before the save. */
+interface CheckedChange {
+  change: KeyChange;
+  key: Buffer;
+  before: KeyValue | null;
+  etcdId: bigint;
+  /** present: the key already has the change, as it does after a save whose response was lost. */
+  state: 'pending' | 'present' | 'conflict';
+}
+
+/** Returns the cluster's errors in the result, because a split save may have written some keys before them. */
+export async function saveChanges(
+  { etcd, bulk }: EditCluster,
+  { changes, maySplit = false }: { changes: readonly KeyChange[]; maySplit?: boolean | undefined },
+): Promise<SaveResult> {
+  if (new Set(changes.map(({ key }) => nameOf(key))).size < changes.length) {
+    throw failure('InvalidArgument', 'changes must not contain a key twice');
+  }
+  const save = new Save(etcd, maySplit);
+  const stop = await save.run(changes);
+  const { revisions, edits } = save;
+  const [first, ...others] = edits;
+  // The write has succeeded, so a full disk only costs the undo.
+  const undoId = first && (await bulk.recordEdit(first, ...others).catch(() => undefined));
+  const transactions = new Set(edits.map(({ revision }) => revision)).size;
+  return { revisions, transactions, stop, ...(undoId !== undefined && { undoId }) };
+}
+
+class Save {
+  readonly revisions: number[] = [];
+  readonly edits: AppliedEdit[] = [];
+  readonly #etcd: EtcdConnection;
+  readonly #maySplit: boolean;
+
+  constructor(etcd: EtcdConnection, maySplit: boolean) {
+    this.#etcd = etcd;
+    this.#maySplit = maySplit;
+  }
+
+  /** Checks every key first, so that a split save does not start with a known conflict. */
+  async run(changes: readonly KeyChange[]): Promise<SaveStop | null> {
+    const checked: CheckedChange[] = [];
+    try {
+      for (let at = 0; at < changes.length; at += MAX_PARALLEL_READS) {
+        const batch = changes.slice(at, at + MAX_PARALLEL_READS);
+        checked.push(...(await Promise.all(batch.map((change) => this.#check(change)))));
+      }
+    } catch (error) {
+      return { kind: 'failed', error: toContractError(error) };
+    }
+    const keys = checked.filter(({ state }) => state === 'conflict').map(({ key }) => key);
+    return keys.length > 0 ? { kind: 'conflict', keys } : this.#write(checked);
+  }
+
+  async #check(change: KeyChange): Promise<CheckedChange> {
+    const key = Buffer.from(change.key);
+    const { header, kvs } = await this.#etcd.range({ key });
+    const before = kvs[0] ?? null;
+    return { change, key, before, etcdId: header?.clusterId ?? 0n, state: stateOf(change, before) };
+  }
+
+  async #write(batch: readonly CheckedChange[]): Promise<SaveStop | null> {
+    const guarded = batch.map(toGuarded);
+    let response: TxnResponse;
+    try {
+      response = await this.#etcd.txn({ ...toTxn(guarded), failure: toReads(guarded) }, {});
+    } catch (error) {
+      return this.#afterError(batch, error);
+    }
+    if (!response.succeeded) return { kind: 'conflict', keys: modifiedKeys(guarded, response) };
+    const revision = response.header?.revision ?? 0;
+    for (const one of batch) {
+      const isWritten = one.state === 'pending';
+      this.revisions.push(isWritten ? revision : (one.before?.modRevision ?? revision));
+      if (isWritten) this.edits.push(toEdit(one, revision));
+    }
+    return null;
+  }
+
+  /** The server does not publish its limits, so a rejected batch is halved until it fits. */
+  async #afterError(batch: readonly CheckedChange[], error: unknown): Promise<SaveStop | null> {
+    if (batch.length > 1 && isOverLimit(error)) {
+      const limit = /too many operations/.test(error.message) ? 'operations' : 'bytes';
+      if (!this.#maySplit) return { kind: 'overLimit', limit };
+      const middle = Math.ceil(batch.length / 2);
+      return (await this.#write(batch.slice(0, middle))) ?? this.#write(batch.slice(middle));
+    }
+    if (error instanceof RemoteError && error.outcome !== 'unknown') {
+      return { kind: 'failed', error: toContractError(error) };
+    }
+    return { kind: 'unknown', count: batch.length, error: toContractError(error) };
+  }
+}
+
+function stateOf(change: KeyChange, before: KeyValue | null): CheckedChange['state'] {
+  const { value, lease, expectModRevision, expectValue } = change;
+  if (before === null) {
+    if (value === null) return 'present';
+    return expectModRevision === 0 ? 'pending' : 'conflict';
+  }
+  const hasBaseValue = expectValue === undefined || before.value.equals(expectValue);
+  if (before.modRevision === expectModRevision && hasBaseValue) return 'pending';
+  const hasLease = lease === undefined || hexToLease(lease) === before.lease;
+  return value !== null && before.value.equals(value) && hasLease ? 'present' : 'conflict';
+}
+
+function toGuarded({ change, key, before, state }: CheckedChange): BulkChange {
+  const guard = { key, expectModRevision: before?.modRevision ?? 0, old: before };
+  if (state === 'present') return { ...guard, put: 'stays' };
+  if (change.value === null) return { ...guard, put: null };
+  const keepsLease = change.lease === undefined && before !== null;
+  const lease = keepsLease ? null : hexToLease(change.lease ?? '0');
+  return { ...guard, put: { value: Buffer.from(change.value), lease } };
+}
+
+function toEdit({ change, key, before, etcdId }: CheckedChange, revision: number): AppliedEdit {
+  const lease = change.lease === undefined ? (before?.lease ?? 0n) : hexToLease(change.lease);
+  const after = change.value && { value: Buffer.from(change.value), lease };
+  return { etcdId, key, before, after, revision };
+}
+
+function modifiedKeys(changes: readonly BulkChange[], { responses }: TxnResponse): Buffer[] {
+  return changes.flatMap(({ key, expectModRevision }, i) => {
+    const part = responses[i]?.response;
+    const current = part?.$case === 'responseRange' ? part.value.kvs[0] : undefined;
+    return (current?.modRevision ?? 0) === expectModRevision ? [] : [key];
+  });
+}

@@ -1,0 +1,128 @@
+<script lang="ts">
+import { errorText } from '#api/client.ts';
+import Badge from '#components/Badge.svelte';
+import Button from '#components/Button.svelte';
+import DiffView from '#components/DiffView.svelte';
+import ExactText from '#components/ExactText.svelte';
+import { valueMessages } from '#components/values/messages.ts';
+import RevealButton from '#components/values/RevealButton.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import { formatBytes } from '#lib/format.ts';
+import { diffLines, diffRows, splitLines } from '#lib/line-diff.ts';
+import type { Draft } from '../detail/draft.svelte.ts';
+import { kindLabel } from '../detail/kind-label.ts';
+import { keyDetailMessages } from '../detail/messages.ts';
+import { TextIssue } from '../detail/text-issue.svelte.ts';
+import { keysMessages } from '../messages.ts';
+import { keyChangesMessages } from './messages.ts';
+
+interface Props {
+  draft: Draft;
+  onopen: () => void;
+  ondiscard: () => void;
+  /** Resolves the draft's conflict in its favour. */
+  onrebase: () => void;
+}
+
+const { draft, onopen, ondiscard, onrebase }: Props = $props();
+const w = useMessages(keyChangesMessages);
+const viewMessages = useMessages(keysMessages);
+const detailMessages = useMessages(keyDetailMessages);
+const valueText = useMessages(valueMessages);
+
+/** A longer diff scrolls in its own box. */
+const MAX_INLINE_ROWS = 16;
+const TONES = { edit: 'plain', create: 'ok', delete: 'danger' } as const;
+
+let isRevealed = $state(false);
+const { save, bytes } = $derived(draft);
+const kind = $derived(draft.change ?? 'edit');
+const name = $derived(displayBytes(draft.key));
+const isSaving = $derived(save.kind === 'saving');
+const canMerge = $derived(save.kind === 'conflict' && save.theirs !== null && kind !== 'delete');
+const checked = new TextIssue(() => ({ language: draft.checkedAs, text: draft.text }));
+
+/** The value that the save replaces. A collected deletion holds only a revision. */
+const replaced = $derived.by(() => {
+  if (save.kind === 'conflict') return save.theirs?.value ?? null;
+  return kind === 'edit' ? draft.baseValue : null;
+});
+const rows = $derived.by(() => {
+  const text = replaced && draft.shownAs(replaced);
+  const from = text === null ? [] : splitLines(text);
+  const to = kind === 'delete' ? [] : splitLines(draft.text);
+  const hunks = diffLines(from, to);
+  return hunks.length === 0 ? [] : diffRows(from, to, hunks);
+});
+</script>
+
+<li data-testid="change-item" data-state={save.kind}>
+  <div class="line">
+    <Badge tone={TONES[kind]}>{w(`kind_${kind}`)}</Badge>
+    <h3 class="mono grow"><ExactText shown={name} /></h3>
+    {#if draft.mayBeSaved}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
+    {#if draft.hasSecrets}<RevealButton {isRevealed} onchange={(on) => (isRevealed = on)} />{/if}
+    <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>
+      {w(canMerge ? 'merge' : 'open')}
+    </Button>
+    <Button size="sm" variant="quiet" disabled={isSaving} testid="change-discard" onclick={ondiscard}>
+      {viewMessages('discard')}
+    </Button>
+  </div>
+  {#if draft.lease !== undefined}<p class="dim">{viewMessages('lease')} {draft.lease}</p>{/if}
+  {#if save.kind === 'conflict'}
+    <div class="line">
+      <p class="t-warn grow">
+        {save.theirs === null ? w('removed') : w('modified', { revision: save.theirs.modRevision })}
+      </p>
+      <Button size="sm" testid="change-rebase" onclick={onrebase}>{w('useMine')}</Button>
+    </div>
+  {:else if save.kind === 'invalid'}
+    <p class="t-danger" role="alert">{errorText(save.error)}</p>
+  {:else if !bytes.ok && kind !== 'delete'}
+    <p class="t-danger">{w('invalid')}</p>
+  {/if}
+  {#if draft.hasSecrets && !isRevealed}
+    <p class="dim">{valueText('masked')}</p>
+  {:else if rows.length > 0}
+    {#if checked.found !== null && kind !== 'delete'}
+      {@const { line, message } = checked.found}
+      <p class="t-warn">
+        {detailMessages('issueLine', { language: kindLabel(detailMessages, draft.checkedAs), line, message })}
+      </p>
+    {/if}
+    <div class:long={rows.length > MAX_INLINE_ROWS}>
+      <DiffView {rows} label={name} isInline={rows.length <= MAX_INLINE_ROWS} testid="change-diff" />
+    </div>
+  {:else if bytes.ok && kind !== 'delete'}
+    <p class="dim">
+      {viewMessages('changed', { size: formatBytes(bytes.bytes.length), was: formatBytes(replaced?.length ?? 0) })}
+    </p>
+  {/if}
+</li>
+
+<style>
+  li {
+    display: flex;
+    flex-direction: column;
+    gap: var(--s-1);
+    padding-block: var(--s-2);
+    border-top: 1px solid var(--line-1);
+    font-size: var(--text-sm);
+  }
+  .line {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+  }
+  h3 {
+    font-size: inherit;
+    overflow-wrap: anywhere;
+  }
+  .long {
+    display: flex;
+    flex-direction: column;
+    height: 320px;
+  }
+</style>

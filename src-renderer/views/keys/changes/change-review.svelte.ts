@@ -1,0 +1,137 @@
+import { asCallError, ContractCallError, type ContractClient } from '#api/client.ts';
+import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
+import { MAX_FRAME_BYTES } from '#contract/wire.ts';
+import type { Draft } from '../detail/draft.svelte.ts';
+import type { Editor, Encoded } from '../detail/editor.svelte.ts';
+
+/** The limit on the old and new values of one save, which travel to the main process in one frame. */
+export const MAX_SAVE_BYTES = MAX_FRAME_BYTES / 2;
+
+/** The main process reports the cluster's errors in its result, so these codes mean that its response was lost. */
+const AMBIGUOUS_CODES: readonly string[] = ['Unavailable', 'Timeout', 'Internal'];
+
+interface Prepared {
+  draft: Draft;
+  change: KeyChange;
+  /** Null for a deletion. */
+  encoded: Encoded | null;
+}
+
+/** Saves all the drafts of a cluster together. A draft is dropped only once it is known to be saved. */
+export class ChangeReview {
+  isSaving = $state(false);
+  /** The reason that the last attempt did not save everything. */
+  stop = $state.raw<SaveResult['stop'] | { kind: 'tooLarge' }>(null);
+  /** The keys that a split save wrote before it stopped. */
+  savedKeys = $state.raw<readonly Uint8Array[]>([]);
+  readonly editor: Editor;
+  readonly #client: ContractClient;
+  readonly #clusterId: string;
+
+  constructor(client: ContractClient, clusterId: string, editor: Editor) {
+    this.#client = client;
+    this.#clusterId = clusterId;
+    this.editor = editor;
+  }
+
+  /** Whether a draft is invalid or has an unresolved conflict. */
+  get isBlocked(): boolean {
+    return this.editor.changed.some(
+      ({ save, bytes, change }) => save.kind === 'conflict' || (change !== 'delete' && !bytes.ok),
+    );
+  }
+
+  get error(): ContractCallError | null {
+    return this.stop && 'error' in this.stop ? ContractCallError.from(this.stop.error) : null;
+  }
+
+  /** Returns null if nothing was sent. */
+  async save(maySplit = false): Promise<SaveResult | null> {
+    const drafts = this.editor.changed;
+    const isBusy = drafts.some(({ save }) => save.kind === 'saving');
+    if (isBusy || this.isBlocked || drafts.length === 0) return null;
+    this.isSaving = true;
+    this.stop = null;
+    for (const draft of drafts) draft.save = { kind: 'saving' };
+    try {
+      const prepared = await Promise.all(drafts.map((draft) => this.#prepare(draft)));
+      if (!prepared.every((one) => one !== null)) return null;
+      const changes = prepared.map(({ change }) => change);
+      if (bytesOf(changes) > MAX_SAVE_BYTES) {
+        this.stop = { kind: 'tooLarge' };
+        return null;
+      }
+      const result = await this.#send(changes, maySplit);
+      await this.#settle(prepared, result);
+      return result;
+    } finally {
+      for (const draft of drafts) if (draft.save.kind === 'saving') draft.save = { kind: 'idle' };
+      this.isSaving = false;
+    }
+  }
+
+  async #prepare(draft: Draft): Promise<Prepared | null> {
+    const { key, deleteAt, lease, baseModRevision: expectModRevision } = draft;
+    if (deleteAt !== undefined) {
+      return { draft, encoded: null, change: { key, value: null, expectModRevision: deleteAt } };
+    }
+    const encoded = await this.editor.encode(draft);
+    if (encoded === null) return null;
+    const expectValue = draft.message?.stored ?? draft.baseValue;
+    const change = { key, value: encoded.value, lease, expectModRevision, expectValue };
+    return { draft, encoded, change };
+  }
+
+  async #send(changes: KeyChange[], maySplit: boolean): Promise<SaveResult> {
+    const input = { clusterId: this.#clusterId, maySplit };
+    try {
+      return await (changes.every(isPut)
+        ? this.#client.call('keys.putAll', { ...input, changes })
+        : this.#client.call('keys.changeAll', { ...input, changes }));
+    } catch (thrown) {
+      const { code, message, hint, refs } = asCallError(thrown);
+      const error = { code, message, ...refs, ...(hint !== null && { hint }) };
+      const stop: SaveResult['stop'] = AMBIGUOUS_CODES.includes(code)
+        ? { kind: 'unknown', count: changes.length, error }
+        : { kind: 'failed', error };
+      return { revisions: [], transactions: 0, stop };
+    }
+  }
+
+  async #settle(prepared: readonly Prepared[], { revisions, stop }: SaveResult): Promise<void> {
+    if (stop?.kind === 'conflict')
+      await Promise.all(stop.keys.map((key) => this.#showConflict(key)));
+    const sent = revisions.length + (stop?.kind === 'unknown' ? stop.count : 0);
+    for (const [i, { draft, encoded }] of prepared.slice(0, sent).entries()) {
+      const revision = revisions[i];
+      if (revision === undefined) draft.mayBeSaved = true;
+      else if (encoded === null) this.editor.discard(draft);
+      else this.editor.markSaved(draft, encoded, revision);
+    }
+    const saved = prepared.slice(0, revisions.length).map(({ draft }) => draft.key);
+    if (stop !== null) this.savedKeys = [...this.savedKeys, ...saved];
+    this.stop = stop;
+  }
+
+  async #showConflict(key: Uint8Array): Promise<void> {
+    const draft = this.editor.of(key);
+    try {
+      const theirs = await this.#client.call('keys.get', { clusterId: this.#clusterId, key });
+      if (draft !== null) await this.editor.showConflict(draft, theirs);
+    } catch {
+      // The key is still named as a conflict, and the next attempt reads it again.
+    }
+  }
+}
+
+function isPut(
+  change: KeyChange,
+): change is KeyChange & { value: NonNullable<KeyChange['value']> } {
+  return change.value !== null;
+}
+
+function bytesOf(changes: readonly KeyChange[]): number {
+  return changes
+    .flatMap(({ key, value, expectValue }) => [key, value, expectValue])
+    .reduce((sum, bytes) => sum + (bytes?.length ?? 0), 0);
+}

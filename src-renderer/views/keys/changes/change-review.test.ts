@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import { ContractCallError } from '#api/client.ts';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { utf8Encode as bytes } from '#lib/bytes.ts';
+import { FakeClient } from '#testing/fake-client.ts';
+import { Editor } from '../detail/editor.svelte.ts';
+import { ChangeReview } from './change-review.svelte.ts';
+
+const detailOf = (key: string) =>
+  ({ key: bytes(key), value: bytes('old'), modRevision: 5 }) as KeyDetail;
+
+/** Edits the keys a, b and c. */
+function setup() {
+  const fake = new FakeClient();
+  const editor = new Editor(fake.client, 'dev', () => {});
+  for (const key of 'abc') editor.begin(detailOf(key))?.type(`new ${key}`);
+  return { fake, editor, review: new ChangeReview(fake.client, 'dev', editor) };
+}
+
+test('a split save drops the saved drafts, and marks only those whose outcome is unknown', async () => {
+  const { fake, editor, review } = setup();
+  const stop = { kind: 'unknown', count: 1, error: { code: 'Timeout', message: 'lost' } } as const;
+  fake.answer('keys.putAll', () => ({ revisions: [6], transactions: 1, stop }));
+  await review.save(true);
+  expect(review.savedKeys).toEqual([bytes('a')]);
+  expect(editor.changed).toMatchObject([
+    { text: 'new b', mayBeSaved: true },
+    { text: 'new c', mayBeSaved: false },
+  ]);
+});
+
+test.each([
+  ['Unavailable', 'unknown'],
+  ['PermissionDenied', 'failed'],
+  ['Cancelled', 'failed'],
+] as const)('a call that ends with %s is %s, and keeps every draft', async (code, kind) => {
+  const { fake, editor, review } = setup();
+  fake.answer('keys.putAll', () => Promise.reject(new ContractCallError(code, code)));
+  await review.save();
+  expect([review.stop?.kind, editor.changed.length]).toEqual([kind, 3]);
+});
+
+test('an invalid draft prevents the entire save', async () => {
+  const { editor, review } = setup();
+  editor.begin(detailOf('d'), 'hex')?.type('zz');
+  expect(await review.save()).toBeNull();
+});
+
+test('cancelling a deletion brings back the edit, or leaves no draft', () => {
+  const { editor } = setup();
+  editor.deleteLater([detailOf('a'), detailOf('d')]);
+  expect(editor.changed.map(({ change }) => change)).toEqual(['delete', 'edit', 'edit', 'delete']);
+  for (const key of 'ad') editor.cancelDeletion(bytes(key));
+  expect(editor.drafts.map(({ text }) => text)).toEqual(['new a', 'new b', 'new c']);
+});

@@ -1,0 +1,52 @@
+import { toHex } from '#lib/bytes.ts';
+import { BrowserDraftClaims } from '../detail/draft-claims.ts';
+import { DraftJournal } from '../detail/draft-journal.ts';
+import { BrowserDraftStore, DraftPersister, type DraftStore } from '../detail/draft-store.ts';
+import type { Editor } from '../detail/editor.svelte.ts';
+import { browserStorage } from '../detail/preferences.svelte.ts';
+
+/** Stores the drafts of one cluster in the browser, so that they survive a reload. */
+export class StoredDrafts {
+  readonly #persister: DraftPersister;
+  #editor = $state.raw<Editor | null>(null);
+
+  constructor(
+    clusterId: string,
+    storage = browserStorage(),
+    store: DraftStore = new BrowserDraftStore(),
+  ) {
+    const journal = new DraftJournal(storage, clusterId);
+    const own = new DraftJournal(storage && sessionStorage, clusterId);
+    const claims = new BrowserDraftClaims(clusterId);
+    this.#persister = new DraftPersister(store, journal, clusterId, own, claims);
+  }
+
+  /**
+   * Gives the drafts to an editor, and returns the number that were restored from the store. A connection gets a new
+   * editor when its cluster ID changes.
+   */
+  async attach(editor: Editor): Promise<number> {
+    const previous = this.#editor;
+    this.#editor = editor;
+    if (previous !== null) {
+      editor.drafts = previous.drafts;
+      return 0;
+    }
+    // Without IndexedDB, drafts last only until the next reload.
+    const records = await this.#persister.load().catch(() => []);
+    this.#editor.restore(records);
+    return records.length;
+  }
+
+  /** Schedules a write of the changed drafts to IndexedDB, except those with secret data. */
+  persist(): void {
+    const changed = this.#editor?.changed.filter((draft) => !draft.hasSecrets) ?? [];
+    const tooLarge = this.#persister.sync(changed.map((draft) => draft.record()));
+    for (const draft of changed) draft.isTooLargeToStore = tooLarge.has(toHex(draft.key));
+  }
+
+  /** Stores the drafts immediately, and lets other windows restore them. */
+  dispose(): void {
+    this.#persister.leave();
+  }
+}

@@ -1,0 +1,31 @@
+import { SvelteMap } from 'svelte/reactivity';
+import type { ContractClient } from '#api/client.ts';
+
+/** The limit of `history.times`. */
+const MAX_REVISIONS = 1_000;
+
+/** Returns the known times of a growing list of revisions, in Unix ms. Must be called during component initialisation. */
+export function useRevisionTimes(
+  client: ContractClient,
+  clusterId: string,
+  listed: () => number[],
+): ReadonlyMap<number, number> {
+  const times = new SvelteMap<number, number>();
+  const requested = new Set<number>();
+
+  async function read(revisions: number[]): Promise<void> {
+    // After an error, the versions are shown without times.
+    const found = await client.call('history.times', { clusterId, revisions }).catch(() => []);
+    for (const [i, revision] of revisions.entries()) {
+      const atMs = found[i];
+      if (atMs != null) times.set(revision, atMs);
+    }
+  }
+
+  $effect(() => {
+    const added = listed().filter((revision) => !requested.has(revision));
+    for (const revision of added) requested.add(revision);
+    while (added.length > 0) void read(added.splice(0, MAX_REVISIONS));
+  });
+  return times;
+}

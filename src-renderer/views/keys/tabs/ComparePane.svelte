@@ -1,0 +1,98 @@
+<script lang="ts">
+import { untrack } from 'svelte';
+import { type ContractClient, errorText } from '#api/client.ts';
+import Button from '#components/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
+import ExactText from '#components/ExactText.svelte';
+import IconButton from '#components/IconButton.svelte';
+import Skeleton from '#components/Skeleton.svelte';
+import ValueDiff from '#components/values/ValueDiff.svelte';
+import { displayBytes } from '#lib/bytes.ts';
+import { useMessages } from '#lib/context.ts';
+import ChangeHighlight from '../detail/ChangeHighlight.svelte';
+import { keysMessages } from '../messages.ts';
+import { FollowedKey } from './followed-key.svelte.ts';
+import { keyTabsMessages } from './messages.ts';
+
+interface Props {
+  client: ContractClient;
+  clusterId: string;
+  from: Uint8Array;
+  to: Uint8Array;
+  /** Null for the latest revision. */
+  revision: number | null;
+  onswap: () => void;
+  onclose: () => void;
+}
+
+const { client, clusterId, from, to, revision, onswap, onclose }: Props = $props();
+const w = useMessages(keyTabsMessages);
+const viewMessages = useMessages(keysMessages);
+
+const left = untrack(() => new FollowedKey(client, clusterId, () => ({ key: from, revision })));
+const right = untrack(() => new FollowedKey(client, clusterId, () => ({ key: to, revision })));
+const states = $derived([left.opened.state, right.opened.state]);
+const failed = $derived(states.find((state) => state.kind === 'failed'));
+const before = $derived(sideOf(left));
+const after = $derived(sideOf(right));
+
+function sideOf({ opened: { detail } }: FollowedKey) {
+  return detail && { clusterId, key: detail.key, value: detail.value };
+}
+
+function reload(): void {
+  for (const { opened } of [left, right]) void opened.reload();
+}
+</script>
+
+{#snippet side(sign: string, key: Uint8Array, { opened, live }: FollowedKey)}
+  <p>
+    <span class="mono">{sign} <ExactText shown={displayBytes(key)} /></span>
+    {#if opened.state.kind === 'gone'}<span class="sm t-danger">{w('missing')}</span>{/if}
+    {#if live.isOutdated}<span class="sm t-warn">{w('outdated')}</span>{/if}
+  </p>
+{/snippet}
+
+<section aria-labelledby="key-comparison-title" data-testid="key-comparison">
+  <header>
+    <h2 id="key-comparison-title" class="sm dim grow">{w('comparison')}</h2>
+    <IconButton icon="swap" size="sm" label={w('swap')} testid="comparison-swap" onclick={onswap} />
+    <IconButton icon="close" size="sm" label={w('closeComparison')} testid="comparison-close" onclick={onclose} />
+  </header>
+  {@render side('−', from, left)}
+  {@render side('+', to, right)}
+  {#if failed !== undefined}
+    <EmptyState title={viewMessages('detailFailed')} text={errorText(failed.error)}>
+      <Button onclick={reload}>{viewMessages('retry')}</Button>
+    </EmptyState>
+  {:else if states.some(({ kind }) => kind === 'none' || kind === 'loading')}
+    <Skeleton rows={6} columns={['60%']} />
+  {:else if before === null && after === null}
+    <EmptyState title={w('bothMissing')} />
+  {:else}
+    <ValueDiff {client} {before} {after} label={viewMessages('compare')} testid="comparison-diff" />
+  {/if}
+  <ChangeHighlight changes={left.opened.changes + right.opened.changes} testid="key-changed" />
+</section>
+
+<style>
+  section {
+    position: relative;
+    display: flex;
+    flex-direction: column;
+    min-height: 0;
+  }
+  header {
+    display: flex;
+    align-items: center;
+    gap: var(--s-1);
+    padding: var(--s-2) var(--s-2) var(--s-1) var(--gutter);
+  }
+  p {
+    flex: none;
+    max-height: 80px;
+    padding: 0 var(--gutter);
+    overflow: auto;
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,157 @@
+import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
+import type { TextStorage } from '#lib/text-storage.ts';
+import type { KeyBrowser } from '../key-browser.svelte.ts';
+
+/** Each tab has a watch. Beyond this number, the oldest tab is closed; its draft stays. */
+export const MAX_TABS = 20;
+
+export interface KeyTab {
+  readonly key: Uint8Array;
+  /** The key in display form. */
+  readonly name: string;
+}
+
+type Store = Pick<TextStorage, 'getItem' | 'setItem'>;
+
+/** The open keys of one cluster. The browser must call `opened` and `closed`. Only names are stored in the workspace. */
+export class KeyTabs {
+  list = $state.raw<readonly KeyTab[]>([]);
+  /** The tab that the next opened key replaces. */
+  preview = $state.raw<KeyTab | null>(null);
+  /** The key that the active key is being compared with. */
+  compared = $state.raw<Uint8Array | null>(null);
+  readonly #browser: KeyBrowser;
+  readonly #store: Store | null;
+  readonly #entry: string;
+  #lastActive: KeyTab | null = null;
+
+  constructor(browser: KeyBrowser, store: Store | null, clusterId: string) {
+    this.#browser = browser;
+    this.#store = store;
+    this.#entry = `raftdeck.keys.tabs.${clusterId}`;
+    this.#load();
+  }
+
+  get active(): KeyTab | null {
+    const { key } = this.#browser.opened;
+    return key && this.#find(key);
+  }
+
+  /** Opens a key in a tab that other keys do not replace. */
+  keep(key: Uint8Array): void {
+    const tab = this.#find(key) ?? this.#add(key);
+    if (this.preview === tab) this.preview = null;
+    this.select(tab);
+    this.#save();
+  }
+
+  select(tab: KeyTab): void {
+    this.compared = null;
+    if (tab !== this.active) this.#browser.openKey(tab.key);
+  }
+
+  /** Selects the next or previous tab, and wraps around. */
+  step(by: 1 | -1): void {
+    const { list, active } = this;
+    const next = active && list.at((list.indexOf(active) + by) % list.length);
+    if (next) this.select(next);
+  }
+
+  /** Shows the difference from one key to another, and keeps both open. */
+  compare(from: Uint8Array, to: Uint8Array): void {
+    this.keep(from);
+    if (equalBytes(from, to)) return;
+    if ((this.#find(to) ?? this.#add(to)) === this.preview) this.preview = null;
+    this.compared = to;
+    this.#save();
+  }
+
+  close(tab = this.active): void {
+    if (tab === this.active) this.#browser.closeKey();
+    else if (tab !== null) this.closed(tab.key);
+  }
+
+  closeOthers(): void {
+    for (const tab of this.list) if (tab !== this.active) this.close(tab);
+  }
+
+  /** Follows a route without a key: restores the last active tab, or closes a preview. Kept tabs stay. */
+  showDefault(): void {
+    const first = this.#lastActive ?? this.list[0];
+    if (this.active === null && first) this.select(first);
+    else if (this.active !== null && this.active === this.preview) this.close();
+  }
+
+  /** Gives a key that the pane has opened the preview tab, unless it has a tab or an unsaved change. */
+  opened(key: Uint8Array): void {
+    this.compared = null;
+    let tab = this.#find(key);
+    if (tab === null) {
+      tab = this.#add(key, this.preview);
+      this.preview = this.#isUnsaved(key) ? null : tab;
+    }
+    this.#lastActive = tab;
+    this.#save();
+  }
+
+  /** Removes the tab of a key, and selects its neighbour if the pane is empty. */
+  closed(key: Uint8Array): void {
+    const tab = this.#find(key);
+    if (tab === null) return;
+    const at = this.list.indexOf(tab);
+    this.#remove(tab);
+    if (this.active === null || (this.compared && equalBytes(this.compared, key))) {
+      this.compared = null;
+    }
+    const neighbour = this.list[at] ?? this.list.at(-1);
+    if (this.active === null && neighbour) this.select(neighbour);
+    this.#save();
+  }
+
+  #isUnsaved(key: Uint8Array): boolean {
+    return this.#browser.editor.changeOf(key) !== null;
+  }
+
+  #find(key: Uint8Array): KeyTab | null {
+    return this.list.find((tab) => equalBytes(tab.key, key)) ?? null;
+  }
+
+  #add(key: Uint8Array, replaced: KeyTab | null = null): KeyTab {
+    const tab = { key, name: displayBytes(key) };
+    const { list, active } = this;
+    this.list = replaced ? list.with(list.indexOf(replaced), tab) : [...list, tab];
+    if (this.list.length > MAX_TABS) {
+      const others = list.filter((other) => other !== active);
+      const oldest = others.find((other) => !this.#isUnsaved(other.key)) ?? others[0];
+      if (oldest) this.#remove(oldest);
+    }
+    return tab;
+  }
+
+  #remove(tab: KeyTab): void {
+    this.list = this.list.filter((other) => other !== tab);
+    if (this.preview === tab) this.preview = null;
+    if (this.#lastActive === tab) this.#lastActive = null;
+  }
+
+  #load(): void {
+    try {
+      const stored: unknown = JSON.parse(this.#store?.getItem(this.#entry) ?? '{}');
+      const { names = [], preview, active } = Object(stored);
+      for (const name of names) {
+        if (typeof name !== 'string' || name === '' || this.#find(typedBytes(name))) continue;
+        const tab = this.#add(typedBytes(name));
+        if (name === preview) this.preview = tab;
+        if (name === active) this.#lastActive = tab;
+      }
+    } catch {
+      // A malformed entry is replaced at the next change.
+    }
+  }
+
+  #save(): void {
+    const names = this.list.map(({ name }) => name);
+    const stored = { names, preview: this.preview?.name, active: this.#lastActive?.name };
+    this.#store?.setItem(this.#entry, JSON.stringify(stored));
+  }
+}

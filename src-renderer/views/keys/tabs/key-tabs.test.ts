@@ -1,0 +1,73 @@
+import { expect, test } from 'vitest';
+import { utf8Encode as bytes } from '#lib/bytes.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
+import { Draft } from '../detail/draft.svelte.ts';
+import { KeysModel } from '../keys-model.svelte.ts';
+import { MAX_TABS } from './key-tabs.svelte.ts';
+import { tabLabel } from './tab-label.ts';
+
+function setup(entries = new Map<string, string>()) {
+  const fake = new FakeClient();
+  fake.answer('keys.list', () => ({ rows: [], count: 0, revision: 10, next: null }));
+  fake.answer('keys.get', () => null);
+  const model = new KeysModel(fake.client, summary, undefined, {
+    getItem: (name) => entries.get(name) ?? null,
+    setItem: (name, value) => void entries.set(name, value),
+  });
+  const { tabs, browser } = model;
+  return { model, tabs, browser, entries, names: () => tabs.list.map(({ name }) => name) };
+}
+
+test('an opened key replaces the preview but not a kept tab', () => {
+  const { tabs, browser, names } = setup();
+  browser.openKey(bytes('a'));
+  tabs.keep(bytes('a'));
+  for (const key of ['b', 'a', 'c']) browser.openKey(bytes(key));
+  expect([names(), tabs.preview?.name]).toEqual([['a', 'c'], 'c']);
+});
+
+test('stepping wraps around, and closing selects the neighbour', () => {
+  const { tabs } = setup();
+  for (const key of 'abc') tabs.keep(bytes(key));
+  tabs.step(1);
+  expect(tabs.active?.name).toBe('a');
+  tabs.close();
+  expect(tabs.active?.name).toBe('b');
+  tabs.step(-1);
+  expect(tabs.active?.name).toBe('c');
+});
+
+test('the workspace restores binary names, the preview and the active tab', async () => {
+  const first = setup();
+  first.tabs.keep(Uint8Array.of(0xff));
+  first.browser.openKey(bytes('b'));
+  const { model, tabs, names } = setup(first.entries);
+  await model.go({});
+  expect([names(), tabs.preview?.name, model.params.key]).toEqual([['\\xff', 'b'], 'b', 'b']);
+});
+
+test('the limit closes the oldest tab that has no unsaved change', () => {
+  const { tabs, browser, names } = setup();
+  browser.editor.add([Draft.ofNewKey(bytes('0'), bytes(''), undefined)]);
+  for (let i = 0; i <= MAX_TABS; i++) tabs.keep(bytes(String(i)));
+  expect([names().length, ...names().slice(0, 2)]).toEqual([MAX_TABS, '0', '2']);
+});
+
+test('a comparison is in the route, and ends when one of its tabs is closed', async () => {
+  const { model, tabs } = setup();
+  await model.go({ key: 'a', compare: 'b' });
+  expect(model.params).toEqual({ key: 'a', compare: 'b' });
+  tabs.closeOthers();
+  expect(model.params).toEqual({ key: 'a' });
+});
+
+test('a link opens a key at a past revision', async () => {
+  const { model, browser } = setup();
+  await model.go({ key: 'a', rev: '7' });
+  expect([browser.opened.pinned, model.past?.wanted]).toEqual([7, 7]);
+});
+
+test('a label names only the folders that distinguish equal names', () => {
+  const all = ['/eu/db/host', '/us/db/host', '/us/db/port'];
+  expect(all.map((name) => tabLabel(name, all).folders)).toEqual(['eu/', 'us/', '']);
+});

@@ -98,6 +98,8 @@ function choose(item: MenuItem): void {
   }
   p {
     max-width: 220px;
+    white-space: normal;
+    overflow-wrap: anywhere;
     padding: var(--s-1) var(--s-2) var(--s-2);
   }
   .rule {

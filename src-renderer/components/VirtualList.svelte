@@ -41,6 +41,8 @@ interface Props {
   onactive?: ((index: number) => void) | undefined;
   /** Called for Enter or a click. */
   onopen?: ((index: number) => void) | undefined;
+  /** Called after `onopen` for Enter or a double click. */
+  onconfirm?: ((index: number) => void) | undefined;
   /** Called for Space, which marks a row. */
   onmark?: ((index: number) => void) | undefined;
   /** Called for Shift with a click or a move. The range replaces the previous range unless `isNew` is set. */
@@ -76,6 +78,7 @@ let {
   recycle = false,
   onactive,
   onopen,
+  onconfirm,
   onmark,
   onmarkrange,
   onmenu,
@@ -180,6 +183,14 @@ export function reveal(index: number): void {
   toIndex(index);
 }
 
+/** Scrolls by a number of rows, to make up for rows that were added or removed above the viewport. */
+export function shift(rows: number): void {
+  const top = model.virtualTop + rows * height;
+  model.resize(count, height, viewportPx);
+  model.scrollTo(top);
+  version++;
+}
+
 export function focus(): void {
   scroller?.focus();
 }
@@ -248,6 +259,7 @@ function onkeydown(event: KeyboardEvent): void {
   } else if (event.key === 'Enter' && active >= 0) {
     event.preventDefault();
     onopen?.(active);
+    onconfirm?.(active);
   } else if (event.key === ' ' && active >= 0 && onmark !== undefined) {
     event.preventDefault();
     onmark(active);
@@ -273,6 +285,7 @@ function onrowclick(event: MouseEvent, index: number): void {
   active = index;
   onactive?.(index);
   onopen?.(index);
+  if (event.detail === 2) onconfirm?.(index);
 }
 </script>
 

@@ -26,12 +26,10 @@ onEachKind('the key list of', () => {
     await screenshots(page, 'edge-none');
 
     await client.put('/one', 'value');
-    await page.getByTestId('keys-newer').click();
     await expect(rows).toHaveCount(1);
     await expect(page.getByTestId('keys-say')).toContainText('1 key at revision');
 
     await client.put(LONG_KEY, 'of a long key');
-    await page.getByTestId('keys-newer').click();
     await rows.filter({ hasText: '/long/' }).click();
     await expect(page.getByTestId('value-pane')).toContainText('of a long key');
     await expectNoOverflow(page);
@@ -39,7 +37,7 @@ onEachKind('the key list of', () => {
 
     const value = JSON.stringify({ list: 'item '.repeat(MEGABYTE / 5) });
     await client.put('/big.json', value);
-    await page.getByTestId('keys-newer').click();
+    await page.mouse.move(0, 0);
     await rows.filter({ hasText: '/big.json' }).click();
     await expect(page.getByTestId('key-size')).toContainText('977 KiB');
     await expect(page.getByTestId('value-pane')).toContainText('item item');

@@ -31,7 +31,8 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
   const row = (name: string) => page.getByTestId('tree-row').filter({ hasText: name }).first();
   await fill(client);
   await goTo(page, 'keys');
-  await page.getByTestId('keys-refresh').click();
+  await page.getByTestId('keys-more').click();
+  await page.getByTestId('menu-refresh').click();
   await page.getByTestId('keys-list').focus();
   await page.keyboard.press('t');
   const tree = page.getByTestId('keys-tree');
@@ -59,7 +60,8 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
 
   // A refresh keeps folders open and shows new keys.
   await client.put('/svc/checkout/added').value('1');
-  await page.getByTestId('keys-refresh').click();
+  await page.getByTestId('keys-more').click();
+  await page.getByTestId('menu-refresh').click();
   await expect(row('added')).toBeVisible();
   await expect(row('owner')).toBeVisible();
 
@@ -176,10 +178,8 @@ async function arrange(page: Page, client: Etcd3): Promise<void> {
   await goTo(page, 'keys');
   await page.getByTestId('keys-search').fill('/registry/deployments/');
   await expect(page.getByTestId('keys-say')).toContainText('2 keys start with');
-  for (const column of ['value', 'size']) {
-    await page.getByTestId('keys-more').click();
-    await page.getByTestId(`menu-column-${column}`).click();
-  }
+  await page.getByTestId('keys-more').click();
+  await page.getByTestId('menu-column-size').click();
   await expect(rows).toHaveText([/production.*xxx.*300\sB/s, /staging.*short.*5\sB/s]);
   await list.getByRole('button', { name: 'Mod rev' }).click();
   await expect(rows).toHaveText([/staging/, /production/]);

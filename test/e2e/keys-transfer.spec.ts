@@ -73,7 +73,8 @@ test.describe('key export and import', () => {
       await page.keyboard.press('Escape');
       expect(etcdctl(nodes, 'del', '/f/', '--prefix').code).toBe(0);
       // An empty prefix can be imported into.
-      await page.getByTestId('keys-refresh').click();
+      await page.getByTestId('keys-more').click();
+      await page.getByTestId('menu-refresh').click();
       await expect(page.getByTestId('keys-none')).toBeVisible();
       await (format === 'YAML' ? drop : importFrom)(page, named);
       await expect(page.getByTestId('import-adds')).toContainText(`${KEYS + 1} keys`);

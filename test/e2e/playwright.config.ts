@@ -2,7 +2,7 @@ import { defineConfig } from '@playwright/test';
 import { isSecondTier } from '../support/full.ts';
 
 /** The load tests run after all others, so that they have the machine to themselves. */
-const LOADS = ['watch-load.spec.ts', 'keys-load.spec.ts'];
+const LOADS = ['watch-load.spec.ts', 'keys-load.spec.ts', 'live-load.spec.ts'];
 /** Tests of features that only the Electron window has. */
 const WINDOW = 'window.spec.ts';
 

@@ -78,7 +78,12 @@ export const KEY_BULK_CALLS = {
 export const KEY_BULK_STREAMS = {
   /** Previews an operation without changing anything. Closing the stream cancels it. */
   'keys.bulkCheck': {
-    input: inCluster({ scope: bulkScope, action }),
+    input: inCluster({
+      scope: bulkScope,
+      action,
+      /** The maximum number of keys in `sample`. The default is MAX_BULK_SAMPLE. */
+      sampleSize: z.number().int().min(0).max(1_000).optional(),
+    }),
     output: gives<BulkCheck>(),
     effect: 'read',
   },

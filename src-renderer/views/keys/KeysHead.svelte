@@ -1,47 +1,38 @@
 <script lang="ts">
 import Button from '#components/Button.svelte';
-import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
 import type { KeysActions } from './keys-actions.ts';
 import type { KeysModel } from './keys-model.svelte.ts';
 import { isEveryKey, isOneKey, listedText } from './list/listed.ts';
+import LiveStatus from './list/live/LiveStatus.svelte';
 import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import { keysSearchMessages } from './search/messages.ts';
 import { keysStoreMessages } from './store-messages.ts';
-import { keysTrashMessages } from './trash/messages.ts';
 import { keysTxnMessages } from './txn/messages.ts';
 
 interface Props {
   model: KeysModel;
   cluster: ClusterSummary;
   actions: KeysActions;
-  /** The latest known revision of the cluster. */
-  newest: number;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
 }
 
-const { model, cluster, actions, newest, refusal }: Props = $props();
+const { model, cluster, actions, refusal }: Props = $props();
 const w = useMessages(keysMessages);
 const listMessages = useMessages(keysListMessages);
-const operationsMessages = useMessages(keysOperationsMessages);
 const pastMessages = useMessages(keysPastMessages);
 const searchMessages = useMessages(keysSearchMessages);
-const trashMessages = useMessages(keysTrashMessages);
 const storeMessages = useMessages(keysStoreMessages);
 const txnMessages = useMessages(keysTxnMessages);
 
 const PREFIX_CHARS = 40;
 const { browser, place } = $derived(model);
 const { pages, results } = $derived(browser);
-/** The number of revisions since the list was read. */
-const newer = $derived(
-  pages.loaded && browser.past === null ? Math.max(0, newest - pages.revision) : 0,
-);
 const listed = $derived.by(() => {
   const { loaded, count: n, revision } = pages;
   const { scan, folder } = results;
@@ -73,25 +64,14 @@ const listed = $derived.by(() => {
     ? listMessages('statusRange', { n, revision, range: scopeText })
     : w('statusMatch', { n, revision, prefix: scopeText });
 });
-const statusText = $derived.by(() => {
-  if (place === 'txn') return txnMessages('status');
-  if (place === 'trash') return trashMessages('status');
-  return place === 'operations' ? operationsMessages('status') : listed;
-});
+const statusText = $derived(place === 'txn' ? txnMessages('status') : listed);
 </script>
 
 <header class="view-head">
   <h1>{w('title')}</h1>
   <p class="say ell" role="status" title={statusText} data-testid="keys-say">{statusText}</p>
-  {#if newer > 0 && place === 'list'}
-    <Button
-      variant="quiet"
-      size="sm"
-      icon="refresh"
-      testid="keys-newer"
-      title={w('movedOn', { revision: pages.revision, newer })}
-      onclick={actions.refresh}
-    >{w('newer', { newer })}</Button>
+  {#if place === 'list' && browser.past === null && can(cluster, 'live')}
+    <LiveStatus live={model.isLive ? browser.live : null} onrefresh={actions.refresh} />
   {/if}
   <div class="acts">
     {#if model.hasRevisions}
@@ -104,42 +84,11 @@ const statusText = $derived.by(() => {
         title={pastMessages('open')}
         onclick={actions.past}
       >{pastMessages('open')}</Button>
-      <Button
-        variant="quiet"
-        icon="trash"
-        kbd="B"
-        pressed={place === 'trash'}
-        testid="keys-trash"
-        title={trashMessages('open')}
-        onclick={actions.trash}
-      >{trashMessages('open')}</Button>
     {:else}
       <Button variant="primary" icon="copy" testid="keys-copy-to" onclick={actions.copyTo}>{storeMessages('copyTo')}</Button>
     {/if}
     {#if model.isWritable}
-      <Button
-        variant="quiet"
-        icon="list"
-        kbd="O"
-        pressed={place === 'operations'}
-        testid="keys-operations"
-        title={operationsMessages('open')}
-        onclick={actions.operations}
-      >{operationsMessages('open')}</Button>
-    {/if}
-    {#if can(cluster, 'transactions')}
-      <Button
-        variant="quiet"
-        icon="terminal"
-        kbd="X"
-        pressed={place === 'txn'}
-        testid="keys-txn"
-        title={txnMessages('open')}
-        onclick={actions.txn}
-      >{txnMessages('open')}</Button>
-    {/if}
-    {#if model.isWritable}
-      <!-- The other panels have their own primary button. -->
+      <!-- The transaction editor has its own primary button. -->
       <Button
         variant={place === 'list' ? 'primary' : 'default'}
         icon="plus"

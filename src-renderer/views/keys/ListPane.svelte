@@ -6,6 +6,7 @@ import Divider from '#components/Divider.svelte';
 import Notice from '#components/Notice.svelte';
 import type { Anchor } from '#components/Popover.svelte';
 import { writeMessages } from '#components/write-messages.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -18,6 +19,8 @@ import ListEmpty from './list/ListEmpty.svelte';
 import ListHeads from './list/ListHeads.svelte';
 import ListToolbar from './list/ListToolbar.svelte';
 import { type Columns, DEFAULT_SHARE } from './list/list-mode.svelte.ts';
+import type { Viewport } from './list/live/shown-spans.ts';
+import { useLiveList } from './list/live/use-live-list.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
 import ReadableBar from './list/ReadableBar.svelte';
 import RowMenu from './list/RowMenu.svelte';
@@ -33,13 +36,11 @@ interface Props {
   cluster: ClusterSummary;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  /** Called when Enter is pressed on the open key. */
-  onedit: () => void;
   /** The detail pane, which is shown beside the list while a key is open. */
   children: Snippet;
 }
 
-const { model, cluster, refusal, onedit, children }: Props = $props();
+const { model, cluster, refusal, children }: Props = $props();
 const app = useApp();
 const w = useMessages(keysMessages);
 const listMessages = useMessages(keysListMessages);
@@ -48,7 +49,9 @@ const { browser, tree, mode } = $derived(model);
 const { pages, results } = $derived(browser);
 const { scan } = $derived(results);
 
-const NARROW_PX = 480;
+/** Beside an open key, a list below these widths drops its numbers, and then its values. */
+const NARROW_PX = 600;
+const MIN_VALUES_PX = 420;
 
 let root: HTMLElement | undefined = $state();
 let widthPx = $state(0);
@@ -57,6 +60,8 @@ let list: FlatList | TreeList | undefined = $state();
 /** Set when the focus is to move from the search box to the list, which it does once the rows have loaded. */
 let entering = $state.raw<{ text: string; field: Element | null; maySearch: boolean } | null>(null);
 let menu = $state.raw<{ target: RowTarget; anchor: Anchor } | null>(null);
+let viewport = $state.raw<Viewport>({ from: 0, to: 0 });
+let visibility = $state<DocumentVisibilityState>('visible');
 
 const isOpen = $derived(browser.opened.key !== null);
 /** A range, matches and sorted keys have no folders, so they are always shown flat. */
@@ -70,7 +75,8 @@ const isTree = $derived(
 const isNarrow = $derived(isOpen && widthPx < NARROW_PX);
 const columns = $derived<Columns>({
   value:
-    !isTree && (mode.columns.value || (results.query.inValues && scan.plan?.inValues === true)),
+    (mode.columns.value && !(isOpen && widthPx < MIN_VALUES_PX)) ||
+    (results.query.inValues && scan.plan?.inValues === true),
   size: !isTree && mode.columns.size && (!isNarrow || results.order?.by === 'size'),
   modRevision: model.hasRevisions && (!isNarrow || results.order?.by === 'modRevision'),
   version: model.hasRevisions && !isTree && !isOpen,
@@ -78,8 +84,8 @@ const columns = $derived<Columns>({
 const template = $derived(
   [
     '14px minmax(0, 3fr)',
-    isTree && '72px',
     columns.value && 'minmax(0, 2fr)',
+    isTree && '72px',
     columns.size && '64px',
     columns.modRevision && '72px',
     columns.version && '56px',
@@ -90,6 +96,25 @@ const template = $derived(
 const isCompacted = $derived(
   pages.problem !== null && asCallError(pages.problem).code === 'Compacted',
 );
+
+useLiveList(
+  untrack(() => model),
+  {
+    tree: () => (isTree && results.count > 0 ? tree : null),
+    viewport: () => (results.count > 0 ? viewport : { from: 0, to: 0 }),
+    isVisible: () => model.place === 'list' && visibility === 'visible',
+    showsValues: () => columns.value || columns.size,
+    isHeld: () =>
+      menu !== null ||
+      model.dialog !== null ||
+      (results.count > 0 && root?.matches(':hover') === true),
+    shift: (rows) => list?.shift(rows),
+  },
+);
+
+function onviewport(shown: Viewport): void {
+  viewport = shown;
+}
 
 export function focusSearch(): void {
   toolbar?.focus();
@@ -157,19 +182,20 @@ function change(action: BulkKind, scope: BulkScope): void {
 const commands: RowCommands = {
   deleteMarked: () => change('delete', browser.markedScope),
   change: (target, action) => change(action, scopeAt(target)),
-  edit: () => onedit(),
   menu: (target, at) => {
     menu = { target, anchor: { focus, getBoundingClientRect: () => at } };
   },
 };
 </script>
 
+<svelte:document bind:visibilityState={visibility} />
+
 {#snippet heads()}
   <ListHeads {mode} {isTree} countsChildren={model.readsLevels} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
 {/snippet}
 
 <div class="browser" hidden={model.place !== 'list'}>
-  <ListToolbar bind:this={toolbar} {model} {refusal} onenter={enter} onleave={focus} />
+  <ListToolbar bind:this={toolbar} {model} hasTransactions={can(cluster, 'transactions')} {refusal} onenter={enter} onleave={focus} />
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />
   {/if}
@@ -190,9 +216,9 @@ const commands: RowCommands = {
       {#if results.count === 0}
         <ListEmpty {model} reach={cluster} {refusal} />
       {:else if isTree}
-        <TreeList bind:this={list} {heads} {browser} {tree} {columns} separator={mode.separator} {commands} />
+        <TreeList bind:this={list} {heads} {model} {columns} {commands} {onviewport} />
       {:else}
-        <FlatList bind:this={list} {heads} {model} {columns} {commands} />
+        <FlatList bind:this={list} {heads} {model} {columns} {commands} {onviewport} />
       {/if}
       {#if scan.plan !== null}<ScanStatus {results} plan={scan.plan} />{/if}
       {#if browser.markedCount > 0}<SelectionBar {model} {cluster} {refusal} />{/if}
@@ -249,5 +275,18 @@ const commands: RowCommands = {
     grid-template-columns: var(--key-columns);
     column-gap: var(--s-3);
     padding: 0 var(--s-4) 0 var(--gutter);
+  }
+  .pane :global(.key-columns.changed) {
+    background: var(--ok-soft);
+    box-shadow: inset 2px 0 var(--ok);
+  }
+  .pane :global(.key-columns.deleted .mono) {
+    color: var(--fg-3);
+    text-decoration: line-through;
+  }
+  /* The previous value stays until the new one has been read, but not for long. */
+  .pane :global(.key-columns .previous) {
+    visibility: hidden;
+    transition: visibility 0s 2s;
   }
 </style>

@@ -107,6 +107,54 @@ export class KeyPages {
     return this.#restart();
   }
 
+  /**
+   * Reads the latest revision into another listing, and leaves this one unchanged. It loads `rows` rows from the index
+   * that `anchor` has there, or would have if it still existed.
+   */
+  async reread(
+    anchor: Uint8Array | undefined,
+    rows: number,
+    signal: AbortSignal,
+  ): Promise<{ pages: KeyPages; index: number | undefined }> {
+    const pages = new KeyPages(this.#client, this.#clusterId);
+    const stop = () => pages.dispose();
+    signal.addEventListener('abort', stop);
+    try {
+      await pages.open(this.#listed);
+      await pages.counted;
+      const index = anchor && (await pages.#countBefore(anchor, signal));
+      const first = index ?? this.#first * PAGE_ROWS;
+      pages.show(first, first + rows);
+      while (pages.loading && !signal.aborted) await pages.#reading;
+      signal.throwIfAborted();
+      if (pages.problem !== null) throw pages.problem;
+      return { pages, index };
+    } finally {
+      signal.removeEventListener('abort', stop);
+    }
+  }
+
+  /** Takes over the rows of a listing that `reread` returned. */
+  adopt(other: KeyPages): void {
+    this.#abort?.abort();
+    this.#abort = other.#abort;
+    this.#pages = other.#pages;
+    this.#starts = other.#starts;
+    this.#stale = new Map();
+    this.#wantsNewest = false;
+    this.count = other.count;
+    this.isCounting = false;
+    this.revision = other.revision;
+    this.problem = null;
+    this.#version++;
+  }
+
+  async #countBefore(rangeEnd: Uint8Array, signal: AbortSignal): Promise<number> {
+    const { prefix: key, revision } = this;
+    const range = { clusterId: this.#clusterId, key, rangeEnd, revision };
+    return (await this.#client.call('keys.count', range, { signal })).count;
+  }
+
   /** Retries after an error, at the same revision if the listing has started. */
   retry(): Promise<void> {
     return this.loaded ? this.#pump() : this.#restart();

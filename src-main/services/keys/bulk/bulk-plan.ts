@@ -110,6 +110,7 @@ export async function* checkBulk(
   scope: BulkScope,
   action: BulkAction,
   signal: AbortSignal,
+  sampleSize: number = MAX_BULK_SAMPLE,
 ): AsyncGenerator<BulkCheck, undefined> {
   const sample: BulkCheck['sample'] = [];
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
@@ -132,7 +133,7 @@ export async function* checkBulk(
         if (row.lease !== 0n) permanent += 1;
         if (losesLease(present, rulesOf(action))) detached += 1;
       }
-      if (sample.length < MAX_BULK_SAMPLE && verdict !== 'same' && verdict !== 'leased') {
+      if (sample.length < sampleSize && verdict !== 'same' && verdict !== 'leased') {
         const { key } = row;
         sample.push({ key: new Uint8Array(key), target, exists: present !== null });
       }

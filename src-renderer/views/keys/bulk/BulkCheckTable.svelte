@@ -1,8 +1,9 @@
 <script lang="ts">
-import Icon from '#components/Icon.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import type { BulkCheck } from '#contract/keys/bulk.ts';
+import { type Columns, grow } from '#components/table/column.ts';
+import Table from '#components/table/Table.svelte';
+import type { BulkCheck, BulkSample } from '#contract/keys/bulk.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
@@ -31,13 +32,28 @@ const leases = $derived.by(() => {
   if (kind === 'copy') return w('leasesCopy', { n });
   return kind === 'move' ? w('leasesMove', { n }) : w('leasesLease', { n });
 });
-/** A few keys are enough to identify the scope. More would push the buttons off screen. */
-const SHOWN = 5;
-const sample = $derived(check.sample.slice(0, SHOWN));
+const { sample } = $derived(check);
 const keys = $derived(sample.map(({ key }) => displayBytes(key)));
 const targets = $derived(sample.map(({ key, target }) => displayBytes(target ?? key)));
 const others = $derived(check.changes + check.occupied - sample.length);
+const hasTargets = $derived(kind === 'copy' || kind === 'move');
+const columns: Columns<BulkSample> = $derived([
+  { label: w('colKey'), width: grow(0), cell: source },
+  hasTargets && { label: w('toOne'), kind: 'inline', width: grow(0), cell: target },
+]);
 </script>
+
+{#snippet name(names: readonly string[], index: number)}
+  {@const shown = names[index] ?? ''}
+  <div class="ell" title={shown}><TruncatedKey {shown} above={names[index - 1]} below={names[index + 1]} /></div>
+{/snippet}
+
+{#snippet source(_: BulkSample, index: number)}{@render name(keys, index)}{/snippet}
+
+{#snippet target({ exists }: BulkSample, index: number)}
+  {@render name(targets, index)}
+  {#if exists}<span class="xs t-warn">{w('exists')}</span>{/if}
+{/snippet}
 
 {#if check.changes === 0 && check.occupied === 0 && check.same === 0 && leased === 0}
   <p data-testid="bulk-nothing">{w('nothing')}</p>
@@ -66,42 +82,27 @@ const others = $derived(check.changes + check.occupied - sample.length);
     <dd>{w('undoText')}</dd>
   </dl>
   {#if sample.length > 0}
-    <ul class="sample" aria-label={w('sample')} data-testid="bulk-sample">
-      {#each sample as one, index (index)}
-        {@const text = displayBytes(one.key)}
-        <li class="mono sm" class:two={one.target !== null}>
-          <span title={text}><TruncatedKey shown={text} above={keys[index - 1]} below={keys[index + 1]} /></span>
-          {#if one.target !== null}
-            {@const target = displayBytes(one.target)}
-            <Icon name="right" size={12} label={w('becomes')} />
-            <span title={target}><TruncatedKey shown={target} above={targets[index - 1]} below={targets[index + 1]} /></span>
-            <span class="xs t-warn">{one.exists ? w('exists') : ''}</span>
-          {/if}
-        </li>
-      {/each}
-      {#if others > 0}<li class="sm faint">{w('rest', { n: formatInteger(others) })}</li>{/if}
-    </ul>
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard must be able to scroll it) -->
+    <section class="sample" class:short={hasTargets} tabindex="0" aria-label={w('sample')} data-testid="bulk-sample">
+      <Table label={w('sample')} {columns} rows={sample} head={hasTargets ? 'sticky' : 'none'} flush />
+      {#if others > 0}<p class="sm faint">{w('rest', { n: formatInteger(others) })}</p>{/if}
+    </section>
   {/if}
 {/if}
 
 <style>
+  /* Half a row shows that the list continues. */
   .sample {
-    display: grid;
-    gap: 2px;
-    margin: 0;
-    padding: var(--s-2) var(--s-3);
+    max-height: calc(10.5 * var(--h-row));
+    padding: 0 var(--s-3);
     border: 1px solid var(--line-1);
     border-radius: var(--r-1);
-    list-style: none;
+    overflow-y: auto;
   }
-  .sample li {
-    min-width: 0;
-    line-height: 20px;
+  .short {
+    max-height: calc(5.5 * var(--h-row));
   }
-  .sample li.two {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) 12px minmax(0, 1fr) 56px;
-    align-items: center;
-    column-gap: var(--s-2);
+  p {
+    line-height: var(--h-row);
   }
 </style>

@@ -4,7 +4,6 @@ import Button from '#components/Button.svelte';
 import Checkbox from '#components/Checkbox.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
-import Segments from '#components/Segments.svelte';
 import TextField from '#components/TextField.svelte';
 import { displayShort } from '#lib/bytes.ts';
 import { type CommandPlace, changeCommand } from '#lib/code/raftdeck.ts';
@@ -13,7 +12,7 @@ import { formatInteger } from '#lib/format.ts';
 import LeaseField from '../LeaseField.svelte';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import BulkCheckTable from './BulkCheckTable.svelte';
-import type { BulkKind, BulkModel } from './bulk-model.svelte.ts';
+import type { BulkModel } from './bulk-model.svelte.ts';
 
 interface Props {
   model: BulkModel;
@@ -63,11 +62,6 @@ const problem = $derived(model.problem === null ? null : w(model.problem));
 $effect(() => {
   if (model.kind === 'delete' && model.phase === 'form' && model.error === null) model.startCheck();
 });
-
-function choose(kind: BulkKind): void {
-  model.kind = kind;
-  model.edited();
-}
 </script>
 
 <ChangeDialog
@@ -84,18 +78,6 @@ function choose(kind: BulkKind): void {
   {onclose}
 >
   {#if !isOver && !isWriting}
-    <Segments
-      value={model.kind}
-      label={w('action')}
-      options={[
-        { value: 'delete' as BulkKind, label: w('delete') },
-        { value: 'copy' as BulkKind, label: w('copy') },
-        { value: 'move' as BulkKind, label: w('move') },
-        { value: 'lease' as BulkKind, label: w('lease') },
-      ]}
-      testid="bulk-kind"
-      onchange={choose}
-    />
     {#if model.kind === 'copy' || model.kind === 'move'}
       {#if model.only === undefined}
         <TextField

@@ -1,4 +1,4 @@
-import type { ContractClient, StreamHandle, StreamHandlers } from '#api/client.ts';
+import type { ContractClient, StreamHandlers } from '#api/client.ts';
 import { ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyPlace } from '#contract/users/spans.ts';
@@ -6,10 +6,13 @@ import { typedBytes } from '#lib/bytes.ts';
 
 export type BulkKind = BulkAction['kind'];
 
+/** The number of keys that the preview names. */
+const SAMPLE_KEYS = 200;
+
 /** The form and the progress of a bulk delete, copy, move or lease change. */
 export class BulkModel extends ChangeRun<BulkCheck> {
   readonly scope: BulkScope;
-  kind = $state<BulkKind>('delete');
+  readonly kind: BulkKind;
   from = $state('');
   to = $state('');
   replace = $state(false);
@@ -94,14 +97,19 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     return (this.check?.changes ?? 0) * this.writesPerKey;
   }
 
-  protected openCheck(handlers: StreamHandlers<'keys.bulkCheck'>): StreamHandle {
+  protected openCheck(handlers: StreamHandlers<'keys.bulkCheck'>): void {
     const { clusterId, scope, action } = this;
-    return this.client.open('keys.bulkCheck', { clusterId, scope, action }, handlers);
+    this.task.run(
+      this.client,
+      'keys.bulkCheck',
+      { clusterId, scope, action, sampleSize: SAMPLE_KEYS },
+      handlers,
+    );
   }
 
-  protected openRun(revision: number, handlers: StreamHandlers<'keys.bulkRun'>): StreamHandle {
+  protected openRun(revision: number, handlers: StreamHandlers<'keys.bulkRun'>): void {
     const { clusterId, scope, action } = this;
     const input = { clusterId, scope, action, revision, stays: true };
-    return this.client.open('keys.bulkRun', input, handlers);
+    this.task.run(this.client, 'keys.bulkRun', input, handlers);
   }
 }

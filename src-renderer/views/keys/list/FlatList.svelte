@@ -9,26 +9,25 @@ import { keysMessages } from '../messages.ts';
 import { matchSpans, wordSpans } from '../search/query.ts';
 import KeyRowCells from './KeyRowCells.svelte';
 import type { Columns } from './list-mode.svelte.ts';
+import type { Viewport } from './live/shown-spans.ts';
 import { useMarkLimit } from './mark-limit.ts';
 import { onRowKey, type RowCommands, targetOf } from './row-commands.ts';
-import { sameEventFlag } from './same-event-flag.ts';
 
 interface Props {
   heads: Snippet;
   model: KeysModel;
   columns: Columns;
   commands: RowCommands;
+  onviewport: (viewport: Viewport) => void;
 }
 
-const { heads, model, columns, commands }: Props = $props();
+const { heads, model, columns, commands, onviewport }: Props = $props();
 const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
-const { browser, bookmarks, previews } = $derived(model);
-const { results, opened, editor } = $derived(browser);
+const { browser } = $derived(model);
+const { results, opened } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
-/** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
-const click = sameEventFlag();
 
 let visible = $state.raw({ from: 0, to: 0 });
 
@@ -58,16 +57,6 @@ $effect(() => {
   if (jumpedTo !== null) untrack(() => list?.reveal(jumpedTo));
 });
 
-$effect(() => {
-  if (!columns.value && !columns.size) return;
-  const { from, to } = visible;
-  const rows = Array.from({ length: to - from }, (_, i) => results.row(from + i));
-  previews.load(
-    rows.filter((row) => row !== undefined),
-    browser.past,
-  );
-});
-
 function textAt(index: number): string | undefined {
   const row = results.row(index);
   return row === undefined ? undefined : displayBytes(row.key);
@@ -89,7 +78,12 @@ function marksAt(index: number, shown: string): Span[] {
 
 function onrange(from: number, to: number): void {
   if (from !== visible.from || to !== visible.to) visible = { from, to };
+  onviewport(visible);
   if (from < results.listedCount) browser.pages.show(from, Math.min(to, results.listedCount) - 1);
+}
+
+export function shift(rows: number): void {
+  list?.shift(rows);
 }
 
 export function focus(): void {
@@ -115,10 +109,9 @@ function markRange(from: number, to: number, isNew: boolean): void {
   if (!browser.markRange(rows(), isNew)) notifyLimit('keys');
 }
 
-function onopen(index: number): void {
-  const isOpen = index === selected;
-  browser.moveTo(index, true);
-  if (!click.isNow() && isOpen) commands.edit();
+function onconfirm(index: number): void {
+  const row = results.row(index);
+  if (row !== undefined) model.tabs.keep(row.key);
 }
 
 function onkey(event: KeyboardEvent, index: number): void {
@@ -141,11 +134,9 @@ function onkey(event: KeyboardEvent, index: number): void {
   recycle
   scroll={browser.scroll.flat}
   testid="keys-list"
-  onactive={(index) => {
-    click.note();
-    browser.moveTo(index);
-  }}
-  {onopen}
+  onactive={(index) => browser.moveTo(index)}
+  onopen={(index) => browser.moveTo(index, true)}
+  {onconfirm}
   onmark={mark}
   onmarkrange={markRange}
   onmenu={(index, at) => {
@@ -160,7 +151,8 @@ function onkey(event: KeyboardEvent, index: number): void {
     {#if item}
       {@const shown = displayBytes(item.key)}
       <KeyRowCells
-        {item}
+        {model}
+        row={item}
         name={{
           shown,
           prefix: omitted,
@@ -170,12 +162,8 @@ function onkey(event: KeyboardEvent, index: number): void {
           marks: marksAt(index, shown),
         }}
         {columns}
-        value={previews.of(item)}
         inValue={results.hit(index)?.inValue ?? null}
         startsMatches={index > 0 && index === results.listedCount}
-        marked={browser.isMarked(item)}
-        edited={editor.of(item.key)?.isChanged ?? false}
-        starred={bookmarks.isStarred(shown)}
         onmark={() => mark(index)}
       />
     {:else}

@@ -1,56 +1,50 @@
 <script lang="ts">
 import type { ComponentProps } from 'svelte';
 import Checkbox from '#components/Checkbox.svelte';
-import Icon from '#components/Icon.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { KeyRow } from '#contract/keys/rows.ts';
-import type { KeyPreview, TextMatch } from '#contract/keys/search.ts';
+import type { TextMatch } from '#contract/keys/search.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes, formatInteger, formatVersion } from '#lib/format.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { excerptOf } from '../search/query.ts';
 import type { Columns } from './list-mode.svelte.ts';
-import { keysListMessages } from './messages.ts';
+import RowBadges from './RowBadges.svelte';
 
 interface Props {
-  item: KeyRow;
+  model: KeysModel;
+  /** The row as it was listed. */
+  row: KeyRow;
   name: ComponentProps<typeof TruncatedKey>;
   columns: Columns;
-  /** Null until the value has been read. */
-  value: KeyPreview | null;
   inValue: TextMatch | null;
   /** Whether this is the first match after the keys with the typed prefix. */
   startsMatches: boolean;
-  marked: boolean;
-  edited: boolean;
-  starred: boolean;
   onmark: () => void;
 }
 
-const {
-  item,
-  name,
-  columns,
-  value,
-  inValue,
-  startsMatches,
-  marked,
-  edited,
-  starred,
-  onmark,
-}: Props = $props();
+const { model, row, name, columns, inValue, startsMatches, onmark }: Props = $props();
 const viewMessages = useMessages(keysMessages);
-const w = useMessages(keysListMessages);
 
+const { live } = $derived(model.browser);
+const item = $derived(live.current(row));
+const value = $derived(model.previews.of(item));
 const text = $derived(name.shown);
 const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
 </script>
 
-<div class="cells key-columns" class:first={startsMatches} data-testid="key-row">
+<div
+  class="cells key-columns"
+  class:first={startsMatches}
+  class:changed={live.isHighlighted(row.key)}
+  class:deleted={live.isDeleted(row)}
+  data-testid="key-row"
+>
   <span role="gridcell" class="check">
     <Checkbox
-      checked={marked}
+      checked={model.browser.isMarked(row)}
       tabindex={-1}
       label={viewMessages('markKey', { key: text })}
       onchange={onmark}
@@ -58,17 +52,11 @@ const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
   </span>
   <span role="gridcell" class="key" title={text}>
     <TruncatedKey {...name} />
-    {#if starred}<span class="icon t-warn"><Icon name="star" size={13} label={w('starred')} /></span>{/if}
-    {#if item.lease !== null}
-      <span class="icon faint" title={viewMessages('onLease', { lease: item.lease })}>
-        <Icon name="clock" size={13} label={viewMessages('onLease', { lease: item.lease })} />
-      </span>
-    {/if}
-    {#if edited}<span class="xs t-accent nowrap">{viewMessages('edited')}</span>{/if}
+    <RowBadges {model} {row} />
   </span>
   {#if columns.value}
-    <span role="gridcell" class="mono ell dim" data-testid="key-row-value">
-      {#if inValue !== null}
+    <span role="gridcell" class="mono ell dim" class:previous={value !== null && !model.previews.isCurrent(item)} data-testid="key-row-value">
+      {#if inValue !== null && item === row}
         {@const { before, match, after } = excerptOf(inValue)}
         <span class="excerpt"
           ><span class="ell before"><bdi dir="ltr">{before}</bdi></span><mark>{match}</mark><span
@@ -101,10 +89,6 @@ const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
     display: flex;
     align-items: center;
     gap: 6px;
-  }
-  .icon {
-    display: inline-flex;
-    flex: none;
   }
   .first {
     box-shadow: inset 0 1px var(--line-3);

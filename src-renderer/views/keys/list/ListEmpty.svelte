@@ -1,7 +1,7 @@
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
+import ActionCode from '#components/ActionCode.svelte';
 import Button from '#components/Button.svelte';
-import CommandLine from '#components/CommandLine.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
@@ -102,8 +102,7 @@ $effect(() => {
   <EmptyState title={viewMessages('emptyTitle')} text={viewMessages('emptyText')} testid="keys-empty">
     <div class="next">
       {@render create()}
-      <p class="sm faint">{viewMessages('emptyCommand')}</p>
-      <CommandLine command={etcdctl(reach, 'put', '/greeting', 'hello')} />
+      <ActionCode etcdctl={etcdctl(reach, 'put', '/greeting', 'hello')} folded />
     </div>
   </EmptyState>
 {:else}
@@ -126,9 +125,6 @@ $effect(() => {
     display: grid;
     justify-items: start;
     gap: var(--s-2);
-  }
-  .next > :global(.code) {
-    width: 100%;
   }
   .acts {
     display: flex;

@@ -60,8 +60,8 @@ function sortBy(by: KeyOrder['by']): void {
       </span>
     {/if}
   </span>
-  {#if isTree}<ColumnHead label={countsChildren ? storeMessages('children') : w('colKeys')} numeric />{/if}
   {#if columns.value}<ColumnHead label={viewMessages('valueLabel')} />{/if}
+  {#if isTree}<ColumnHead label={countsChildren ? storeMessages('children') : w('colKeys')} numeric />{/if}
   {#if columns.size}{@render sortable('size', viewMessages('colSize'))}{/if}
   {#if columns.modRevision}{@render sortable('modRevision', viewMessages('colMod'))}{/if}
   {#if columns.version}<ColumnHead label={viewMessages('colVersion')} numeric />{/if}

@@ -1,6 +1,5 @@
 <script lang="ts">
 import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
 import type { MenuItem } from '#components/Menu.svelte';
 import Segments from '#components/Segments.svelte';
 import TextField from '#components/TextField.svelte';
@@ -8,6 +7,7 @@ import { useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysSearchMessages } from '../search/messages.ts';
+import { keysTxnMessages } from '../txn/messages.ts';
 import BookmarksButton from './BookmarksButton.svelte';
 import type { ListKind, OptionalColumn } from './list-mode.svelte.ts';
 import { isEveryKey, listedText } from './listed.ts';
@@ -18,6 +18,7 @@ import { useScopeItems } from './scope-items.ts';
 
 interface Props {
   model: KeysModel;
+  hasTransactions: boolean;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** Moves the focus from the search box to the list. `maySearch` is true for Enter. */
@@ -26,10 +27,11 @@ interface Props {
   onleave: () => void;
 }
 
-const { model, refusal, onenter, onleave }: Props = $props();
+const { model, hasTransactions, refusal, onenter, onleave }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 const searchMessages = useMessages(keysSearchMessages);
+const txnMessages = useMessages(keysTxnMessages);
 const scopeItems = useScopeItems();
 const { browser, mode } = $derived(model);
 const { results, options } = $derived(browser);
@@ -42,7 +44,7 @@ const scopeNote = $derived.by(() => {
   if (scope === null) return w('scopeUnknown', { max: MAX_MARKED });
   if (scope.kind !== 'prefix') return w('scopeMatches', { n: scope.keys.length });
   if (isEveryKey(scope)) return w('scopeAll');
-  const prefix = listedText(scope, 40);
+  const prefix = listedText(scope, 200);
   if (scope.rangeEnd !== undefined) return w('scopeRange', { range: prefix });
   return w(results.count > results.prefixCount ? 'scopePrefixOnly' : 'scopePrefix', { prefix });
 });
@@ -74,8 +76,8 @@ function columnItem(column: OptionalColumn): MenuItem {
     icon: 'columns',
     run: () => {
       mode.toggleColumn(column);
-      // The tree has no such columns.
-      if (mode.columns[column]) mode.setKind('flat');
+      // The tree has no sizes.
+      if (column === 'size' && mode.columns.size) mode.setKind('flat');
       else if (results.order?.by === column) void browser.sort(null);
     },
   };
@@ -88,7 +90,25 @@ function items(): MenuItem[] {
     isSeparated: true,
     hasImport: true,
   });
-  return [columnItem('value'), columnItem('size'), ...actions];
+  const refresh: MenuItem = {
+    id: 'refresh',
+    label: `${viewMessages('refresh')} (R)`,
+    icon: 'refresh',
+    run: () => void model.reload(),
+  };
+  const txn: MenuItem = {
+    id: 'txn',
+    label: `${txnMessages('open')} (X)`,
+    icon: 'terminal',
+    run: () => model.openTxn(),
+  };
+  return [
+    refresh,
+    columnItem('value'),
+    columnItem('size'),
+    ...(hasTransactions ? [txn] : []),
+    ...actions,
+  ];
 }
 </script>
 
@@ -140,13 +160,6 @@ function items(): MenuItem[] {
       browser.openKey(key);
       onleave();
     }}
-  />
-  <IconButton
-    icon="refresh"
-    outlined
-    label="{viewMessages('refresh')} (R)"
-    testid="keys-refresh"
-    onclick={() => void model.reload()}
   />
   <MoreButton label={w('more')} {items} note={scopeNote} testid="keys-more" onopen={() => browser.flushSearch()} />
 </div>

@@ -71,6 +71,10 @@ function itemsOf(of: RowTarget): MenuItem[] {
       run: () => void copy(toTypeScript(read, cluster)),
     },
   ];
+  const scope = scopeAt(of);
+  const isSingle = of.kind === 'key' && scope.kind === 'keys' && scope.keys.length === 1;
+  const marked = scope.kind === 'keys' ? model.browser.markedRows : [];
+  const rows = isSingle ? [of.row] : marked;
   return [
     ...(isFolder ? [] : [star]),
     ...(can(cluster, 'watch') ? [watch] : []),
@@ -82,7 +86,7 @@ function itemsOf(of: RowTarget): MenuItem[] {
     },
     // These commands need an etcd server.
     ...(model.isLive ? code : []),
-    ...scopeItems(model, scopeAt(of), { id: 'row', refusal, isSeparated: true }),
+    ...scopeItems(model, scope, { id: 'row', refusal, rows, isSeparated: true }),
   ];
 }
 

@@ -27,6 +27,7 @@ const listMessages = useMessages(keysListMessages);
 const scopeItems = useScopeItems();
 const { browser } = $derived(model);
 const scope = $derived(browser.markedScope);
+const [first, second] = $derived(browser.markedRows);
 
 const selectionText = $derived.by(() => {
   const { folders, marked } = browser;
@@ -40,8 +41,13 @@ const selectionText = $derived.by(() => {
 
 <div class="foot-bar" data-testid="keys-marked">
   <span class="med grow ell">{selectionText}</span>
+  {#if first !== undefined && second !== undefined && browser.markedCount === 2}
+    <Button size="sm" testid="keys-compare-two" onclick={() => model.tabs.compare(first.key, second.key)}>
+      {listMessages('compareTwo')}
+    </Button>
+  {/if}
   {#if model.isLive}
-    <CopyButton text={() => readsInShell(scope, cluster)(app.shell) ?? ''} label={w('copyCommand')} withLabel />
+    <CopyButton text={() => readsInShell(scope, cluster)(app.shell) ?? ''} label={w('copyCommand')} />
   {/if}
   {#if model.offers('delete', scope)}
     <Button
@@ -55,7 +61,7 @@ const selectionText = $derived.by(() => {
   <MoreButton
     label={bulkMessages('open')}
     size="sm"
-    items={() => scopeItems(model, scope, { id: 'bulk', refusal })}
+    items={() => scopeItems(model, scope, { id: 'bulk', refusal, rows: browser.markedRows })}
     testid="keys-marked-more"
   />
   <IconButton icon="close" size="sm" label={w('clearMarks')} onclick={() => browser.clearMarks()} />

@@ -6,36 +6,37 @@ import Checkbox from '#components/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import VirtualList from '#components/VirtualList.svelte';
+import PreviewText from '#components/values/PreviewText.svelte';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import type { KeyBrowser } from '../key-browser.svelte.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
-import type { KeyTree, TreeRow } from './key-tree.svelte.ts';
+import type { TreeRow } from './key-tree.svelte.ts';
 import type { Columns } from './list-mode.svelte.ts';
+import type { Viewport } from './live/shown-spans.ts';
 import { useMarkLimit } from './mark-limit.ts';
 import { keysListMessages } from './messages.ts';
+import RowBadges from './RowBadges.svelte';
 import { onRowKey, type RowCommands } from './row-commands.ts';
 import type { RowTarget } from './row-target.ts';
-import { sameEventFlag } from './same-event-flag.ts';
 
 interface Props {
   heads: Snippet;
-  browser: KeyBrowser;
-  tree: KeyTree;
+  model: KeysModel;
   columns: Columns;
-  separator: string;
   commands: RowCommands;
+  onviewport: (viewport: Viewport) => void;
 }
 
-const { heads, browser, tree, columns, separator, commands }: Props = $props();
+const { heads, model, columns, commands, onviewport }: Props = $props();
 const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
+const { browser, tree, previews } = $derived(model);
+const { live } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
-/** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
-const click = sameEventFlag();
 
 const selected = $derived.by(() => {
   const row = tree.rows[tree.cursor];
@@ -45,10 +46,14 @@ const selected = $derived.by(() => {
 // The tree follows the prefix and revision of the flat listing.
 $effect(() => {
   const { loaded, prefix, revision } = browser.pages;
-  const bytes = typedBytes(separator);
+  const bytes = typedBytes(model.mode.separator);
   if (!loaded) return;
   untrack(() => void tree.show(prefix, bytes, revision, browser.pages.row(0)?.key));
 });
+
+export function shift(rows: number): void {
+  list?.shift(rows);
+}
 
 export function focus(): void {
   list?.focus();
@@ -80,7 +85,6 @@ function siblingName(index: number, of: TreeRow): string | undefined {
 }
 
 function onactive(index: number): void {
-  click.note();
   tree.cursor = index;
   const row = tree.rows[index];
   if (row?.kind === 'key') browser.openSoon(row.row.key);
@@ -90,10 +94,27 @@ function onopen(index: number): void {
   const row = tree.rows[index];
   if (row?.kind === 'folder') void tree.toggle(index);
   if (row?.kind === 'more' && row.parent.problem !== null) void tree.retry(row.parent);
-  if (row?.kind !== 'key') return;
-  const wasOpen = isOpenKey(row.row.key);
-  if (!wasOpen) browser.openKey(row.row.key);
-  else if (!click.isNow()) commands.edit();
+  if (row?.kind === 'key' && !isOpenKey(row.row.key)) browser.openKey(row.row.key);
+}
+
+function onconfirm(index: number): void {
+  const row = tree.rows[index];
+  if (row?.kind === 'key') model.tabs.keep(row.row.key);
+}
+
+function onrange(from: number, to: number): void {
+  onviewport({ from, to });
+  void tree.inView(from, to - 1);
+}
+
+function isChanged(row: TreeRow): boolean {
+  if (row.kind === 'more') return false;
+  return live.isHighlighted(row.kind === 'key' ? row.row.key : row.folder.prefix);
+}
+
+function isDeleted(row: TreeRow): boolean {
+  if (row.kind === 'key') return live.isDeleted(row.row);
+  return row.kind === 'folder' && live.countOf(row.folder.prefix, tree.revision) === 0;
 }
 
 function mark(index: number): void {
@@ -176,16 +197,23 @@ function depthOf(row: TreeRow): number {
   testid="keys-tree"
   {onactive}
   {onopen}
+  {onconfirm}
   onmark={mark}
   onmarkrange={markRange}
   onmenu={onrowmenu}
   {onkey}
-  onrange={(from, to) => void tree.inView(from, to - 1)}
+  {onrange}
 >
   {#snippet row(index)}
     {@const item = tree.rows[index]}
     {#if item}
-      <div class="cells key-columns" data-testid="tree-row" data-kind={item.kind}>
+      <div
+        class="cells key-columns"
+        class:changed={isChanged(item)}
+        class:deleted={isDeleted(item)}
+        data-testid="tree-row"
+        data-kind={item.kind}
+      >
         <span role="gridcell" class="check">
           {#if item.kind === 'key'}
             <Checkbox
@@ -213,17 +241,11 @@ function depthOf(row: TreeRow): number {
             <span class="mono med ell" title={displayBytes(item.folder.prefix)}
               >{@render name(item, index)}</span
             >
+            {#if isDeleted(item)}<span class="xs t-danger" data-testid="row-deleted">{w('deleted')}</span>{/if}
           {:else if item.kind === 'key'}
             <span class="twist"></span>
             <span class="mono ell" title={displayBytes(item.row.key)}>{@render name(item, index)}</span>
-            {#if item.row.lease !== null}
-              <span class="lease" title={viewMessages('onLease', { lease: item.row.lease })}>
-                <Icon name="clock" size={13} label={viewMessages('onLease', { lease: item.row.lease })} />
-              </span>
-            {/if}
-            {#if browser.editor.of(item.row.key)?.isChanged}
-              <span class="xs t-accent">{viewMessages('edited')}</span>
-            {/if}
+            <RowBadges {model} row={item.row} />
           {:else if item.parent.problem !== null}
             <span class="twist"></span>
             <span class="ell">{w('failed', { error: errorText(item.parent.problem) })}</span>
@@ -234,13 +256,22 @@ function depthOf(row: TreeRow): number {
           {/if}
         </span>
         {#if item.kind === 'folder'}
+          {@const count = live.countOf(item.folder.prefix, tree.revision) ?? item.folder.count}
+          {#if columns.value}<span role="gridcell"></span>{/if}
           <span role="gridcell" class="num faint" data-testid="folder-count">
-            {item.folder.count === null ? '' : formatInteger(item.folder.count)}
+            {count === null ? '' : formatInteger(count)}
           </span>
         {:else if item.kind === 'key'}
+          {@const current = live.current(item.row)}
+          {#if columns.value}
+            {@const value = previews.of(current)}
+            <span role="gridcell" class="mono ell dim" class:previous={!previews.isCurrent(current)} data-testid="key-row-value">
+              {#if value !== null}<PreviewText preview={value.preview} />{/if}
+            </span>
+          {/if}
           <span role="gridcell"></span>
           {#if columns.modRevision}
-            <span role="gridcell" class="num">{formatInteger(item.row.modRevision)}</span>
+            <span role="gridcell" class="num">{formatInteger(current.modRevision)}</span>
           {/if}
         {/if}
       </div>
@@ -269,11 +300,6 @@ function depthOf(row: TreeRow): number {
     display: inline-flex;
     flex: none;
     width: 14px;
-    color: var(--fg-3);
-  }
-  .lease {
-    display: inline-flex;
-    flex: none;
     color: var(--fg-3);
   }
 </style>

@@ -1,42 +1,61 @@
+import { SvelteMap } from 'svelte/reactivity';
 import type { ContractClient } from '#api/client.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { toHex } from '#lib/bytes.ts';
+import { maskCredentials } from './mask-credentials.ts';
 
 /** The pause after scrolling, so that rows that only pass by are not read. */
 const DELAY_MS = 60;
 /** The number of keys per call. */
 const BATCH_KEYS = 40;
 const MAX_CACHED = 2_000;
+/** A preview costs a read of the complete value, so large values are read at no more than about 4 MB a second. */
+const BYTES_PER_MS = 4_000;
 
 /** The value previews and sizes of the visible rows. */
 export class KeyPreviews {
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  readonly #cache = new Map<string, KeyPreview | null>();
-  /** Incremented when the cache gets entries, and when it is cleared. */
-  #version = $state(0);
+  readonly #cache = new SvelteMap<string, { modRevision: number; value: KeyPreview | null }>();
   #clears = $state(0);
+  /** The rows for the next read, or null if `load` was not called since the last one started. */
+  #wanted: readonly KeyRow[] | null = null;
+  #revision: number | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
+  /** Set during a read. */
   #abort: AbortController | undefined;
+  #nextAtMs = 0;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
     this.#clusterId = clusterId;
   }
 
+  /** Returns the preview that was read last, so that a cell does not flicker when its key changes. */
   of(row: KeyRow): KeyPreview | null {
-    return this.#version === 0 ? null : (this.#cache.get(nameOf(row)) ?? null);
+    return this.#cache.get(toHex(row.key))?.value ?? null;
+  }
+
+  /** Returns whether the preview belongs to this version of the key. */
+  isCurrent(row: KeyRow): boolean {
+    return this.#cache.get(toHex(row.key))?.modRevision === row.modRevision;
   }
 
   /** Reads what is missing for these rows, instead of the previous ones. An effect that calls it reruns after `clear`. */
   load(rows: readonly KeyRow[], revision: number | null): void {
     void this.#clears;
-    this.dispose();
-    this.#timer = setTimeout(() => void this.#read(rows, revision ?? undefined), DELAY_MS);
+    if (revision !== this.#revision) {
+      this.dispose();
+      this.#cache.clear();
+    }
+    this.#revision = revision;
+    this.#wanted = rows;
+    this.#schedule();
   }
 
   clear(): void {
+    this.dispose();
     this.#cache.clear();
     this.#clears++;
   }
@@ -44,27 +63,47 @@ export class KeyPreviews {
   dispose(): void {
     clearTimeout(this.#timer);
     this.#abort?.abort();
+    this.#abort = undefined;
   }
 
-  async #read(rows: readonly KeyRow[], revision: number | undefined): Promise<void> {
+  /** A read in progress finishes first. If it were cancelled, keys that keep changing would never get a value. */
+  #schedule(): void {
+    const rows = this.#wanted;
+    if (rows === null || this.#abort !== undefined) return;
+    clearTimeout(this.#timer);
+    const delayMs = Math.max(DELAY_MS, this.#nextAtMs - performance.now());
+    this.#timer = setTimeout(() => void this.#read(rows), delayMs);
+  }
+
+  async #read(rows: readonly KeyRow[]): Promise<void> {
     this.#abort = new AbortController();
     const { signal } = this.#abort;
+    this.#wanted = null;
+    this.#nextAtMs = performance.now();
     if (this.#cache.size > MAX_CACHED) this.#cache.clear();
-    const missing = rows.filter((row) => !this.#cache.has(nameOf(row)));
+    const missing = rows.filter((row) => !this.isCurrent(row));
+    while (missing.length > 0) {
+      await this.#readBatch(missing.splice(0, BATCH_KEYS), signal);
+      if (signal.aborted) return;
+    }
+    this.#abort = undefined;
+    this.#schedule();
+  }
+
+  async #readBatch(rows: readonly KeyRow[], signal: AbortSignal): Promise<void> {
+    const keys = rows.map(({ key }) => key);
+    const input = { clusterId: this.#clusterId, keys, revision: this.#revision ?? undefined };
     try {
-      while (missing.length > 0) {
-        const batch = missing.splice(0, BATCH_KEYS);
-        const input = { clusterId: this.#clusterId, keys: batch.map(({ key }) => key), revision };
-        const { previews } = await this.#client.call('keys.previews', input, { signal });
-        for (const [i, row] of batch.entries()) this.#cache.set(nameOf(row), previews[i] ?? null);
-        this.#version++;
+      const { previews } = await this.#client.call('keys.previews', input, { signal });
+      for (const [i, { key, modRevision }] of rows.entries()) {
+        const read = previews[i] ?? null;
+        const value = read && { ...read, preview: maskCredentials(key, read.preview) };
+        this.#cache.set(toHex(key), { modRevision, value });
+        this.#nextAtMs += (read?.valueBytes ?? 0) / BYTES_PER_MS;
       }
     } catch {
-      // The cells stay empty. Scrolling or refreshing retries, and opening a key shows the error.
+      // The cells are left empty. Scrolling or refreshing retries, and opening a key shows the error.
+      for (const key of keys) this.#cache.delete(toHex(key));
     }
   }
-}
-
-function nameOf({ key, modRevision }: KeyRow): string {
-  return `${modRevision} ${toHex(key)}`;
 }

@@ -102,6 +102,34 @@ export class KeyTree {
     if (kept !== null) this.cursor = this.rows.findIndex((row) => nameOf(row) === kept);
   }
 
+  /** Reads the same folders at a newer revision into another tree, and leaves this one unchanged. */
+  async reread(revision: number): Promise<KeyTree> {
+    const tree = new KeyTree(this.#client, this.#clusterId);
+    tree.#root = this.#root;
+    tree.#prefix = this.#prefix;
+    tree.#separator = this.#separator;
+    // Any other revision than 0 and the new one makes `show` reopen the folders.
+    tree.#revision = -1;
+    await tree.show(this.#prefix, this.#separator, revision);
+    const failed = tree.rows.find(({ parent }) => parent.problem !== null);
+    if (failed !== undefined) throw failed.parent.problem;
+    return tree;
+  }
+
+  /** Takes over the rows of a tree that `reread` returned. Returns the new index of the row at `index`. */
+  adopt(other: KeyTree, index: number): number {
+    const { cursor } = this;
+    const name = nameOf(this.rows[index]);
+    this.#abort.abort();
+    this.#abort = other.#abort;
+    this.#root = other.#root;
+    this.#revision = other.#revision;
+    this.#draw();
+    if (this.cursor < 0) this.cursor = Math.min(cursor, this.rows.length - 1);
+    const moved = this.rows.findIndex((row) => nameOf(row) === name);
+    return moved < 0 ? index : moved;
+  }
+
   get revision(): number {
     return this.#revision;
   }

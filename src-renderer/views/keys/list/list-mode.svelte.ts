@@ -12,7 +12,7 @@ export class ListMode {
   kind = $state<ListKind>('flat');
   /** The folder separator. It is never empty. */
   separator = $state(DEFAULT_SEPARATOR);
-  columns = $state.raw<Record<OptionalColumn, boolean>>({ value: false, size: false });
+  columns = $state.raw<Record<OptionalColumn, boolean>>({ value: true, size: false });
   /** The list's share of the width while a key is open. */
   share = $state(DEFAULT_SHARE);
   readonly #store: TextStore | null;
@@ -27,7 +27,8 @@ export class ListMode {
       if (typeof stored !== 'object' || stored === null) return;
       if ('kind' in stored) this.kind = stored.kind === 'tree' ? 'tree' : 'flat';
       this.columns = {
-        value: 'value' in stored && stored.value === true,
+        // Earlier versions stored `value: false` as their default, so it is not a choice of the user.
+        value: !('hidesValues' in stored && stored.hidesValues === true),
         size: 'size' in stored && stored.size === true,
       };
       const share = 'share' in stored ? Number(stored.share) : 0;
@@ -64,8 +65,9 @@ export class ListMode {
 
   #save(): void {
     const { kind, separator, share, columns } = this;
+    const stored = { kind, separator, share, size: columns.size, hidesValues: !columns.value };
     try {
-      this.#store?.setItem(this.#name, JSON.stringify({ kind, separator, share, ...columns }));
+      this.#store?.setItem(this.#name, JSON.stringify(stored));
     } catch {
       // Storage is full or unavailable, so the choice is kept in memory only.
     }

@@ -19,10 +19,17 @@ test('the list mode is remembered per cluster', () => {
   mode.setSeparator('');
   mode.setShare(0.3);
   mode.toggleColumn('size');
+  mode.toggleColumn('value');
   const again = new ListMode(store, 'a');
   expect([again.kind, again.separator]).toEqual(['tree', '::']);
   expect([again.share, again.columns]).toEqual([0.3, { value: false, size: true }]);
   expect(new ListMode(store, 'b').kind).toBe('flat');
+});
+
+test('values are shown despite the default that an earlier version stored', () => {
+  const store = memory();
+  store.items.set('raftdeck.keys-list.a', '{"kind":"tree","value":false}');
+  expect(new ListMode(store, 'a').columns.value).toBe(true);
 });
 
 test('the list mode falls back to defaults if storage is missing or malformed', () => {

@@ -21,9 +21,16 @@ export function parseListed(text: string): Listed {
   return { prefix: typedBytes(from), rangeEnd: to === '' ? END_OF_KEYS : typedBytes(to) };
 }
 
+/** Returns the smallest key that is greater than this one. */
+export function keyAfter(key: Uint8Array): Uint8Array {
+  const next = new Uint8Array(key.length + 1);
+  next.set(key);
+  return next;
+}
+
 /** Returns the range that contains exactly one key. */
 export function oneKey(key: Uint8Array): Listed {
-  return { prefix: key, rangeEnd: Uint8Array.of(...key, 0) };
+  return { prefix: key, rangeEnd: keyAfter(key) };
 }
 
 export function isOneKey(listed: Listed): boolean {

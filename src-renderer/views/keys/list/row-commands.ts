@@ -7,8 +7,6 @@ import type { RowTarget } from './row-target.ts';
 export interface RowCommands {
   deleteMarked(): void;
   change(target: RowTarget, kind: BulkKind): void;
-  /** Called when Enter is pressed on the open key. */
-  edit(): void;
   menu(target: RowTarget, at: DOMRect): void;
 }
 

@@ -1,11 +1,14 @@
 import type { MenuItem } from '#components/Menu.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { scopeParams } from '#lib/scope-param.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
+import { MAX_DRAFTS } from '../detail/editor.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
+import { keysMessages } from '../messages.ts';
 import { keysTransferMessages } from '../transfer/messages.ts';
 import { MAX_MARKED } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';
@@ -18,6 +21,8 @@ interface Options {
   /** Draws a separator above the first item. */
   isSeparated?: boolean;
   hasImport?: boolean;
+  /** The rows of the scope, if the user chose them one by one. */
+  rows?: readonly KeyRow[];
 }
 
 /** A null scope disables the items. */
@@ -36,6 +41,7 @@ export function copyParams(scope: BulkScope): Record<string, string> {
 export function useScopeItems(): ScopeItems {
   const app = useApp();
   const w = useMessages(keysListMessages);
+  const viewMessages = useMessages(keysMessages);
   const bulkMessages = useMessages(keysBulkMessages);
   const transferMessages = useMessages(keysTransferMessages);
 
@@ -51,14 +57,33 @@ export function useScopeItems(): ScopeItems {
     const copy = item('copy-to', w('copyToCluster'), { ...compare, ...copyParams(scope) });
     if (scope.kind !== 'prefix' || scope.rangeEnd !== undefined) return [copy];
     const prefix = displayBytes(scope.prefix);
+    const changes = {
+      id: 'changes',
+      label: w('changes'),
+      run: () => app.navigate('history', { prefix }),
+    };
     return [
       copy,
       item('compare', w('compare'), { ...compare, prefix }),
-      ...(model.isLive ? [item('changes', w('changes'), { prefix })] : []),
+      ...(model.isLive ? [changes] : []),
     ];
   }
 
-  return (model, scope, { id, refusal, isSeparated = false, hasImport = false }) => {
+  function compareItems(model: KeysModel, [a, b, third]: readonly KeyRow[]): MenuItem[] {
+    if (a === undefined || b === undefined || third !== undefined) return [];
+    return [
+      { id: 'compare-two', label: w('compareTwo'), run: () => model.tabs.compare(a.key, b.key) },
+    ];
+  }
+
+  function deleteLater(model: KeysModel, rows: readonly KeyRow[]): void {
+    const { browser } = model;
+    const existing = rows.filter((row) => !browser.live.isDeleted(row));
+    if (model.deleteLater(existing.map((row) => browser.live.current(row)))) browser.clearMarks();
+    else app.toasts.failed(viewMessages('tooManyDrafts', { max: MAX_DRAFTS }));
+  }
+
+  return (model, scope, { id, refusal, isSeparated = false, hasImport = false, rows = [] }) => {
     const unknown = scope === null ? w('scopeUnknown', { max: MAX_MARKED }) : null;
     const change = (
       kind: BulkKind,
@@ -84,7 +109,15 @@ export function useScopeItems(): ScopeItems {
       refusal,
       run: () => model.import(),
     };
+    const later: MenuItem = {
+      id: `${id}-delete-later`,
+      label: viewMessages('deleteLater'),
+      refusal,
+      run: () => deleteLater(model, rows),
+    };
+    const deleting = change('delete', bulkMessages('deleteMenu'), 'trash');
     const groups = [
+      compareItems(model, rows),
       [
         ...change('copy', bulkMessages('copyMenu'), 'copy'),
         ...change('move', bulkMessages('moveMenu'), 'right'),
@@ -92,7 +125,7 @@ export function useScopeItems(): ScopeItems {
       ],
       diffItems(model, scope),
       hasImport && model.isWritable ? [exporting, importing] : [exporting],
-      change('delete', bulkMessages('deleteMenu'), 'trash'),
+      deleting.length > 0 && rows.length > 0 ? [later, ...deleting] : deleting,
     ];
     return groups
       .flatMap((group) => group.map((item, i) => ({ ...item, separated: i === 0 })))

@@ -1,4 +1,5 @@
-import type { ContractClient, StreamHandle } from '#api/client.ts';
+import type { ContractClient } from '#api/client.ts';
+import { Task, type TaskState } from '#api/task.svelte.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder, SearchHit, SearchProgress } from '#contract/keys/search.ts';
 import { equalBytes } from '#lib/bytes.ts';
@@ -6,7 +7,7 @@ import type { Listed } from '../list/listed.ts';
 import { foldsCase, type QueryOptions } from './query.ts';
 
 /** `waiting` is a scan that is not started automatically. */
-export type ScanState = 'idle' | 'waiting' | 'running' | 'done' | 'cancelled' | 'failed';
+export type ScanState = TaskState | 'waiting';
 
 /** A search, a sort or both. Without `order`, there is at least one term. */
 export interface ScanPlan extends QueryOptions {
@@ -21,21 +22,31 @@ export interface ScanPlan extends QueryOptions {
 
 /** The results of one scan of the cluster. Setting another plan discards them. */
 export class KeyScan {
-  state = $state<ScanState>('idle');
   plan = $state.raw<ScanPlan | null>(null);
   hits = $state.raw<readonly SearchHit[]>([]);
-  /** The latest progress report, or null before the first one. */
-  progress = $state.raw<Omit<SearchProgress, 'hits'> | null>(null);
-  error = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #stream: StreamHandle | null = null;
+  readonly #task = new Task<'keys.search' | 'keys.sort'>();
   /** Resolves the promise of `run`. */
   #ended: () => void = () => {};
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
     this.#clusterId = clusterId;
+  }
+
+  get state(): ScanState {
+    const { state } = this.#task;
+    return state === 'idle' && this.plan !== null ? 'waiting' : state;
+  }
+
+  /** The latest progress report, or null before the first one. */
+  get progress(): Omit<SearchProgress, 'hits'> | null {
+    return this.#task.latest;
+  }
+
+  get error(): unknown {
+    return this.#task.error;
   }
 
   /** Whether the hits are all the keys that match. */
@@ -45,12 +56,10 @@ export class KeyScan {
 
   /** Discards the results, and sets the scan that `run` starts. */
   reset(plan: ScanPlan | null = null): void {
-    this.#stop();
+    this.#task.reset();
+    this.#ended();
     this.plan = plan;
-    this.state = plan === null ? 'idle' : 'waiting';
     this.hits = [];
-    this.progress = null;
-    this.error = null;
   }
 
   /** Runs the plan until it ends or is stopped. With `keepsHits`, the old results stay until the new ones are complete. */
@@ -59,20 +68,15 @@ export class KeyScan {
     if (plan === null) return Promise.resolve();
     this.reset(plan);
     if (keepsHits) this.hits = hits;
-    this.state = 'running';
     let found: readonly SearchHit[] = [];
     const handlers = {
       onItems: (items: readonly SearchProgress[]) => {
         const added = items.flatMap((item) => item.hits);
         if (added.length > 0) found = [...found, ...added];
         if (!keepsHits) this.hits = found;
-        this.progress = items.at(-1) ?? this.progress;
       },
-      onEnd: (error: unknown) => {
-        this.#stream = null;
+      onEnd: () => {
         this.hits = found;
-        this.error = error;
-        this.state = error === null ? 'done' : 'failed';
         this.#ended();
       },
     };
@@ -91,17 +95,16 @@ export class KeyScan {
     };
     return new Promise((resolve) => {
       this.#ended = resolve;
-      this.#stream =
-        order === null
-          ? this.#client.open('keys.search', { ...input, text: text ?? '', exceptPrefix }, handlers)
-          : this.#client.open('keys.sort', { ...input, text, order }, handlers);
+      if (order === null) {
+        const search = { ...input, text: text ?? '', exceptPrefix };
+        this.#task.run(this.#client, 'keys.search', search, handlers);
+      } else this.#task.run(this.#client, 'keys.sort', { ...input, text, order }, handlers);
     });
   }
 
   cancel(): void {
-    if (this.state !== 'running') return;
-    this.#stop();
-    this.state = 'cancelled';
+    this.#task.cancel();
+    this.#ended();
   }
 
   /** Removes deleted keys from the results. */
@@ -116,11 +119,5 @@ export class KeyScan {
     if (hit === undefined || hit.row.modRevision >= modRevision) return;
     const row = { key, createRevision, modRevision, version, lease, valueBytes };
     this.hits = this.hits.with(at, { ...hit, row, inValue: null });
-  }
-
-  #stop(): void {
-    this.#stream?.close();
-    this.#stream = null;
-    this.#ended();
   }
 }

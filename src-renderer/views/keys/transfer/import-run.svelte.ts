@@ -1,4 +1,4 @@
-import type { StreamHandle, StreamHandlers } from '#api/client.ts';
+import type { StreamHandlers } from '#api/client.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
@@ -123,7 +123,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     super.begin(phase);
   }
 
-  protected openCheck(handlers: StreamHandlers<'keys.importCheck'>): StreamHandle {
+  protected openCheck(handlers: StreamHandlers<'keys.importCheck'>): void {
     const { clusterId, overwrite, format, encoding, skipLeased } = this;
     const prefix = typedBytes(this.prefix);
     const input = {
@@ -135,7 +135,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       encoding,
       skipLeased,
     };
-    return this.client.open('keys.importCheck', input, {
+    this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,
       onItems: (items) => {
         this.found = items.at(-1)?.file ?? this.found;
@@ -144,10 +144,10 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     });
   }
 
-  protected openRun(revision: number, handlers: StreamHandlers<'keys.importRun'>): StreamHandle {
+  protected openRun(revision: number, handlers: StreamHandlers<'keys.importRun'>): void {
     const { clusterId, overwrite, skipFaults, fileName } = this;
     const choice = { overwrite, except: [...this.except], skipFaults };
     const input = { clusterId, id: this.#id, ...choice, revision, fileName, stays: true };
-    return this.client.open('keys.importRun', input, handlers);
+    this.task.run(this.client, 'keys.importRun', input, handlers);
   }
 }

@@ -46,7 +46,7 @@ describe('an export', () => {
     expect(run.state).toBe('failed');
     start();
     run.cancel();
-    expect([run.state, streams[2]?.closed, saved.length]).toEqual(['idle', true, 0]);
+    expect([run.state, streams[2]?.closed, saved.length]).toEqual(['cancelled', true, 0]);
   });
 
   it('has a file name without unsafe characters', () => {

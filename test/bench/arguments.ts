@@ -6,10 +6,15 @@ import type { GrowthScale, Scale } from './workloads.ts';
 
 export interface BenchArguments {
   help: boolean;
+  /** Writes the tables into the manual. */
+  publish: boolean;
+  /** Whether --quick or --seconds replaces the standard durations. */
+  hasCustomDuration: boolean;
+  start: boolean;
   growth: boolean;
   abuse: boolean;
   idle: boolean;
-  ways: boolean;
+  connections: boolean;
   network: boolean;
   serverCost: boolean;
   /** Compares the node with one that records its requests, instead of with etcd. */
@@ -43,6 +48,8 @@ export interface BenchArguments {
 const APP_NODE = 24;
 
 export const HELP = `npm run bench -- [options]
+  --publish         write each completely measured table into docs/benchmarks.md; needs an idle machine,
+                    etcd 3.7, the standard durations and at least three rounds
   --quick           run fewer and shorter rounds
   --only W          run only workloads whose name contains W (repeatable); "go-" selects those that use
                     etcd's Go client, whose durations are fixed
@@ -54,8 +61,9 @@ export const HELP = `npm run bench -- [options]
   --abuse           measure a well-behaved client while another attacks the node; --only selects attacks
   --idle            measure the cost of an idle cluster, the time to replace a lost leader, and the app's cost
                     with each view open (--only window)
+  --start           measure the time to start a test cluster, and to reset it
   --network         measure three members with round trips of 2 and 20 ms, a first list, and private memory
-  --ways            measure the time from adding a cluster to listing its first keys, per connection method
+  --connections     measure the time from adding a cluster to listing its first keys, per connection method
   --server-cost     measure the CPU time and memory that each scan and each open view costs etcd
   --recording       compare the node with one that records its requests, instead of with etcd
   --before FILE     compare with another build of the node, given its main.js
@@ -114,12 +122,14 @@ export function parseArguments(args: string[]): BenchArguments {
     }),
     options: {
       help: { type: 'boolean', default: false },
+      publish: { type: 'boolean', default: false },
+      start: { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
       abuse: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
       network: { type: 'boolean', default: false },
-      ways: { type: 'boolean', default: false },
+      connections: { type: 'boolean', default: false },
       'server-cost': { type: 'boolean', default: false },
       recording: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
@@ -147,10 +157,13 @@ export function parseArguments(args: string[]): BenchArguments {
   const durationMs = seconds === undefined ? base.durationMs : seconds * 1000;
   return {
     help: values.help,
+    publish: values.publish,
+    hasCustomDuration: values.quick || seconds !== undefined,
+    start: values.start,
     growth: values.growth,
     abuse: values.abuse,
     idle: values.idle,
-    ways: values.ways,
+    connections: values.connections,
     network: values.network,
     serverCost: values['server-cost'],
     recording: values.recording,
@@ -185,7 +198,7 @@ export function parseArguments(args: string[]): BenchArguments {
     database: values.database,
     etcd: values.etcd,
     node: positive('node', values.node) ?? APP_NODE,
-    noEtcd: values['no-etcd'] || values.recording,
+    noEtcd: values['no-etcd'] || values.recording || values.database !== undefined,
     tls: values.tls,
     users: values.users,
   };

@@ -9,6 +9,16 @@ import { TestPostgres } from '../support/postgres.ts';
 import { FOLDER_KEYS } from './client/messages.ts';
 import { type Engine, ourEngine } from './cluster.ts';
 import { familyCpuSeconds } from './processes.ts';
+import {
+  citusTable,
+  databaseSizeTable,
+  databaseTables,
+  FEW_KEYS,
+  MANY_KEYS,
+  ON_CITUS,
+  ON_POSTGRES,
+} from './report/node-tables.ts';
+import type { PageTable } from './report/publish.ts';
 import { markdownTable } from './report/table.ts';
 import { type Plan, runGroup } from './run.ts';
 import { ON_A_DATABASE, WITH_MANY_KEYS } from './workloads.ts';
@@ -28,11 +38,11 @@ export interface DatabaseTarget {
   before: string | undefined;
 }
 
-/** Runs the database workloads and returns the results table. */
+/** Runs the database workloads and prints the results. Returns the tables to publish. */
 export async function runDatabase(
   plan: Omit<Plan, 'engines' | 'users'>,
   { url: given, keys, before }: DatabaseTarget,
-): Promise<string> {
+): Promise<PageTable[]> {
   const url = given || (ENGINE_URL ?? '');
   const postgres = url === '' ? await startPostgres() : undefined;
   const databases = new Databases(postgres?.url('postgres') ?? url, postgres?.pid);
@@ -44,15 +54,19 @@ export async function runDatabase(
       keys === undefined
         ? [
             ...(await databases.sharded()),
-            await databases.ours('on PostgreSQL'),
+            await databases.ours(ON_POSTGRES),
             ...(await databases.kine()),
             ourEngine(),
             ...(before === undefined ? [] : [await databases.ours('before', undefined, before)]),
           ]
-        : [await databases.ours(`${keys} keys`, keys), await databases.ours('few keys')];
+        : [await databases.ours(MANY_KEYS, keys), await databases.ours(FEW_KEYS)];
     await runGroup({ ...plan, engines, users: false }, group);
     const names = engines.map(({ name }) => name);
-    return markdownTable(plan.results, names, keys === undefined ? 'kine' : names[1]);
+    plan.say(`\n${markdownTable(plan.results, names)}`);
+    // The other tables include the database's CPU time, which is unknown for an external server.
+    if (postgres === undefined) return [citusTable(plan.results)];
+    if (keys === undefined) return databaseTables(plan.results);
+    return [databaseSizeTable(plan.results, keys, plan.scale.keys)];
   } finally {
     if (postgres === undefined) await databases.drop();
     else await postgres.dispose();
@@ -91,7 +105,7 @@ class Databases {
     });
     if (citus.length === 0) return [];
     this.#sharded = createDatabaseOn(this.#url);
-    return [this.#nodeOn(this.#sharded.url, 'on Citus')];
+    return [this.#nodeOn(this.#sharded.url, ON_CITUS)];
   }
 
   #nodeOn(url: string, name: string, keys?: number, main?: string): Engine {

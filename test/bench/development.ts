@@ -1,8 +1,9 @@
 /** Measures a cluster as developers use it: newly started, through the official client, mostly by one caller. */
 import { Cluster } from './cluster.ts';
 import { runGoLoad } from './go-client.ts';
-import { median, pairedRatio } from './measure/statistics.ts';
-import { compact, type Results } from './report/table.ts';
+import { Cells } from './report/cells.ts';
+import type { PageTable } from './report/publish.ts';
+import type { Results } from './report/table.ts';
 import { inTurn, type Plan, record } from './run.ts';
 import type { Measurement } from './workloads.ts';
 
@@ -10,31 +11,29 @@ interface Row {
   operation: string;
   title: string;
   clients: number;
-  goal: number;
 }
 
 const LONE: readonly Row[] = [
-  { operation: 'put', title: 'put, 1 client', clients: 1, goal: 1.2 },
-  { operation: 'get', title: 'get, 1 client', clients: 1, goal: 1.2 },
-  { operation: 'watch', title: 'put until its watch event, 1 client', clients: 1, goal: 1.2 },
-  { operation: 'lock', title: 'one lock handed among 10 clients', clients: 10, goal: 1.2 },
+  { operation: 'put', title: 'put, 1 client', clients: 1 },
+  { operation: 'get', title: 'get, 1 client', clients: 1 },
+  { operation: 'watch', title: 'put until its watch event, 1 client', clients: 1 },
+  { operation: 'lock', title: 'one lock handed among 10 clients', clients: 10 },
 ];
 const LISTS: readonly Row[] = [
-  { operation: 'list-100', title: 'list 100 keys', clients: 1, goal: 1.2 },
-  { operation: 'list-10000', title: 'list 10,000 keys', clients: 1, goal: 1.2 },
-  { operation: 'list-changed', title: 'put one of them, then list them', clients: 1, goal: 1.2 },
+  { operation: 'list-100', title: 'list 100 keys', clients: 1 },
+  { operation: 'list-10000', title: 'list 10,000 keys', clients: 1 },
+  { operation: 'list-changed', title: 'put one of them, then list them', clients: 1 },
   {
     operation: 'list-filtered',
     title: 'list them uncached (with a filter)',
     clients: 1,
-    goal: 1.2,
   },
-  { operation: 'list-large', title: 'list 500 values of 5 kB', clients: 1, goal: 1.2 },
-  { operation: 'page', title: 'first 500 of 10,000 keys', clients: 1, goal: 1.2 },
+  { operation: 'list-large', title: 'list 500 values of 5 kB', clients: 1 },
+  { operation: 'page', title: 'first 500 of 10,000 keys', clients: 1 },
 ];
 const CROWDS: readonly Row[] = [
-  { operation: 'put', title: 'put, 100 clients on 100 connections', clients: 100, goal: 1.5 },
-  { operation: 'swap', title: 'compare-and-swap, 100 clients', clients: 100, goal: 1.5 },
+  { operation: 'put', title: 'put, 100 clients on 100 connections', clients: 100 },
+  { operation: 'swap', title: 'compare-and-swap, 100 clients', clients: 100 },
 ];
 
 /** The rows of LONE share a new cluster's first five seconds. */
@@ -91,41 +90,28 @@ export async function applyDevelopmentLoad(client: string, cluster: Cluster): Pr
 }
 
 /** Returns the table of docs/benchmarks.md: our result and its ratio to etcd's, for one and three nodes side by side. */
-export function developmentTable(results: Results): string {
-  const cellOf = ({ id, unit }: Measurement): string => {
-    const [ours = [], etcd = []] = ['raftdeck', 'etcd'].map((name) =>
-      results.of(id, name).map(({ value }) => value),
-    );
-    if (ours.length === 0 || etcd.length === 0) return '';
-    const result = `${compact(median(ours))}${unit === '/s' ? '' : ' '}${unit}`;
-    return `${pairedRatio(ours, etcd).toFixed(2)}x (${result})`;
-  };
-  const [one = [], three = []] = [1, 3]
-    .map(stepsFor)
-    .map(({ steps, memory }) => [...steps.map(({ row }) => row), memory]);
-  const lines = one.flatMap((row, i) => {
-    const cells = [row, three[i] as Measurement].map(cellOf);
-    const title = row.title.replace('1 node, ', '');
-    return cells.join('') === ''
-      ? []
-      : [`| ${title} | ${cells.join(' | ')} | ${row.goal?.ratio}x |`];
-  });
-  if (lines.length === 0) return '';
-  return ['| workload | 1 node | 3 nodes | goal |', '| --- | --- | --- | --- |', ...lines].join(
-    '\n',
-  );
+export function developmentTable(results: Results): PageTable {
+  const three = developmentRows(3);
+  const rows = developmentRows(1).map((row, i) => [
+    row.title.replace('1 node, ', ''),
+    ...[row, three[i] as Measurement].map(({ id }) => new Cells(results, id).comparison()),
+  ]);
+  return { name: 'development', head: ['workload', '1 node', '3 nodes'], rows };
+}
+
+export function developmentRows(nodes: number): Measurement[] {
+  const { steps, memory } = stepsFor(nodes);
+  return [...steps.map(({ row }) => row), memory];
 }
 
 function stepsFor(nodes: number) {
   const size = nodes === 1 ? '1 node' : `${nodes} nodes`;
   const steps = PHASES.flatMap(({ id, suffix, rows, times }) =>
-    rows.map(({ operation, title, clients, goal }) => {
+    rows.map(({ operation, title, clients }) => {
       const row: Measurement = {
         id: `go-${nodes}-${id}-${operation}`,
         title: `${size}, ${title}${suffix}`,
         unit: '/s',
-        higherIsBetter: true,
-        goal: { ratio: goal },
       };
       return { row, load: { operation, clients, ...times }, readsLists: rows === LISTS };
     }),
@@ -134,8 +120,6 @@ function stepsFor(nodes: number) {
     id: `go-${nodes}-resident`,
     title: `${size}, resident memory of a node afterwards`,
     unit: 'MiB',
-    higherIsBetter: false,
-    goal: { ratio: 1.3 },
   };
   return { steps, memory };
 }

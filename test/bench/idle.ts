@@ -28,26 +28,23 @@ export interface IdlePlan {
 
 const NODES = 3;
 const IDLE = '3 idle nodes';
-const lower = { higherIsBetter: false } as const;
 const CPU: Measurement = {
   id: 'idle-cpu',
-  title: `${IDLE}, processor time`,
+  title: `${IDLE}, CPU time`,
   unit: '% of a core',
-  ...lower,
-  goal: { absolute: 1 },
 };
 const WAKE_UPS: Measurement = {
   id: 'idle-wake-ups',
   title: `${IDLE}, wake-ups`,
   unit: '/s',
-  ...lower,
 };
 const MEMORY: Measurement = {
   id: 'idle-memory',
   title: `${IDLE}, memory`,
   unit: 'MiB',
-  ...lower,
 };
+
+export const IDLE_ROWS = [CPU, WAKE_UPS, MEMORY];
 
 /** A kind of leader failure, and how to repair it. */
 interface Loss extends Measurement {
@@ -70,7 +67,6 @@ const LOSSES: readonly Loss[] = [
     id: 'loss-kill',
     title: 'no leader after kill -9',
     unit: 'ms',
-    ...lower,
     ofAll: true,
     lose: (cluster, leader) => cluster.signal(leader, 'SIGKILL'),
     mend: async (cluster) => cluster.launch(),
@@ -79,7 +75,6 @@ const LOSSES: readonly Loss[] = [
     id: 'loss-stop',
     title: 'no leader after SIGSTOP',
     unit: 'ms',
-    ...lower,
     ofAll: true,
     lose: (cluster, leader) => cluster.signal(leader, 'SIGSTOP'),
     mend: (cluster, leader) => cluster.signal(leader, 'SIGCONT'),
@@ -88,7 +83,6 @@ const LOSSES: readonly Loss[] = [
     id: 'loss-cut',
     title: 'no leader after its links are cut',
     unit: 'ms',
-    ...lower,
     ofAll: false,
     lose: async (cluster, leader) => {
       const ids = await Promise.all(cluster.addresses.map(async (a) => (await statusOf(a)).id));

@@ -5,6 +5,9 @@ import { Cluster } from './cluster.ts';
 import { DelayedNetwork } from './delayed-network.ts';
 import { applyDevelopmentLoad } from './development.ts';
 import { runGoLoad } from './go-client.ts';
+import { Cells } from './report/cells.ts';
+import type { PageTable } from './report/publish.ts';
+import type { Results } from './report/table.ts';
 import { inTurn, type Plan, record } from './run.ts';
 import type { Measurement } from './workloads.ts';
 
@@ -21,25 +24,40 @@ const NODES = 3;
 const IDLE_MS = 21_000;
 const LOAD = { clients: 1, warmupMs: 200, durationMs: 800, byLatency: true };
 
-const ROWS: readonly Row[] = [
-  rowOf('list-first', 'a first, uncached list of 10,000 keys', 0),
-  ...[2, 20].flatMap((ms) => [
+const ROUND_TRIPS_MS = [2, 20];
+const AFTER_WARM_UP = ' after the warm-up';
+const AT_THE_END = ', idle at the end';
+const MEMORY_KINDS = ['private', 'resident'] as const;
+
+const FIRST_LIST = rowOf('list-first', 'a first, uncached list of 10,000 keys', 0);
+const ROWS: readonly Row[] = [FIRST_LIST, ...ROUND_TRIPS_MS.flatMap(delayedRows)];
+const MEMORY_ROWS = MEMORY_KINDS.flatMap((kind) => [
+  memoryRow(kind, AFTER_WARM_UP),
+  memoryRow(kind, AT_THE_END),
+]);
+export const NETWORK_ROWS: readonly Measurement[] = [...ROWS, ...MEMORY_ROWS];
+
+function delayedRows(ms: number): Row[] {
+  return [
     rowOf('put', 'put', ms),
     rowOf('get', 'get', ms),
     rowOf('renew-1000', 'renew 1,000 leases on the leader', ms),
     rowOf('renew-50', 'renew 50 leases on a follower', ms, true),
     rowOf('new-watch', 'new watch', ms),
     rowOf('list-huge', 'connect and list 5 MB', ms),
-  ]),
-];
+  ];
+}
+
+function memoryRow(kind: string, when: string): Measurement {
+  const title = `${kind} memory of a node${when}`;
+  return { id: title, title, unit: 'MiB' };
+}
 
 function rowOf(operation: string, title: string, roundTripMs: number, onFollower = false): Row {
   return {
     id: `${operation}-${roundTripMs}ms`,
     title: roundTripMs === 0 ? title : `${roundTripMs} ms: ${title}`,
     unit: '/s',
-    higherIsBetter: true,
-    goal: { ratio: roundTripMs === 0 ? 1.2 : 0.95 },
     operation,
     roundTripMs,
     onFollower,
@@ -55,7 +73,7 @@ export async function runNetwork(plan: NetworkPlan, client: string): Promise<voi
       const cluster = await Cluster.start(engine, NODES, network);
       clusters.push(cluster);
       await applyDevelopmentLoad(client, cluster);
-      if (plan.wants('memory')) recordMemory(plan, cluster, 'immediately after the load');
+      if (plan.wants('memory')) recordMemory(plan, cluster, AFTER_WARM_UP);
     }
     for (const row of ROWS.filter(({ id }) => plan.wants(id))) {
       network.roundTripMs = row.roundTripMs;
@@ -70,7 +88,7 @@ export async function runNetwork(plan: NetworkPlan, client: string): Promise<voi
     }
     if (!plan.wants('memory')) return;
     await sleep(IDLE_MS);
-    for (const cluster of clusters) recordMemory(plan, cluster, 'idle at the end');
+    for (const cluster of clusters) recordMemory(plan, cluster, AT_THE_END);
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.destroy()));
     network.close();
@@ -86,10 +104,26 @@ async function addressFor(row: Row, cluster: Cluster, network: DelayedNetwork): 
 
 function recordMemory(plan: NetworkPlan, cluster: Cluster, when: string): void {
   const sizes = { private: cluster.privateMib(), resident: cluster.residentMib() };
-  for (const [kind, value] of Object.entries(sizes)) {
-    const title = `${kind} memory of a node, ${when}`;
-    const measurement: Measurement = { id: title, title, unit: 'MiB', higherIsBetter: false };
-    if (kind === 'private') measurement.goal = { ratio: 1.3 };
-    record(plan, measurement, cluster.engine, 0, { value });
+  for (const kind of MEMORY_KINDS) {
+    record(plan, memoryRow(kind, when), cluster.engine, 0, { value: sizes[kind] });
   }
+}
+
+export function networkTables(results: Results): PageTable[] {
+  const cellOf = ({ id }: Measurement) => new Cells(results, id).comparison();
+  return [
+    {
+      name: 'network',
+      head: ['workload', ...ROUND_TRIPS_MS.map((ms) => `${ms} ms`)],
+      rows: delayedRows(0).map(({ title, operation }) => [
+        title,
+        ...ROWS.filter((row) => row.operation === operation).map(cellOf),
+      ]),
+    },
+    {
+      name: 'no-delay',
+      head: ['without delay', '3 nodes'],
+      rows: [FIRST_LIST, ...MEMORY_ROWS].map((row) => [row.title, cellOf(row)]),
+    },
+  ];
 }

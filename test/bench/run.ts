@@ -118,15 +118,15 @@ async function runBirths(plan: Plan): Promise<void> {
 async function runRestarts(plan: Plan): Promise<void> {
   const { generator, results, say } = plan;
   const { restartKeys, rounds } = plan.scale;
-  const thousands = `${restartKeys / 1000} k keys`;
+  const size = `${restartKeys.toLocaleString('en-US')} keys`;
   for (const engine of plan.engines) {
-    say(`${RESTART.id} ${engine.name}: filling ${thousands}`);
+    say(`${RESTART.id} ${engine.name}: filling ${size}`);
     for (const sample of await measureRestart(engine, generator, restartKeys, rounds)) {
       for (const measurement of [RESTART, RESTART_MEMORY]) {
         const { id, title } = measurement;
         const one = sample[id];
         if (one === undefined) continue;
-        results.add({ ...measurement, title: `${title}, ${thousands}` }, engine.name, one);
+        results.add({ ...measurement, title: `${title}, ${size}` }, engine.name, one);
         say(`${id} ${engine.name}: ${one.value.toFixed(2)} ${measurement.unit}`);
       }
     }

@@ -62,8 +62,6 @@ function pauses(id: string, title: string, logins: number): Workload {
     id,
     title,
     unit: 'ms',
-    higherIsBetter: false,
-    goal: { absolute: 50 },
     async run(cluster, generator, { keys, warmupMs, durationMs }, round) {
       const address = await cluster.leader();
       // Use new users, because a node may cache a recently verified password.

@@ -4,6 +4,7 @@ import { connectToApp } from '#hosts/control/client.ts';
 import { closeChromium, hide, openInBrowser, type Served, serve } from '../e2e/hosts.ts';
 import { removeDir, tempDir } from '../support/tools.ts';
 import { childrenOf, cpuSeconds, familyOf, wakeUps } from './processes.ts';
+import { markdown } from './report/table.ts';
 
 export interface WindowScale {
   rounds: number;
@@ -35,7 +36,7 @@ interface Cost {
 const CLUSTER = { clusterId: 'dev' };
 const CLOSED = 'closed';
 const HIDDEN = 'hidden';
-const WINDOWS = [CLOSED, 'overview', 'keys', 'watch', 'raft', 'storage', HIDDEN] as const;
+export const WINDOWS = [CLOSED, 'overview', 'keys', 'watch', 'raft', 'storage', HIDDEN] as const;
 
 /** Returns each view's cheapest round, because other load on the machine can only add to the cost. */
 export async function runWindow({ scale, wants, say }: WindowPlan): Promise<Map<string, Cost>> {
@@ -74,9 +75,7 @@ export async function runWindow({ scale, wants, say }: WindowPlan): Promise<Map<
 export function windowTable(costs: ReadonlyMap<string, Cost>): string {
   const rows = [...costs].map(([name, cost]) => [name, ...textOf(cost)]);
   const head = ['window', 'nodes', "the app's own process", 'together', 'browser', 'wake-ups'];
-  return [head, head.map(() => '---'), ...rows]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n');
+  return markdown(head, rows);
 }
 
 /** Waits until the cluster is healthy and returns the pids of its nodes. */

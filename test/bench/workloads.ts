@@ -33,7 +33,7 @@ export interface GrowthScale {
   revisions: number;
 }
 
-/** The result of one run of a workload on one server. The workload defines whether a higher `value` is better. */
+/** The result of one run of a workload on one server. */
 export interface Sample {
   value: number;
   p50Ms?: number;
@@ -51,9 +51,6 @@ export interface Measurement {
   id: string;
   title: string;
   unit: string;
-  higherIsBetter: boolean;
-  /** A bound on the median ratio of our result to the other server's, or an absolute bound in `unit`. */
-  goal?: { ratio?: number; absolute?: number };
 }
 
 /** A measurement taken on a running cluster. */
@@ -76,10 +73,6 @@ export interface Group {
   workloads: Workload[];
 }
 
-const PUT_GOAL = { ratio: 1.5 };
-const LONE_PUT_GOAL = { ratio: 1.2 };
-const RANGE_GOAL = { ratio: 2 };
-const JSON_GOAL = { ratio: 1 };
 /** A single client needs a longer warm-up: it makes few calls, and the JIT only compiles hot code. */
 const LONE_WARM_UP_MS = 1_500;
 /** Kept short, so that all servers end up with about the same number of puts. */
@@ -92,35 +85,41 @@ export const GROUPS: readonly Group[] = [
     id: '1',
     nodes: 1,
     workloads: [
-      loop('put-1-1', '1 node, put, 1 client', LONE_PUT_GOAL, shape('put', 1, 1)),
-      loop('put-1-100', '1 node, put, 100 clients', PUT_GOAL, shape('put', 100, 10)),
-      loop('put-1-1000', '1 node, put, 1,000 clients', PUT_GOAL, shape('put', 1000, 100)),
-      loop('range-1', '1 node, range, linearizable', RANGE_GOAL, shape('range', 100, 10)),
+      loop('put-1-1', '1 node, put, 1 client', shape('put', 1, 1)),
+      loop('put-1-100', '1 node, put, 100 clients', shape('put', 100, 10)),
+      loop('put-1-1000', '1 node, put, 1,000 clients', shape('put', 1000, 100)),
+      loop('range-1', '1 node, linearizable get, 100 clients', shape('range', 100, 10)),
       loop(
         'range-1-serializable',
-        '1 node, range, serializable',
-        RANGE_GOAL,
+        '1 node, serializable get, 100 clients',
         shape('rangeSerializable', 100, 10),
       ),
-      loop('json-put', '1 node, put by JSON', JSON_GOAL, shape('putJson', 100, 100)),
-      loop('json-range', '1 node, range by JSON', JSON_GOAL, shape('rangeJson', 100, 100)),
+      loop(
+        'json-put',
+        '1 node, put over the JSON gateway, 100 clients',
+        shape('putJson', 100, 100),
+      ),
+      loop(
+        'json-range',
+        '1 node, get over the JSON gateway, 100 clients',
+        shape('rangeJson', 100, 100),
+      ),
     ],
   },
   {
     id: '3',
     nodes: 3,
     workloads: [
-      loop('put-3-1', '3 nodes, put to the leader, 1 client', LONE_PUT_GOAL, shape('put', 1, 1)),
-      loop('put-3-100', '3 nodes, put to the leader, 100 clients', PUT_GOAL, shape('put', 100, 10)),
-      loop('put-3-1000', '3 nodes, put to all, 1,000 clients', PUT_GOAL, {
+      loop('put-3-1', '3 nodes, put to the leader, 1 client', shape('put', 1, 1)),
+      loop('put-3-100', '3 nodes, put to the leader, 100 clients', shape('put', 100, 10)),
+      loop('put-3-1000', '3 nodes, put to all, 1,000 clients', {
         ...shape('put', 1000, 100),
         toAll: true,
       }),
-      loop('range-3', '3 nodes, range, linearizable', RANGE_GOAL, shape('range', 100, 10)),
+      loop('range-3', '3 nodes, linearizable get, 100 clients', shape('range', 100, 10)),
       loop(
         'range-3-serializable',
-        '3 nodes, range, serializable',
-        RANGE_GOAL,
+        '3 nodes, serializable get, 100 clients',
         shape('rangeSerializable', 100, 10),
       ),
     ],
@@ -137,52 +136,44 @@ export const GROUPS: readonly Group[] = [
   },
 ];
 
-/** Goals are relative to kine on the same database. */
 export const ON_A_DATABASE: Group = {
   id: 'database',
   nodes: 1,
   workloads: [
-    loop('database-put-1', 'put, 1 client', undefined, shape('put', 1, 1)),
-    loop('database-put-100', 'put, 100 clients', { ratio: 10 }, shape('put', 100, 10)),
-    loop('database-put-1000', 'put, 1,000 clients', undefined, shape('put', 1000, 100)),
-    loop('database-update', "Kubernetes' update, 100 clients", undefined, shape('update', 100, 10)),
-    loop('database-get', 'get, 100 clients', { ratio: 10 }, shape('range', 100, 10)),
-    loop('database-list', 'list of 500 keys, 10 clients', { ratio: 1 }, shape('list', 10, 10)),
-    loop('database-page', 'first 500 of all keys, 10 clients', undefined, shape('page', 10, 10)),
+    loop('database-put-1', 'put, 1 client', shape('put', 1, 1)),
+    loop('database-put-100', 'put, 100 clients', shape('put', 100, 10)),
+    loop('database-put-1000', 'put, 1,000 clients', shape('put', 1000, 100)),
+    loop('database-update', "Kubernetes' update, 100 clients", shape('update', 100, 10)),
+    loop('database-get', 'get, 100 clients', shape('range', 100, 10)),
+    loop('database-list', 'list of 500 keys, 10 clients', shape('list', 10, 10)),
+    loop('database-page', 'first 500 of all keys, 10 clients', shape('page', 10, 10)),
   ],
 };
 
-/** Goals are relative to the same node with few keys. */
 export const WITH_MANY_KEYS: Group = {
   id: 'many-keys',
   nodes: 1,
   workloads: [
-    loop('many-keys-put', 'put, 100 clients', { ratio: 0.5 }, shape('put', 100, 10)),
-    loop('many-keys-get', 'get, 100 clients', { ratio: 0.5 }, shape('range', 100, 10)),
-    loop('many-keys-page', 'first 500 of all keys, 10 clients', undefined, shape('page', 10, 10)),
+    loop('many-keys-put', 'put, 100 clients', shape('put', 100, 10)),
+    loop('many-keys-get', 'get, 100 clients', shape('range', 100, 10)),
+    loop('many-keys-page', 'first 500 of all keys, 10 clients', shape('page', 10, 10)),
   ],
 };
 
 export const RESTART: Measurement = {
   id: 'restart',
-  title: 'restart to the first answer',
+  title: 'restart to the first response',
   unit: 's',
-  higherIsBetter: false,
-  goal: { ratio: 0.15 },
 };
 export const RESTART_MEMORY: Measurement = {
   id: 'restart-memory',
-  title: 'memory after that restart',
+  title: 'memory after a restart',
   unit: 'MiB',
-  higherIsBetter: false,
-  goal: { ratio: 0.5 },
 };
 export const BIRTH: Measurement = {
   id: 'start-3',
-  title: '3 nodes from nothing to a leader',
+  title: '3 nodes from first start to a leader',
   unit: 's',
-  higherIsBetter: false,
-  goal: { absolute: 1 },
 };
 
 function shape(operation: Operation, clients: number, connections: number): LoopShape {
@@ -192,7 +183,6 @@ function shape(operation: Operation, clients: number, connections: number): Loop
 function loop(
   id: string,
   title: string,
-  goal: { ratio: number } | undefined,
   { operation, clients, connections, toAll = false }: LoopShape,
 ): Workload {
   const writes = operation.startsWith('put') || operation === 'update';
@@ -200,8 +190,6 @@ function loop(
     id,
     title,
     unit: '/s',
-    higherIsBetter: true,
-    ...(goal === undefined ? {} : { goal }),
     run: (cluster, generator, { durationMs, ...scale }, seed) =>
       measured(cluster, writes, async () => {
         const warmupMs = Math.max(scale.warmupMs, clients === 1 ? LONE_WARM_UP_MS : 0);
@@ -219,8 +207,6 @@ function fanOut(id: string, title: string, watchers: number): Workload {
     id,
     title,
     unit: 'events/s',
-    higherIsBetter: true,
-    goal: { ratio: 2 },
     run: (cluster, generator, { durationMs }) =>
       measured(cluster, false, async () =>
         generator.run({
@@ -244,8 +230,6 @@ function memory(id: string, title: string): Workload {
     id,
     title,
     unit: 'MiB',
-    higherIsBetter: false,
-    goal: { ratio: 1 },
     run: async (cluster, generator, { keys, memoryPuts }, seed) => {
       const addresses = [await cluster.leader()];
       const load = { kind: 'closedLoop', clients: 100, connections: 10, addresses, keys } as const;

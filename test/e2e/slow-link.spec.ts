@@ -1,4 +1,4 @@
-/** Simulates a distant user: a 200 ms round trip at 1 Mbit/s. The results are in docs/benchmarks.md. */
+/** Simulates a distant user: a 200 ms round trip at 1 Mbit/s. */
 import { setTimeout as after } from 'node:timers/promises';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { SlowLink } from '#remote/testing/slow-link.ts';

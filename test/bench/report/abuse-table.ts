@@ -1,8 +1,5 @@
 import type { Abuse, Seen } from '../abuse/run.ts';
-import { compact } from './table.ts';
-
-/** An attack may at most double the p99 latency. */
-const GOAL = 2;
+import { compact, markdown } from './table.ts';
 
 /** Returns a Markdown table with one row per attack, showing the well-behaved client's latencies. */
 export function abuseTable(attacks: readonly Abuse[]): string {
@@ -10,7 +7,6 @@ export function abuseTable(attacks: readonly Abuse[]): string {
   const head = [
     'attack',
     ...operations.flatMap((name) => [`${name} without it`, `${name} during it`, 'p99']),
-    `p99 <= ${GOAL}x`,
     'memory, before and most',
   ];
   const lines = attacks.map(({ title, operations: seen, memoryBeforeMib, memoryMib }) => {
@@ -22,13 +18,10 @@ export function abuseTable(attacks: readonly Abuse[]): string {
         cellOf(during),
         ratios[i] === undefined ? '' : `${ratios[i].toFixed(1)}x`,
       ]),
-      ratios.every((ratio) => ratio !== undefined && ratio <= GOAL) ? 'met' : 'missed',
       `${compact(memoryBeforeMib)}, ${compact(memoryMib)} MiB`,
     ];
   });
-  return [head, head.map(() => '---'), ...lines]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n');
+  return markdown(head, lines);
 }
 
 function cellOf(seen: Seen): string {

@@ -24,30 +24,17 @@ export class Results {
   }
 }
 
-/** Whether a goal is met; undefined if there is nothing to compare with. */
-export function goalMet(
-  { goal, higherIsBetter }: Measurement,
-  ours: number,
-  ratio: number | undefined,
-): boolean | undefined {
-  const [value, wanted] =
-    goal?.absolute !== undefined ? [ours, goal.absolute] : [ratio, goal?.ratio];
-  if (value === undefined || wanted === undefined) return undefined;
-  return higherIsBetter ? value >= wanted : value <= wanted;
+export function markdown(head: string[], rows: (string | undefined)[][]): string {
+  return [head, head.map(() => '---'), ...rows]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n');
 }
 
-/**
- * Returns a Markdown table of our results, the other servers' results, and the ratio of ours to each, paired by round.
- * Goals are relative to `rival`.
- */
-export function markdownTable(
-  results: Results,
-  engines: readonly string[],
-  rival = 'etcd',
-): string {
+/** Returns a Markdown table of our results, the other servers' results, and the ratio of ours to each, paired by round. */
+export function markdownTable(results: Results, engines: readonly string[]): string {
   const [ours = '', ...others] = engines;
-  const head = ['workload', ...engines, ...others.map((name) => `${ours} / ${name}`), 'goal'];
-  const lines = [head, head.map(() => '---')];
+  const head = ['workload', ...engines, ...others.map((name) => `${ours} / ${name}`)];
+  const lines: string[][] = [];
   for (const measurement of results.measurements.values()) {
     const samples = engines.map((name) => results.of(measurement.id, name));
     const ratios = samples.slice(1).map((theirs) => ratioOf(samples[0] ?? [], theirs));
@@ -60,10 +47,9 @@ export function markdownTable(
         const ofCpu = Number.isFinite(cpu) ? `, ${cpu.toFixed(2)}x CPU` : '';
         return ratio === undefined ? '' : `${ratio.toFixed(2)}x${ofCpu}`;
       }),
-      goalOf(measurement, samples[0] ?? [], ratios[others.indexOf(rival)]),
     ]);
   }
-  return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  return markdown(head, lines);
 }
 
 function ratioOf(ours: Sample[], theirs: Sample[]): number | undefined {
@@ -84,7 +70,7 @@ function valuesOf(samples: Sample[]): number[] {
 function cellOf({ unit }: Measurement, samples: Sample[]): string {
   if (samples.length === 0) return '';
   const values = valuesOf(samples);
-  const figure = `${compact(median(values))}${unit.startsWith('/') ? '' : ' '}${unit}`;
+  const figure = withUnit(median(values), unit);
   const parts = [values.length === 1 ? figure : `${figure} ±${Math.round(spread(values) * 100)}%`];
   const of = (pick: (sample: Sample) => number | undefined): number =>
     median(samples.map((sample) => pick(sample) ?? Number.NaN));
@@ -97,13 +83,8 @@ function cellOf({ unit }: Measurement, samples: Sample[]): string {
   return parts.join(', ');
 }
 
-function goalOf(measurement: Measurement, ours: Sample[], ratio: number | undefined): string {
-  const { goal, higherIsBetter, unit } = measurement;
-  if (goal === undefined || ours.length === 0) return '';
-  const sign = higherIsBetter ? '>=' : '<=';
-  const wanted = goal.absolute === undefined ? `${goal.ratio}x` : `${goal.absolute} ${unit}`;
-  const met = goalMet(measurement, median(valuesOf(ours)), ratio);
-  return `${sign} ${wanted}${met === undefined ? '' : met ? ', met' : ', missed'}`;
+export function withUnit(value: number, unit: string): string {
+  return `${compact(value)}${unit.startsWith('/') ? '' : ' '}${unit}`;
 }
 
 /** Formats a number with about three significant digits, using "k" for thousands. */

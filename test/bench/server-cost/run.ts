@@ -1,11 +1,17 @@
 /** Measures the CPU time and peak memory that each scan and each view costs a real etcd, as ratios to etcdctl. */
 import { closeChromium } from '../../e2e/hosts.ts';
 import type { Engine } from '../cluster.ts';
+import { type StoreCosts, serverCostTables } from '../report/app-tables.ts';
+import type { PageTable } from '../report/publish.ts';
 import { type Baseline, runBaseline, runScan, SCANS } from './scans.ts';
 import { type Cost, Store } from './store.ts';
 import { measureView, measureWrites, VIEWS } from './views.ts';
 
 const SIZES = [100_000, 1_000_000];
+const VIEW_TITLES: Record<string, string> = {
+  No: 'none, and no app',
+  Comparison: 'background checks only',
+};
 const HEAD = [
   'reader',
   'etcdctl reads',
@@ -26,14 +32,18 @@ export interface ServerCostPlan {
   say: (line: string) => void;
 }
 
-/** Prints one Markdown table per store size. */
-export async function runServerCost(plan: ServerCostPlan): Promise<void> {
+/** Prints one Markdown table per store size. Returns the tables to publish, which need both default sizes. */
+export async function runServerCost(plan: ServerCostPlan): Promise<PageTable[]> {
+  const sizes: StoreCosts[] = [];
   try {
     for (const keys of plan.keys === undefined ? SIZES : [plan.keys]) {
+      const costs: StoreCosts = { keys, scans: new Map(), views: new Map() };
+      sizes.push(costs);
       const store = await Store.start(plan.etcd, keys);
       plan.say(`\n${keys.toLocaleString('en-US')} keys:\n`);
       try {
-        for await (const cells of measureRows(store, plan)) plan.say(`| ${cells.join(' | ')} |`);
+        for await (const cells of measureRows(store, plan, costs))
+          plan.say(`| ${cells.join(' | ')} |`);
       } finally {
         await store.destroy();
       }
@@ -41,18 +51,22 @@ export async function runServerCost(plan: ServerCostPlan): Promise<void> {
   } finally {
     await closeChromium();
   }
+  const [small, large] = sizes;
+  return small === undefined || large === undefined ? [] : serverCostTables(small, large);
 }
 
+/** Yields each row as soon as it is measured, and adds it to `costs`. */
 async function* measureRows(
   store: Store,
   { wants, openMs }: ServerCostPlan,
+  costs: StoreCosts,
 ): AsyncGenerator<string[]> {
   const measureCommand = async (run: () => Promise<void>): Promise<Cost> => {
     await store.restart();
     return store.measure(run);
   };
   const baselines = new Map<Baseline, Cost>();
-  const cellsOf = async (cost: Cost, data: Baseline[]): Promise<string[]> => {
+  const baselineOf = async (data: Baseline[]): Promise<Cost> => {
     const base = { cpuSeconds: 0, peakMib: 0 };
     for (const name of data) {
       const part =
@@ -61,6 +75,10 @@ async function* measureRows(
       base.cpuSeconds += part.cpuSeconds;
       base.peakMib = Math.max(base.peakMib, part.peakMib);
     }
+    return base;
+  };
+  const cellsOf = async (cost: Cost, data: Baseline[]): Promise<string[]> => {
+    const base = await baselineOf(data);
     const ratio = (of: keyof Cost) => (data.length === 0 ? '' : (cost[of] / base[of]).toFixed(1));
     return [
       data.join(', '),
@@ -73,16 +91,21 @@ async function* measureRows(
   yield HEAD;
   yield HEAD.map(() => '---');
   for (const [name, [args, ...data]] of Object.entries(SCANS)) {
+    costs.scans.set(name, undefined);
     if (!wants(name)) continue;
     const cost = await measureCommand(() => runScan(args, store.url, store.revision));
+    costs.scans.set(name, { reads: data, cost, etcdctl: await baselineOf(data) });
     yield [`\`${name}\``, ...(await cellsOf(cost, data)), ''];
   }
   for (const [name, [route, ...data]] of Object.entries({ No: [null] as [null], ...VIEWS })) {
+    const title = VIEW_TITLES[name] ?? name;
+    costs.views.set(title, undefined);
     if (!wants(`${name} view`)) continue;
     await store.restart();
     const cost = await (route === null
       ? measureWrites(store, openMs)
       : measureView(store, route, openMs));
+    costs.views.set(title, cost);
     yield [`${name} view`, ...(await cellsOf(cost, data)), `${cost.openPercent.toFixed(1)}%`];
   }
 }

@@ -20,7 +20,7 @@ export const VIEWS: Record<string, [route: string, ...data: Baseline[]]> = {
   Overview: ['overview'],
   Keys: ['keys', 'names'],
   Watch: [`watch?key=${PREFIX}&prefix=1`],
-  Changes: ['diff', 'values', 'values'],
+  History: ['history', 'history'],
   Leases: ['leases'],
   Storage: ['storage', 'names'],
   Kubernetes: ['kubernetes', 'history'],

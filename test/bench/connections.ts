@@ -17,7 +17,7 @@ import { Cluster, type Engine } from './cluster.ts';
 import type { LoadGenerator } from './load-generator.ts';
 import type { Results } from './report/table.ts';
 
-export interface WaysPlan {
+export interface ConnectionsPlan {
   engines: Engine[];
   rounds: number;
   generator: LoadGenerator;
@@ -117,7 +117,7 @@ async function inKubernetes(address: string): Promise<Opened> {
   return { access, close: () => kubernetes.dispose() };
 }
 
-export async function runWays(plan: WaysPlan): Promise<void> {
+export async function runConnections(plan: ConnectionsPlan): Promise<void> {
   for (const [name, way] of Object.entries(WAYS)) {
     const id = `way-${name}`;
     if (!plan.wants(id)) continue;
@@ -126,7 +126,7 @@ export async function runWays(plan: WaysPlan): Promise<void> {
   }
 }
 
-async function runWay(plan: WaysPlan, id: string, way: Way, engine: Engine): Promise<void> {
+async function runWay(plan: ConnectionsPlan, id: string, way: Way, engine: Engine): Promise<void> {
   const { generator, results, rounds, say } = plan;
   const { title, secure = false } = way;
   const cluster = await Cluster.start({ ...engine, secure }, 1);
@@ -141,7 +141,7 @@ async function runWay(plan: WaysPlan, id: string, way: Way, engine: Engine): Pro
     const { access } = opened;
     for (let i = 0; i < rounds; i++) {
       const value = await withApp((client) => timeToKeys(client, access));
-      const measurement = { id, title, unit: 'ms', higherIsBetter: false };
+      const measurement = { id, title, unit: 'ms' };
       results.add(measurement, engine.name, { value });
       say(`${id} ${engine.name}: ${value.toFixed(0)} ms`);
     }

@@ -1,0 +1,124 @@
+/** Runs the benchmark that the options select, and prints its detailed results. */
+import { runAbuse } from './abuse/run.ts';
+import type { BenchArguments } from './arguments.ts';
+import { measureCeilings } from './ceiling.ts';
+import { ourEngine } from './cluster.ts';
+import { runDatabase } from './database.ts';
+import { developmentTable, runDevelopment } from './development.ts';
+import { runGrowth } from './growth.ts';
+import { runIdle } from './idle.ts';
+import { LoadGenerator } from './load-generator.ts';
+import { networkTables, runNetwork } from './network.ts';
+import { abuseTable } from './report/abuse-table.ts';
+import { appGrowthTable, startTable, windowCpuTable } from './report/app-tables.ts';
+import { idleTable, recordingTable, sustainedTables } from './report/node-tables.ts';
+import type { PageTable } from './report/publish.ts';
+import { compact, markdownTable } from './report/table.ts';
+import { type Plan, runPlan } from './run.ts';
+import { runStart } from './start.ts';
+
+/** The directory for plots, relative to the project root. */
+const OUTPUT_DIR = 'test-output';
+
+type BasePlan = Omit<Plan, 'generator'>;
+
+export interface Outcome {
+  tables: PageTable[];
+  /** The fields that --json writes besides the machine and the samples. */
+  details?: object;
+}
+
+export async function runMode(
+  wanted: BenchArguments,
+  plan: BasePlan,
+  goClient: string | undefined,
+): Promise<Outcome> {
+  const etcd = plan.engines.find(({ name }) => name === 'etcd');
+  if (wanted.serverCost) {
+    if (etcd === undefined) throw new Error('--server-cost needs etcd');
+    const { runServerCost } = await import('./server-cost/run.ts');
+    const openMs = wanted.windowScale.durationMs;
+    return { tables: await runServerCost({ ...plan, etcd, keys: wanted.keys, openMs }) };
+  }
+  if (wanted.start) {
+    if (etcd === undefined) throw new Error('--start needs etcd');
+    const times = await runStart(etcd, plan.scale.rounds);
+    return { tables: [startTable(times)], details: { times: Object.fromEntries(times) } };
+  }
+  if (wanted.network) {
+    if (goClient === undefined) throw new Error('--network needs Go on PATH');
+    if (wanted.tls || wanted.users)
+      throw new Error('--network cannot be combined with --tls or --users');
+    await runNetwork(plan, goClient);
+    printResults(plan);
+    return { tables: networkTables(plan.results) };
+  }
+  if (wanted.idle) return runWithoutLoad(wanted, plan);
+  const generator = new LoadGenerator();
+  try {
+    return await runWithLoad(wanted, { ...plan, generator }, goClient);
+  } finally {
+    generator.stop();
+  }
+}
+
+async function runWithoutLoad(wanted: BenchArguments, plan: BasePlan): Promise<Outcome> {
+  await runIdle({ ...plan, scale: wanted.idleScale });
+  printResults(plan);
+  // Imported lazily, because most benchmarks need no browser.
+  const { runWindow, WINDOWS, windowTable } = await import('./window.ts');
+  const windows = await runWindow({ ...plan, scale: wanted.windowScale });
+  if (windows.size > 0) plan.say(`\n${windowTable(windows)}`);
+  return {
+    tables: [idleTable(plan.results), windowCpuTable(WINDOWS, windows)],
+    details: { scale: wanted.idleScale, windows: Object.fromEntries(windows) },
+  };
+}
+
+async function runWithLoad(
+  wanted: BenchArguments,
+  plan: Plan,
+  goClient: string | undefined,
+): Promise<Outcome> {
+  if (wanted.abuse) {
+    const scale = wanted.abuseScale;
+    const attacks = await runAbuse({ ...plan, engine: ourEngine(), scale });
+    plan.say(`\n${abuseTable(attacks)}`);
+    return { tables: [], details: { scale, attacks } };
+  }
+  if (wanted.connections) {
+    // Imported lazily, because its server helpers complain on import if a server is not installed.
+    const { runConnections } = await import('./connections.ts');
+    await runConnections({ ...plan, rounds: plan.scale.rounds });
+    printResults(plan);
+    return { tables: [] };
+  }
+  const ceilings = await measureCeilings(plan.generator, plan.scale);
+  for (const { clients, perSecond } of ceilings) {
+    plan.say(`ceiling of the load generator, ${clients} clients: ${compact(perSecond)}/s`);
+  }
+  if (wanted.database !== undefined) {
+    const target = { url: wanted.database, keys: wanted.keys, before: wanted.before };
+    return { tables: await runDatabase(plan, target), details: { ceilings } };
+  }
+  if (wanted.growth) {
+    const scale = wanted.growthScale;
+    const points = await runGrowth({ ...plan, scale }, OUTPUT_DIR);
+    const table = appGrowthTable(points, Math.max(...scale.appKeys));
+    return { tables: [table], details: { scale, ceilings, points } };
+  }
+  if (goClient === undefined) console.warn('Go is not on PATH: skipping the Go client');
+  else if (!wanted.tls && !wanted.users && !wanted.recording) await runDevelopment(plan, goClient);
+  await runPlan(plan);
+  printResults(plan);
+  const { results } = plan;
+  return {
+    tables: [developmentTable(results), ...sustainedTables(results), recordingTable(results)],
+    details: { ceilings },
+  };
+}
+
+function printResults({ engines, results, say }: BasePlan): void {
+  const names = engines.map(({ name }) => name);
+  if (results.measurements.size > 0) say(`\n${markdownTable(results, names)}`);
+}

@@ -32,7 +32,7 @@ interface Opened {
   close?: () => unknown;
 }
 
-interface Way {
+interface Method {
   title: string;
   /** Whether the required tools are installed on this machine. */
   isHere?: boolean;
@@ -45,7 +45,7 @@ const LEVEL_ENTRIES = 200;
 /** The member's address as the proxies know it. */
 const INSIDE = 'etcd.inside:2379';
 
-const WAYS: Readonly<Record<string, Way>> = {
+const METHODS: Readonly<Record<string, Method>> = {
   direct: {
     title: 'directly',
     open: async (address) => ({ access: { endpoints: [address] } }),
@@ -118,17 +118,22 @@ async function inKubernetes(address: string): Promise<Opened> {
 }
 
 export async function runConnections(plan: ConnectionsPlan): Promise<void> {
-  for (const [name, way] of Object.entries(WAYS)) {
-    const id = `way-${name}`;
+  for (const [name, method] of Object.entries(METHODS)) {
+    const id = `connect-${name}`;
     if (!plan.wants(id)) continue;
-    if (way.isHere === false) plan.say(`${id} is left out: this machine has no server for it`);
-    else for (const engine of plan.engines) await runWay(plan, id, way, engine);
+    if (method.isHere === false) plan.say(`${id} is left out: this machine has no server for it`);
+    else for (const engine of plan.engines) await runMethod(plan, id, method, engine);
   }
 }
 
-async function runWay(plan: ConnectionsPlan, id: string, way: Way, engine: Engine): Promise<void> {
+async function runMethod(
+  plan: ConnectionsPlan,
+  id: string,
+  method: Method,
+  engine: Engine,
+): Promise<void> {
   const { generator, results, rounds, say } = plan;
-  const { title, secure = false } = way;
+  const { title, secure = false } = method;
   const cluster = await Cluster.start({ ...engine, secure }, 1);
   let opened: Opened | undefined;
   // On an early exit nothing can be awaited, but the first step of `close` is synchronous.
@@ -137,7 +142,7 @@ async function runWay(plan: ConnectionsPlan, id: string, way: Way, engine: Engin
   try {
     const address = await cluster.leader();
     await generator.run({ kind: 'fill', address, keys: KEYS, rounds: 1 });
-    opened = await way.open(`${address.host}:${address.port}`);
+    opened = await method.open(`${address.host}:${address.port}`);
     const { access } = opened;
     for (let i = 0; i < rounds; i++) {
       const value = await withApp((client) => timeToKeys(client, access));
@@ -169,7 +174,7 @@ async function timeToKeys(client: TestClient, access: AccessInput): Promise<numb
 
 /** Runs `work` with a new app, which has no cached credentials or connections. */
 async function withApp<T>(work: (client: TestClient) => Promise<T>): Promise<T> {
-  const dir = await mkdtemp(join(tmpdir(), 'raftdeck-ways-'));
+  const dir = await mkdtemp(join(tmpdir(), 'raftdeck-connections-'));
   let app: App | undefined;
   try {
     const dataDir = join(dir, 'data');

@@ -76,6 +76,8 @@ function ontoggle(event: ToggleEvent): void {
 }
 
 function onkeydown(event: KeyboardEvent): void {
+  // Esc closes only the popover, not the drawer around it.
+  if (event.key === 'Escape') event.stopPropagation();
   if (role !== 'menu' || element === undefined) return;
   const items = [...element.querySelectorAll<HTMLElement>('[role=menuitem]')];
   const next = nextItem(items, event.key);

@@ -56,7 +56,9 @@ test(
     await expect(page.getByTestId('local-thrown')).toContainText('permanently deleted');
     await screenshots(page, 'add-options');
 
+    await page.getByTestId('command-show').click();
     const command = (await page.getByTestId('add-screen').locator('code').textContent()) ?? '';
+    await page.keyboard.press('Escape');
     expect(command).toContain('--engine etcd --timing etcd --quota-backend-bytes 536870912');
     expect((await runShown(command)).endpoint).toBe(`http://127.0.0.1:${port}`);
 

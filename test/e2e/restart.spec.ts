@@ -64,7 +64,7 @@ test.describe('a restart', inFull, () => {
           copyFileSync(file('kept'), file(name));
           await openSnapshot(page, file(name), name === 'uploaded' ? 'upload' : 'path');
         }
-        await page.getByRole('button', { name: 'Close snapshot' }).first().click();
+        await page.getByTestId('snapshot-close').click();
         await openSnapshot(page, file('kept'), 'path');
         await goTo(page, 'keys');
         await page.getByTestId('key-row').click();

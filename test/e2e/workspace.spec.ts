@@ -1,10 +1,110 @@
 /** The workspace keeps the user's place, and the open key follows the cluster. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectToApp } from '#hosts/control/client.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
-import { expect, goTo, putMany, screenshots, test } from './fixtures.ts';
+import { expect, goTo, healthy, ownApp, putMany, screenshots, test } from './fixtures.ts';
+import { type Check, VIEW_STATES } from './view-states.ts';
+
+test(
+  'every view keeps its state per cluster, and its route through a reload',
+  ownApp,
+  async ({ page, etcd3, target: { client, nodes } }) => {
+    const etcd = new EtcdConnection([`http://${nodes[0]}`]);
+    await fillStore(etcd).finally(() => etcd.dispose());
+    await goTo(page, 'watch');
+    await page.getByTestId('watch-start').click();
+    await expect(page.getByTestId('watch-status')).toHaveText('Live');
+    await goTo(page, 'clients');
+    await page.getByTestId('clients-record').click();
+    await expect(page.getByTestId('clients-say')).toContainText('Requests are being recorded');
+    const add = (i: number) => [
+      client.put(`/app/item-${i}`, 'x'),
+      client.grant(3_600),
+      etcd3.role(`role-${i}`).create(),
+    ];
+    await Promise.all(Array.from({ length: 40 }, (_, i) => add(i)).flat());
+    await page.setViewportSize({ width: 1280, height: 600 });
+    // A new view must be added to the list.
+    await expect(page.getByTestId(/^nav-/)).toHaveCount(Object.keys(VIEW_STATES).length);
+
+    const visits: { view: string; routed: Check[]; kept: Check[]; url: string }[] = [];
+    for (const [view, state] of Object.entries(VIEW_STATES)) {
+      await goTo(page, view);
+      const routed: Check[] = [];
+      const kept: Check[] = [];
+      for (const step of state.routed ?? []) routed.push(await step(page));
+      for (const step of state.kept ?? []) kept.push(await step(page));
+      visits.push({ view, routed, kept, url: page.url() });
+    }
+
+    await page.getByTestId('add-cluster').click();
+    await page.getByTestId('local-nodes').getByRole('radio', { name: '1' }).click();
+    await page.getByTestId('local-start').click();
+    await healthy(page);
+    for (const { view } of visits.filter((one) => one.view !== 'kubernetes')) {
+      await goTo(page, view);
+      await expect(page).toHaveURL(new RegExp(`/dev-2/${view}$`));
+      expect(await page.locator('main').ariaSnapshot()).not.toContain('/unfinished');
+    }
+
+    await page.getByTestId('sidebar-dev').click();
+    for (const { view, routed, kept } of visits) {
+      await goTo(page, view);
+      for (const check of [...routed, ...kept]) await check();
+    }
+
+    await page.reload();
+    for (const { routed, url } of visits.toReversed()) {
+      await expect(page).toHaveURL(url);
+      for (const check of routed) await check();
+      await page.goBack();
+    }
+  },
+);
+
+test(
+  'Leases shows current data on return, and Back steps through its places',
+  inFull,
+  async ({ page, dataDir, etcd3, target: { client } }) => {
+    const app = await connectToApp(dataDir);
+    await app?.call('keys.addSamples', { clusterId: 'dev' });
+    app?.close();
+    await client.grant(600);
+    const rows = page.getByTestId('lease-row');
+    await goTo(page, 'leases');
+    await expect(rows.filter({ hasText: '/locks/deploy' })).toContainText('holder');
+    await page.getByRole('columnheader').getByRole('checkbox').check();
+    await expect(page.getByTestId('leases-marked')).toContainText('3');
+    const revoked = await rows.first().getAttribute('data-id');
+    await rows.filter({ hasText: '/services/' }).click();
+    await page.getByTestId('command-show').click();
+    await expect(page.getByTestId('command')).toContainText('lease timetolive');
+    expect(await stumbles(page)).toEqual([]);
+    await screenshots(page, 'lease-command');
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('command')).toBeHidden();
+    await page.getByRole('radio', { name: 'Locks and elections' }).click();
+    await page.getByTestId('locks-search').fill('deploy');
+
+    await goTo(page, 'overview');
+    await etcd3.leaseClient.leaseRevoke({ ID: BigInt(`0x${revoked}`).toString() });
+    await page.goBack();
+    await expect(page.getByTestId('locks-search')).toHaveValue('deploy');
+    await page.goBack();
+    await expect(page.getByTestId('lease-drawer')).toContainText('checkout');
+    await expect(rows).toHaveCount(2);
+    await expect(page.getByTestId('leases-marked')).toContainText('2');
+    await page.goBack();
+    await expect(page.getByTestId('lease-drawer')).toBeHidden();
+    await page.goForward();
+    await expect(page.getByTestId('lease-drawer')).toBeVisible();
+  },
+);
 
 test('Keys keeps its place across views, Back, Forward and a reload', async ({
   page,

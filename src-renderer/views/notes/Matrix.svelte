@@ -1,5 +1,5 @@
 <script lang="ts">
-import { tick } from 'svelte';
+import { tick, untrack } from 'svelte';
 import Icon from '#components/Icon.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
@@ -51,10 +51,13 @@ function onkeydown(event: KeyboardEvent): void {
 }
 
 const shownKeys = $derived(shown.map(({ key }) => key).join(' '));
+/** A kept scroll position takes precedence when the view is entered. */
+let revealedKeys = untrack(() => (scroll.topPx > 0 ? shownKeys : null));
 // Keeps the open row visible when the set of rows changes. Scrolling on every rebuild of the list would move rows under
 // the pointer while the user types a note.
 $effect(() => {
-  void shownKeys;
+  if (shownKeys === revealedKeys) return;
+  revealedKeys = shownKeys;
   void tick().then(() => openRow()?.scrollIntoView({ block: 'nearest' }));
 });
 
@@ -85,7 +88,7 @@ const columns: Columns<TopicRow> = $derived([
     kind: 'prose' as const,
     width: grow(0, 5 / model.systems.length),
     // A narrow table lists only the questions. The detail pane shows the claims.
-    hideBelow: 420,
+    hideBelow: 600,
     class: system === 'etcd' ? '' : 'dim',
     value: ({ row }: TopicRow) => row[system][language],
     span: (entry: TopicRow) => spanOf(entry, index),

@@ -10,8 +10,8 @@ it('reports a key of an etcd cluster that is too large to copy', async () => {
   const etcd = new EtcdConnection([member.address]);
   onTestFinished(() => etcd.dispose());
   const large = Buffer.from('/a/large');
-  await member.client.put({ key: large, value: Buffer.alloc(1.5 * 1024 * 1024 - 200) });
-  for (const key of ['/a/small', '/b']) await member.client.put({ key: Buffer.from(key) });
+  await member.client.put('/a/large', 'x'.repeat(1.5 * 1024 * 1024 - 200));
+  for (const key of ['/a/small', '/b']) await member.client.put(key, 'x');
 
   const scope = { kind: 'prefix', prefix: Buffer.from('/a/') } as const;
   const { signal } = new AbortController();

@@ -73,7 +73,7 @@ export default defineConfig({
             'test/bench/**/*.test.ts',
             'test/fuzz/**/*.test.ts',
             'test/electron/**/*.test.ts',
-            'test/releases/promises.test.ts',
+            'test/releases/interfaces.test.ts',
             'test/releases/transcripts/coverage.test.ts',
           ],
           maxWorkers: 3,

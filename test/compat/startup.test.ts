@@ -96,19 +96,19 @@ async function outcomeOf(command: Command, setup: Setup): Promise<object | 'reje
   const ports: Record<string, number> = { CLIENT, PEER, METRICS };
   const filled = (text: string): string =>
     text.replace(/(?<=\/\/)[A-Z]+/g, (name) => `127.0.0.1:${ports[name]}`);
-  const place = new Workplace();
+  const workplace = new Workplace();
   let flags = `${filled(setup.flags ?? '')} --heartbeat-interval 10 --election-timeout 100`;
   if (setup.yaml !== undefined) {
     const text = (setup.encoding ? '\ufeff' : '') + filled(FILE + setup.yaml);
-    writeFileSync(join(place.dir, 'etcd.yml'), text, setup.encoding ?? 'utf8');
+    writeFileSync(join(workplace.dir, 'etcd.yml'), text, setup.encoding ?? 'utf8');
     flags = '--config-file etcd.yml';
   }
   const variables = filled(setup.env ?? '').match(/\S+/g) ?? [];
-  const server = place.start(['env', ...variables, ...command], flags);
+  const server = workplace.start(['env', ...variables, ...command], flags);
   if (setup.isRejected) return (await server.exit).code === 0 ? {} : 'rejected';
   await server.says(READY);
-  const { members } = await place.call(url(CLIENT), '/v3/cluster/member/list', {});
-  const { dbSizeQuota } = await place.call(url(CLIENT), '/v3/maintenance/status', {});
+  const { members } = await workplace.call(url(CLIENT), '/v3/cluster/member/list', {});
+  const { dbSizeQuota } = await workplace.call(url(CLIENT), '/v3/maintenance/status', {});
   await server.kill();
   expect(server.stderr).not.toContain('TimeoutOverflowWarning');
   return { names: (members as { name: string }[]).map(({ name }) => name), dbSizeQuota };

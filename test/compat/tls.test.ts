@@ -27,7 +27,7 @@ import { etcdWanted, NOT_COMPARED } from './support/compat.ts';
 const DAY_MS = 86_400_000;
 const dir = tempDir();
 const authority = makeCertificate({ commonName: 'authority', isAuthority: true, days: 2 });
-const stranger = makeCertificate({ commonName: 'stranger', isAuthority: true, days: 2 });
+const untrusted = makeCertificate({ commonName: 'stranger', isAuthority: true, days: 2 });
 const good = { commonName: 'alice', hosts: ['app.example'], days: 2, issuer: authority };
 const revoked = makeCertificate(good);
 const LOCAL = { hosts: ['127.0.0.1'], days: 2, issuer: authority };
@@ -37,7 +37,7 @@ const CLIENTS = {
   'with a certificate from the trusted CA': { shows: makeCertificate(good), comesIn: true },
   'without a certificate': { shows: undefined, comesIn: false },
   'with a certificate from another CA': {
-    shows: makeCertificate({ ...good, issuer: stranger }),
+    shows: makeCertificate({ ...good, issuer: untrusted }),
     comesIn: false,
   },
   'with an expired certificate': {
@@ -151,8 +151,8 @@ describe('invalid TLS flags are rejected at startup, as by etcd', inFull, () => 
     skip(!etcdWanted, NOT_COMPARED);
     const urls = ['--advertise-client-urls', 'https://127.0.0.1:0'];
     const peerUrls = ['--listen-peer-urls', 'http://127.0.0.1:0'];
-    const place = ['--data-dir', join(dir, 'refused')];
-    const etcd = new TestServer([ETCD], [...place, ...urls, ...peerUrls, ...all]);
+    const dataFlags = ['--data-dir', join(dir, 'refused')];
+    const etcd = new TestServer([ETCD], [...dataFlags, ...urls, ...peerUrls, ...all]);
     expect(await etcd.exit).toMatchObject({ code: 1 });
   });
 });
@@ -181,10 +181,10 @@ describe('members with peer TLS', () => {
     await last.kill();
     await cluster.at(0).client.put('while', 'away');
     // Switches to a new CA, which a process that read its files only once would not trust.
-    const made = () => makeCertificate({ ...LOCAL, issuer: stranger });
+    const made = () => makeCertificate({ ...LOCAL, issuer: untrusted });
     certFlags('peer-', made(), 'shared-');
     certFlags('peer-', made(), 'own-');
-    file('peer-ca.pem', stranger.certPem);
+    file('peer-ca.pem', untrusted.certPem);
     await last.start(...own);
     expect((await last.client.get('while')).kvs[0]?.value.toString()).toBe('away');
   });

@@ -28,52 +28,55 @@ for (const [title, found, tier] of SERVERS) {
     test.runIf(has('etcdctl'))('serves http and https on one port', async () => {
       const [plain, peer] = (await freePorts(2)).map(url) as [string, string];
       const secure = plain.replace('http', 'https');
-      const place = new Workplace();
-      await place
+      const workplace = new Workplace();
+      await workplace
         .start(command, `${flagsOf('a', `${plain},${secure}`, peer)} --auto-tls`)
         .says(READY);
       expect(etcdctl([plain], 'put', 'k', 'v').stdout).toBe('OK\n');
       const overTls = ['--insecure-skip-tls-verify', '--insecure-transport=false'];
       expect(etcdctl([secure], ...overTls, 'get', 'k').stdout).toBe('k\nv\n');
       for (const one of [plain, secure]) {
-        expect(await place.call(one, '/health')).toMatchObject({ health: 'true' });
+        expect(await workplace.call(one, '/health')).toMatchObject({ health: 'true' });
       }
     });
 
     test.runIf(has('etcdctl'))(
       'replaces the sockets of a killed process, and removes its own',
       async () => {
-        const place = new Workplace();
-        const socket = join(place.dir, 'client.sock');
+        const workplace = new Workplace();
+        const socket = join(workplace.dir, 'client.sock');
         const flags = flagsOf('a', `unix://${socket}`, 'unix://localhost:1');
-        const first = place.start(command, flags);
+        const first = workplace.start(command, flags);
         await first.says(READY);
         expect(etcdctl([`unix://${socket}`], 'put', 'k', 'v').stdout).toBe('OK\n');
         await first.kill();
         expect(existsSync(socket)).toBe(true);
-        const second = place.start(command, flags);
+        const second = workplace.start(command, flags);
         await second.says(READY);
         expect(etcdctl([`unix://${socket}`], 'get', 'k').stdout).toBe('k\nv\n');
         await second.kill('SIGTERM');
-        expect([socket, join(place.dir, 'localhost:1')].filter(existsSync)).toEqual([]);
+        expect([socket, join(workplace.dir, 'localhost:1')].filter(existsSync)).toEqual([]);
       },
     );
 
     // etcd's members dial unixs:// with TLS but listen without it, so they cannot reach each other.
     const schemes = command === OUR_NODE ? ['unix', 'unixs'] : ['unix'];
     test.for(schemes)('a learner joins over %s://', inFull, async (scheme) => {
-      const place = new Workplace();
+      const workplace = new Workplace();
       const at = (n: number): string => `${scheme}://localhost:${n}`;
       const [port] = (await freePorts(1)) as [number];
       const tls = scheme === 'unixs' ? '--auto-tls --peer-auto-tls' : '';
-      await place
+      await workplace
         .start(command, `${flagsOf('a', `${at(1)},${url(port)}`, at(2), at(1))} ${tls}`)
         .says(READY);
-      await place.call(url(port), '/v3/kv/put', { key: 'aw==', value: 'dg==' });
-      await place.call(url(port), '/v3/cluster/member/add', { peerURLs: [at(4)], isLearner: true });
+      await workplace.call(url(port), '/v3/kv/put', { key: 'aw==', value: 'dg==' });
+      await workplace.call(url(port), '/v3/cluster/member/add', {
+        peerURLs: [at(4)],
+        isLearner: true,
+      });
       const joins = `--initial-cluster a=${at(2)},b=${at(4)} --initial-cluster-state existing ${tls}`;
-      await place.start(command, `${flagsOf('b', at(3), at(4))} ${joins}`).says(READY);
-      const read = () => place.call(at(3), '/v3/kv/range', { key: 'aw==', serializable: true });
+      await workplace.start(command, `${flagsOf('b', at(3), at(4))} ${joins}`).says(READY);
+      const read = () => workplace.call(at(3), '/v3/kv/range', { key: 'aw==', serializable: true });
       await expect.poll(read).toMatchObject({ kvs: [{ value: 'dg==' }] });
 
       // The command line reaches the cluster through the TCP port, which no member advertises.
@@ -85,7 +88,7 @@ for (const [title, found, tier] of SERVERS) {
         '--endpoints',
         url(port),
         '--data-dir',
-        join(place.dir, 'app'),
+        join(workplace.dir, 'app'),
       ];
       expect(spawnSync(process.execPath, args, { encoding: 'utf8' }).stdout.trim()).toBe('v');
     });

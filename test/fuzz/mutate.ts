@@ -34,14 +34,14 @@ export function mutated(random: Random, seeds: readonly Buffer[], maxBytes: numb
 
 type Mutation = (random: Random, bytes: Buffer, other: Buffer) => Buffer<ArrayBuffer>;
 
-function place(random: Random, bytes: Buffer): number {
+function randomOffset(random: Random, bytes: Buffer): number {
   const alignment = oneOf(random, ALIGNMENTS);
   const at = random.below(bytes.length + 1);
   return at - (at % alignment);
 }
 
 function block(random: Random, bytes: Buffer): { start: number; end: number } {
-  const start = place(random, bytes);
+  const start = randomOffset(random, bytes);
   const most = oneOf(random, [1, 8, 64, MAX_BLOCK_BYTES]);
   return { start, end: Math.min(bytes.length, start + 1 + random.below(most)) };
 }
@@ -98,12 +98,13 @@ const MUTATIONS: readonly Mutation[] = [
     return copy;
   },
   // Replace one byte.
-  (random, bytes) => overwrite(bytes, place(random, bytes), Buffer.from([random.below(256)])),
+  (random, bytes) =>
+    overwrite(bytes, randomOffset(random, bytes), Buffer.from([random.below(256)])),
   // Overwrite with a boundary value, or insert one.
-  (random, bytes) => overwrite(bytes, place(random, bytes), oddNumber(random)),
-  (random, bytes) => insert(bytes, place(random, bytes), oddNumber(random)),
+  (random, bytes) => overwrite(bytes, randomOffset(random, bytes), oddNumber(random)),
+  (random, bytes) => insert(bytes, randomOffset(random, bytes), oddNumber(random)),
   // Truncate.
-  (random, bytes) => Buffer.from(bytes.subarray(0, place(random, bytes))),
+  (random, bytes) => Buffer.from(bytes.subarray(0, randomOffset(random, bytes))),
   // Delete a block.
   (random, bytes) => {
     const { start, end } = block(random, bytes);
@@ -112,7 +113,7 @@ const MUTATIONS: readonly Mutation[] = [
   // Duplicate a block, in place or elsewhere.
   (random, bytes) => {
     const { start, end } = block(random, bytes);
-    const at = random.below(2) === 0 ? end : place(random, bytes);
+    const at = random.below(2) === 0 ? end : randomOffset(random, bytes);
     return insert(bytes, at, bytes.subarray(start, end));
   },
   // Swap two blocks.
@@ -127,11 +128,11 @@ const MUTATIONS: readonly Mutation[] = [
     const { start, end } = block(random, bytes);
     return overwrite(bytes, start, Buffer.alloc(end - start, oneOf(random, [0, 0, 0xff])));
   },
-  (random, bytes) => insert(bytes, place(random, bytes), randomBytes(random, 40)),
+  (random, bytes) => insert(bytes, randomOffset(random, bytes), randomBytes(random, 40)),
   // Join the head of one input to the tail of another.
   (random, bytes, other) => {
-    const at = place(random, bytes);
-    const from = random.below(2) === 0 ? at : place(random, other);
+    const at = randomOffset(random, bytes);
+    const from = random.below(2) === 0 ? at : randomOffset(random, other);
     return Buffer.concat([bytes.subarray(0, at), other.subarray(from)]);
   },
   // Repeat a block many times.

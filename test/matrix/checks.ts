@@ -1,15 +1,15 @@
 import type { Scene } from './scene.ts';
-import type { WayName } from './ways.ts';
+import type { TopologyName } from './topologies.ts';
 
 /** A behavior that the app must have with any cluster. */
 export interface Check {
   title: string;
   /** The setups to run in. Default: all. */
-  only?: readonly WayName[];
-  except?: readonly WayName[];
+  only?: readonly TopologyName[];
+  except?: readonly TopologyName[];
   run(scene: Scene): Promise<void>;
 }
 
-export function isFor({ only, except }: Check, way: WayName): boolean {
-  return (only?.includes(way) ?? true) && !except?.includes(way);
+export function isFor({ only, except }: Check, topology: TopologyName): boolean {
+  return (only?.includes(topology) ?? true) && !except?.includes(topology);
 }

@@ -10,7 +10,7 @@ import { bytes, text } from '#services/testing/client.ts';
 import type { TestMember } from '../support/cluster.ts';
 import type { Check } from './checks.ts';
 import { below, ROOT, type Scene } from './scene.ts';
-import { copyData, restoreData } from './ways.ts';
+import { copyData, restoreData } from './topologies.ts';
 
 /** The number of consecutive polls that must agree, to detect a flickering view. */
 const LOOKS = 3;
@@ -19,7 +19,8 @@ const MIB = 1024 * 1024;
 const HANGING_MS = 12_000;
 
 /** The diagnosis warns about etcd 3.5.4, which can corrupt data. */
-const healthOf = ({ server, way }: Scene) => (server.name === '3.5.4' ? 'degraded' : way.health);
+const healthOf = ({ server, topology }: Scene) =>
+  server.name === '3.5.4' ? 'degraded' : topology.health;
 
 function overviewOf(scene: Scene): Promise<ClusterOverview> {
   const health = healthOf(scene);
@@ -36,7 +37,7 @@ const reachesOf = ({ nodes }: ClusterOverview) =>
     .join(' ');
 
 async function tellsHealth(scene: Scene): Promise<void> {
-  const [health, { reach, spare }] = [healthOf(scene), scene.way];
+  const [health, { reach, spare }] = [healthOf(scene), scene.topology];
   await overviewOf(scene);
   // The cluster may be reported healthy before every member has been polled.
   const isAsked = (overview: ClusterOverview) => reach.test(reachesOf(overview));
@@ -53,7 +54,7 @@ async function tellsHealth(scene: Scene): Promise<void> {
     if (spare !== null) expect(look.voting.spare).toBe(spare);
   }
   const alarming = looks.at(-1)?.events.filter(({ kind }) => /^(noLeader|unreachable)$/.test(kind));
-  expect(alarming).toHaveLength(scene.wayName === 'paused' ? 1 : 0);
+  expect(alarming).toHaveLength(scene.topologyName === 'paused' ? 1 : 0);
 }
 
 /** The leader's ID is reported even if the leader is unreachable. */
@@ -63,7 +64,7 @@ async function listsMembers(scene: Scene): Promise<void> {
   const actual = await Promise.all(scene.members.map((member) => statusOf(member, scene)));
   const ids = actual.flatMap((status) => (status ? [idToHex(status.header?.memberId ?? 0n)] : []));
   const listed = members.map(({ id }) => id);
-  if (scene.wayName === 'proxy') {
+  if (scene.topologyName === 'proxy') {
     // A proxy lists no members, so only those that have responded are known.
     expect(ids).toEqual(expect.arrayContaining(listed));
     return;
@@ -73,7 +74,7 @@ async function listsMembers(scene: Scene): Promise<void> {
   expect(listed).toEqual(expect.arrayContaining(ids));
   expect(listed).toHaveLength(scene.members.length);
   const learners = members.filter(({ isLearner }) => isLearner);
-  expect(learners).toHaveLength(scene.wayName === 'learner' ? 1 : 0);
+  expect(learners).toHaveLength(scene.topologyName === 'learner' ? 1 : 0);
 }
 
 /** Learners report no hash, and only root may request one. */
@@ -81,14 +82,14 @@ async function comparesHashes(scene: Scene): Promise<void> {
   await overviewOf(scene);
   const { members, verdict } = await scene.call('storage.hashes', {});
   // Behind a proxy, members are discovered one at a time.
-  if (scene.wayName !== 'proxy') expect(members).toHaveLength(scene.members.length);
+  if (scene.topologyName !== 'proxy') expect(members).toHaveLength(scene.members.length);
   const overview = await overviewOf(scene);
   const nodes = overview.nodes.filter(({ name }) => members.some((one) => one.name === name));
   expect(nodes).not.toEqual([]);
   const known = members.filter(({ hash }) => hash !== null);
   for (const { hash, error } of members) expect(hash === null).toBe(error !== null);
   const isTold = ({ reach, role }: NodeView) => reach === 'answers' && role !== 'learner';
-  const mayAsk = scene.wayName !== 'prefixUser';
+  const mayAsk = scene.topologyName !== 'prefixUser';
   expect(known).toHaveLength(mayAsk ? nodes.filter(isTold).length : 0);
   expect(verdict).toBe(known.length > 1 ? 'equal' : 'unknown');
 }
@@ -106,7 +107,7 @@ async function freesSpace(scene: Scene): Promise<void> {
   expect(heard).not.toEqual([]);
   for (const node of heard) {
     // With a paused member, defragmenting another one costs the quorum.
-    const insist = scene.wayName === 'paused';
+    const insist = scene.topologyName === 'paused';
     const defragment = () => scene.call('storage.defragment', { node: node.name, insist });
     const refusal = refusalOf(scene, node);
     if (refusal !== null) {
@@ -124,8 +125,8 @@ async function freesSpace(scene: Scene): Promise<void> {
 }
 
 /** Returns the expected error where etcd itself cannot defragment the member, or null. */
-function refusalOf({ wayName }: Scene, { role }: NodeView): RegExp | null {
-  if (wayName === 'proxy') return /sends each request to a different member/;
+function refusalOf({ topologyName }: Scene, { role }: NodeView): RegExp | null {
+  if (topologyName === 'proxy') return /sends each request to a different member/;
   return role === 'learner' ? /is a learner/ : null;
 }
 

@@ -1,3 +1,3 @@
-import { matrixOf, WAYS_OF_SERVERS } from './matrix.ts';
+import { matrixOf, SERVER_TOPOLOGIES } from './matrix.ts';
 
-matrixOf('3.5.4', [], WAYS_OF_SERVERS);
+matrixOf('3.5.4', [], SERVER_TOPOLOGIES);

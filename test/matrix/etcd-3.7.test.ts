@@ -1,3 +1,3 @@
-import { EVERY_WAY, matrixOf } from './matrix.ts';
+import { EVERY_TOPOLOGY, matrixOf } from './matrix.ts';
 
-matrixOf('3.7.4', ['root'], EVERY_WAY);
+matrixOf('3.7.4', ['root'], EVERY_TOPOLOGY);

@@ -1,3 +1,3 @@
-import { matrixOf, WAYS_OF_SERVERS } from './matrix.ts';
+import { matrixOf, SERVER_TOPOLOGIES } from './matrix.ts';
 
-matrixOf('installed', [], WAYS_OF_SERVERS);
+matrixOf('installed', [], SERVER_TOPOLOGIES);

@@ -184,7 +184,7 @@ async function looksBack(scene: Scene): Promise<void> {
   const { revision } = await scene.call('keys.delete', { keys: [key('past/a')] });
   const deletions = await scene.call('keys.deletions', { key: key('past/a') });
   // Through a proxy, the app cannot know whether the history is complete.
-  const isComplete = scene.wayName !== 'proxy';
+  const isComplete = scene.topologyName !== 'proxy';
   expect(deletions).toMatchObject({ revisions: [revision], isComplete });
   const trash = await scene.call('keys.trash', { prefix: prefix('past/') });
   expect(trash).toMatchObject({ keys: [{ deletedRevision: revision }], isComplete });

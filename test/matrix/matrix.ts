@@ -7,15 +7,15 @@ import { CLUSTER_CHECKS } from './cluster-checks.ts';
 import { KEY_CHECKS } from './key-checks.ts';
 import { Scene } from './scene.ts';
 import { findServer, type Server } from './servers.ts';
-import { WAYS, type WayName } from './ways.ts';
+import { TOPOLOGIES, type TopologyName } from './topologies.ts';
 
 const CHECKS: readonly Check[] = [...KEY_CHECKS, ...CLUSTER_CHECKS];
 
 /** For the newest etcd. Older versions need only the setups in which src-main/remote/etcd-facts.ts says they differ. */
-export const EVERY_WAY = Object.keys(WAYS) as WayName[];
+export const EVERY_TOPOLOGY = Object.keys(TOPOLOGIES) as TopologyName[];
 
 /** The setups that depend on the server's behavior rather than the network's. */
-export const WAYS_OF_SERVERS: readonly WayName[] = [
+export const SERVER_TOPOLOGIES: readonly TopologyName[] = [
   'direct',
   'proxy',
   'root',
@@ -30,26 +30,28 @@ const NEW_ETCDS = process.env.NEW_ETCDS?.split(',') ?? [];
 /** `npm test` runs the `short` setups, and `npm run test:all` runs the `others`. */
 export function matrixOf(
   name: string,
-  short: readonly WayName[],
-  others: readonly WayName[] = [],
+  short: readonly TopologyName[],
+  others: readonly TopologyName[] = [],
 ): void {
   const server = findServer(name);
   // Some setups need etcdctl, or etcd as a proxy.
   describe.skipIf(server === undefined || !hasEtcd)(name, () => {
-    const ways = [...new Set([...short, ...others])];
+    const topologies = [...new Set([...short, ...others])];
     const seen = NEW_ETCDS.includes(name) ? [] : short;
-    for (const way of ways)
-      describe(way, seen.includes(way) ? {} : inFull, () => checksOf(server as Server, way));
+    for (const topology of topologies)
+      describe(topology, seen.includes(topology) ? {} : inFull, () =>
+        checksOf(server as Server, topology),
+      );
   });
 }
 
-function checksOf(server: Server, way: WayName): void {
+function checksOf(server: Server, topology: TopologyName): void {
   let scene: Scene;
   beforeAll(async () => {
-    scene = await Scene.open(server, way);
+    scene = await Scene.open(server, topology);
   });
   afterAll(() => scene?.close());
-  for (const check of CHECKS.filter((one) => isFor(one, way))) {
+  for (const check of CHECKS.filter((one) => isFor(one, topology))) {
     it(check.title, () => check.run(scene));
   }
 }

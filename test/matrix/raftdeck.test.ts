@@ -1,3 +1,3 @@
-import { matrixOf, WAYS_OF_SERVERS } from './matrix.ts';
+import { matrixOf, SERVER_TOPOLOGIES } from './matrix.ts';
 
-matrixOf('raftdeck', ['learner'], [...WAYS_OF_SERVERS, 'paused']);
+matrixOf('raftdeck', ['learner'], [...SERVER_TOPOLOGIES, 'paused']);

@@ -12,7 +12,7 @@ import { type App, createApp } from '#services/app/app.ts';
 import { bytes, TestClient, text } from '#services/testing/client.ts';
 import type { TestMember } from '../support/cluster.ts';
 import type { Server } from './servers.ts';
-import { type Opened, WAYS, type Way, type WayName } from './ways.ts';
+import { type Opened, TOPOLOGIES, type Topology, type TopologyName } from './topologies.ts';
 
 type Of<Input> = Omit<Input, 'clusterId'>;
 
@@ -21,7 +21,7 @@ export const ROOT = '/app/';
 
 interface Parts {
   server: Server;
-  wayName: WayName;
+  topologyName: TopologyName;
   opened: Opened;
   app: App;
   client: TestClient;
@@ -36,8 +36,8 @@ export class Scene {
     this.#parts = parts;
   }
 
-  static async open(server: Server, wayName: WayName): Promise<Scene> {
-    const opened: Opened = await WAYS[wayName].open(server);
+  static async open(server: Server, topologyName: TopologyName): Promise<Scene> {
+    const opened: Opened = await TOPOLOGIES[topologyName].open(server);
     const dir = await mkdtemp(join(tmpdir(), 'raftdeck-matrix-'));
     const options = {
       dataDir: join(dir, 'data'),
@@ -46,21 +46,24 @@ export class Scene {
     } as const;
     const app = await createApp(options);
     const client = new TestClient(app);
-    const added = await client.call('clusters.addRemote', { name: wayName, ...accessOf(opened) });
+    const added = await client.call('clusters.addRemote', {
+      name: topologyName,
+      ...accessOf(opened),
+    });
     if (opened.onceSeen !== undefined) {
       const seesAll = ({ cluster }: ClusterOverview) => cluster.upCount === opened.members.length;
       await client.overviewWhere(added.id, seesAll, 'all members are seen');
       opened.onceSeen();
     }
-    return new Scene({ server, wayName, opened, app, client, clusterId: added.id, dir });
+    return new Scene({ server, topologyName, opened, app, client, clusterId: added.id, dir });
   }
 
   get server(): Server {
     return this.#parts.server;
   }
 
-  get wayName(): WayName {
-    return this.#parts.wayName;
+  get topologyName(): TopologyName {
+    return this.#parts.topologyName;
   }
 
   get client(): TestClient {
@@ -76,8 +79,8 @@ export class Scene {
     return accessOf(this.#parts.opened);
   }
 
-  get way(): Way {
-    return WAYS[this.wayName];
+  get topology(): Topology {
+    return TOPOLOGIES[this.topologyName];
   }
 
   get members(): readonly TestMember[] {

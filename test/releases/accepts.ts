@@ -40,11 +40,11 @@ function narrowedFields(then: Fields, now: Fields, at: string): string | null {
   const plain = (name: string) => name.replace(/\?$/, '');
   const byName = new Map(Object.keys(now).map((name) => [plain(name), name]));
   const lost = Object.entries(then).map(([name, value]) => {
-    const place = `${at}.${plain(name)}`;
+    const fieldPath = `${at}.${plain(name)}`;
     const nameNow = byName.get(plain(name));
-    if (nameNow === undefined) return `${place}: is not taken any more`;
-    if (name.endsWith('?') && !nameNow.endsWith('?')) return `${place}: must be given now`;
-    return narrowed(value, now[nameNow] as Accepted, place);
+    if (nameNow === undefined) return `${fieldPath}: is not taken any more`;
+    if (name.endsWith('?') && !nameNow.endsWith('?')) return `${fieldPath}: must be given now`;
+    return narrowed(value, now[nameNow] as Accepted, fieldPath);
   });
   const before = new Set(Object.keys(then).map(plain));
   const added = Object.keys(now)

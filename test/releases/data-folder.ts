@@ -11,29 +11,29 @@ const PROGRAM = '/opt/raftdeck';
 /** Node data, snapshots and the files of operations hold no paths, and a replacement would corrupt them. */
 const OPAQUE = /[\\/]member[\\/]|\.(db|journal|import)$/;
 
-export interface Place {
+export interface LocalPaths {
   home: string;
   /** The checkout that wrote it. */
   program: string;
 }
 
-export function pack({ home, program }: Place, archive: string): void {
-  replaceInFiles(home, (text) => withoutPlace(text, { home, program }));
+export function pack({ home, program }: LocalPaths, archive: string): void {
+  replaceInFiles(home, (text) => withoutPaths(text, { home, program }));
   execFileSync('tar', ['-cf', `${archive}.tar`, '--owner=0', '--group=0', '-C', home, '.']);
   execFileSync('gzip', ['-9nf', `${archive}.tar`]);
 }
 
 /** Replaces absolute paths with placeholders. Also used for the recorded responses. */
-export function withoutPlace(text: string, { home, program }: Place): string {
+export function withoutPaths(text: string, { home, program }: LocalPaths): string {
   return text.replaceAll(home, HOME).replaceAll(program, PROGRAM);
 }
 
 export function unpack(archive: string, home: string): void {
   execFileSync('tar', ['-xzf', `${archive}.tar.gz`, '-C', home]);
-  replaceInFiles(home, (text) => withPlace(text, home));
+  replaceInFiles(home, (text) => withPaths(text, home));
 }
 
-export function withPlace(text: string, home: string): string {
+export function withPaths(text: string, home: string): string {
   return text.replaceAll(HOME, home);
 }
 

@@ -11,11 +11,11 @@ import { freeBasePort } from '#base/testing/free-ports.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { hasOpenssl } from '#remote/testing/certificates.ts';
 import { ROOT } from '../support/cluster.ts';
-import { type Answers, keysOfUp } from './answers.ts';
-import { unpack, withPlace } from './data-folder.ts';
+import { unpack, withPaths } from './data-folder.ts';
 import { backupCommand, backupFolder, readLaterData } from './later-data.ts';
-import { type Answer, AppProgram, command, startUp } from './program.ts';
-import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from './questions.ts';
+import { AppProgram, command, type Reply, startUp } from './program.ts';
+import { APP_QUERIES, CLUSTER_QUERIES, keysThenAndNow, started, until } from './queries.ts';
+import { keysOfUp, type Responses } from './responses.ts';
 import {
   addressFlags,
   asWrittenByElectron,
@@ -25,7 +25,7 @@ import {
   PASSPHRASE,
   PROXY_PORT,
   SECURED,
-  SECURED_QUESTIONS,
+  SECURED_QUERIES,
   tlsFolder,
 } from './secured.ts';
 import { RELEASES } from './transcripts/recordings.ts';
@@ -35,7 +35,7 @@ const HERE = import.meta.dirname;
 describe.each(RELEASES)('data written by release %s', (release) => {
   const home = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
   const said = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
-  const then = JSON.parse(withPlace(said, home)) as Answers;
+  const then = JSON.parse(withPaths(said, home)) as Responses;
   const isFirst = then.secured === undefined;
   let app: AppProgram;
 
@@ -50,14 +50,14 @@ describe.each(RELEASES)('data written by release %s', (release) => {
     rmSync(home, { recursive: true, force: true });
   });
 
-  it.each(Object.entries(APP_QUESTIONS))('has its %s', async (name, ask) => {
+  it.each(Object.entries(APP_QUERIES))('has its %s', async (name, ask) => {
     expect(await ask(app)).toMatchObject(then.app[name]);
   });
 
   describe.each(Object.keys(then.clusters))('the cluster %s', (clusterId) => {
     beforeAll(() => started(app, clusterId));
 
-    it.each(Object.entries(CLUSTER_QUESTIONS))('has its %s', async (name, ask) => {
+    it.each(Object.entries(CLUSTER_QUERIES))('has its %s', async (name, ask) => {
       expect(await ask(app, clusterId)).toMatchObject(then.clusters[clusterId]?.[name]);
     });
 
@@ -72,7 +72,7 @@ describe.each(RELEASES)('data written by release %s', (release) => {
   describe.each(isFirst ? [] : [SECURED.clusterId])('the %s cluster', (clusterId) => {
     beforeAll(() => started(app, clusterId));
 
-    it.each(Object.entries(SECURED_QUESTIONS))('has its %s', async (name, ask) => {
+    it.each(Object.entries(SECURED_QUERIES))('has its %s', async (name, ask) => {
       expect(await ask(app)).toMatchObject(then.secured?.[name]);
     });
 
@@ -138,7 +138,7 @@ describe.each(RELEASES)('data written by release %s', (release) => {
 
   it.skipIf(isFirst)('the password of a proxy is still used', async () => {
     const proxy = createServer().listen(PROXY_PORT, '127.0.0.1');
-    const clusters: Answer[] = await app.call('clusters.list');
+    const clusters: Reply[] = await app.call('clusters.list');
     const { id: clusterId } = clusters.find(({ name }) => name === 'By proxy');
     const { endpoints, via } = await app.call('profiles.get', { clusterId });
     const tested = app.call('clusters.testEndpoints', { clusterId, endpoints, via });
@@ -156,7 +156,7 @@ describe.each(RELEASES)('data written by release %s', (release) => {
     const { id } = await app.call('clusters.createLocal', input);
     await started(app, id);
     for (const name of ['keys at the oldest and the newest revision', 'leases']) {
-      const answer = await CLUSTER_QUESTIONS[name]?.(app, id);
+      const answer = await CLUSTER_QUERIES[name]?.(app, id);
       expect(answer).toMatchObject(then.clusters.copy?.[name]);
     }
   });
@@ -177,14 +177,14 @@ describe.each(RELEASES)('data written by release %s', (release) => {
   it('its connections file can be imported', async () => {
     const text = readFileSync(join(home, 'files', 'profiles.json'), 'utf8');
     const { names } = await app.call('profiles.import', { text });
-    const profiles = await APP_QUESTIONS['profiles of remote clusters']?.(app);
-    const imported = profiles.filter(({ name }: Answer) => names.includes(name));
-    const endpoints = (some: Answer[]) => some.map((profile) => profile.endpoints);
+    const profiles = await APP_QUERIES['profiles of remote clusters']?.(app);
+    const imported = profiles.filter(({ name }: Reply) => names.includes(name));
+    const endpoints = (some: Reply[]) => some.map((profile) => profile.endpoints);
     expect(endpoints(imported)).toEqual(endpoints(then.app['profiles of remote clusters']));
   });
 
   it('passwords and pasted certificates are still used', async () => {
-    const clusters: Answer[] = await app.call('clusters.list');
+    const clusters: Reply[] = await app.call('clusters.list');
     const { id: clusterId } = clusters.find(({ name }) => name === 'By pasted texts');
     const { seen, port, close } = await signInServer(join(home, 'files'));
     const kept = { kind: 'kept' };
@@ -232,9 +232,9 @@ async function importKeys(app: AppProgram, clusterId: string, format: string, fi
 }
 
 /** Returns only the latest keys and values, which is all that an import preserves. */
-function newest(revisions: Record<string, Answer>): [string, string][] {
+function newest(revisions: Record<string, Reply>): [string, string][] {
   const [last] = Object.values(revisions).slice(-1);
-  return last.keys.map(({ key, value }: Answer) => [key, value]);
+  return last.keys.map(({ key, value }: Reply) => [key, value]);
 }
 
 /** Starts a fake etcd that requires a client certificate and records each login. */
@@ -244,7 +244,7 @@ async function signInServer(files: string) {
   const seen: { name: string; password: string }[] = [];
   const server = new Server();
   server.addService(AuthService, {
-    authenticate({ request }: Answer, done: (error: Error) => void) {
+    authenticate({ request }: Reply, done: (error: Error) => void) {
       seen.push({ name: request.name, password: request.password });
       done(new Error('that is all'));
     },

@@ -1,6 +1,6 @@
 /** Writes and reads the data that the third release added: backups, journals of edits, schemas and other stores. */
 import { join } from 'node:path';
-import { type Answer, type AppProgram, command } from './program.ts';
+import { type AppProgram, command, type Reply } from './program.ts';
 import { PROXY_PORT, SECURED } from './secured.ts';
 
 const SCHEMA = 'syntax = "proto3"; package shop; message Order { string item = 1; }';
@@ -45,7 +45,7 @@ export async function writeLaterOperations(
   await command(checkout, [...copy.split(' '), '--data-dir', join(home, 'app')]);
 }
 
-export async function readLaterData(app: AppProgram): Promise<Answer> {
+export async function readLaterData(app: AppProgram): Promise<Reply> {
   const clusterId = 'orders';
   const { last, failure, isMissing, folder } = await app.call('backups.status', { clusterId });
   const items = [{ key: Buffer.from('/proto/1'), value: Buffer.from('\n\x03tea') }];

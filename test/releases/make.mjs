@@ -18,7 +18,10 @@ process.env.RAFTDECK_BASE_PORT = '9730';
 
 /** Loads a file of this folder against the sources of the release. */
 async function load(file) {
-  const sources = { find: /^(?:\.\.\/)+src-main\//, replacement: `${release}/src-main/` };
+  const sources = {
+    find: /^(?:\.\.\/)+src-main\/|^#(?!test\/)/,
+    replacement: `${release}/src-main/`,
+  };
   const config = {
     root: here,
     configFile: false,
@@ -28,22 +31,22 @@ async function load(file) {
   return (await runnerImport(join(here, file), config)).module;
 }
 
-const { promisesText, readPromises } = await load('promises.ts');
-const { pack, unpack, withoutPlace } = await load('data-folder.ts');
+const { interfacesText, readInterfaces } = await load('interfaces.ts');
+const { pack, unpack, withoutPaths } = await load('data-folder.ts');
 const { writeData } = await load('write-data.ts');
-const { answersOf } = await load('answers.ts');
+const { recordResponses } = await load('responses.ts');
 const folder = join(here, name);
 const temporary = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
 const [written, opened] = ['written', 'opened'].map((part) => join(temporary, part));
 for (const dir of [folder, written, opened]) mkdirSync(dir, { recursive: true });
 
-writeFileSync(join(folder, 'promises.json'), promisesText(await readPromises()));
+writeFileSync(join(folder, 'promises.json'), interfacesText(await readInterfaces()));
 await writeData(release, written);
 pack({ home: written, program: release }, join(folder, 'data'));
 unpack(join(folder, 'data'), opened);
-const answers = JSON.stringify(await answersOf(release, opened), null, 1);
-const place = { home: opened, program: release };
-writeFileSync(join(folder, 'answers.json'), `${withoutPlace(answers, place)}\n`);
+const responses = JSON.stringify(await recordResponses(release, opened), null, 1);
+const paths = { home: opened, program: release };
+writeFileSync(join(folder, 'answers.json'), `${withoutPaths(responses, paths)}\n`);
 rmSync(temporary, { recursive: true });
 // Exit explicitly, so that sockets to the killed app do not keep this process running.
 process.exit();

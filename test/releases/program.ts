@@ -12,9 +12,9 @@ import { decode, encode } from '@msgpack/msgpack';
 import { WebSocket } from 'ws';
 
 // biome-ignore lint/suspicious/noExplicitAny: responses are read as an untyped client would read them
-export type Answer = any;
+export type Reply = any;
 
-type Frame = { t: string; id: number } & Record<string, Answer>;
+type Frame = { t: string; id: number } & Record<string, Reply>;
 
 const CREDITS = 8;
 /** The timeout for a call or an entire stream. The error names the call. */
@@ -51,13 +51,13 @@ export class AppProgram {
   }
 
   /** `confirm` is the name of the guarded cluster that the call may harm. */
-  call(name: string, input: object = {}, confirm?: string): Promise<Answer> {
+  call(name: string, input: object = {}, confirm?: string): Promise<Reply> {
     return this.#ask({ t: 'call', name, input, confirm }, (frame) => frame.output);
   }
 
   /** Collects a stream's items until it ends or `isLast` returns true. */
-  async follow(name: string, input: object, isLast = (_: Answer) => false): Promise<Answer[]> {
-    const all: Answer[] = [];
+  async follow(name: string, input: object, isLast = (_: Reply) => false): Promise<Reply[]> {
+    const all: Reply[] = [];
     return this.#ask({ t: 'open', name, input, credits: CREDITS }, (frame) => {
       if (frame.t === 'end') return all;
       all.push(...frame.items);
@@ -81,9 +81,9 @@ export class AppProgram {
 
   /** Sends a request and waits until `take` returns a result. */
   #ask(
-    frame: { t: string; name: string } & Record<string, Answer>,
-    take: (frame: Frame) => Answer,
-  ): Promise<Answer> {
+    frame: { t: string; name: string } & Record<string, Reply>,
+    take: (frame: Frame) => Reply,
+  ): Promise<Reply> {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
       const overdue = () => reject(new Error(`${frame.name} was not answered`));
@@ -103,7 +103,7 @@ export class AppProgram {
 }
 
 /** Runs a command of a built checkout and reads its line of JSON. */
-export function command(checkout: string, args: string[]): Promise<Answer> {
+export function command(checkout: string, args: string[]): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const all = [join(checkout, 'bin/raftdeck'), ...args, '--json'];
     execFile(process.execPath, all, (error, stdout) => {
@@ -115,7 +115,7 @@ export function command(checkout: string, args: string[]): Promise<Answer> {
 
 export interface Up {
   /** The JSON line that the command printed. */
-  said: Answer;
+  said: Reply;
   stop(): Promise<void>;
 }
 

@@ -1,7 +1,7 @@
 /** The secured local cluster of a recorded release, which also holds the keys of its operations on many keys. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Answer, AppProgram } from './program.ts';
+import type { AppProgram, Reply } from './program.ts';
 
 export const PASSPHRASE = 'Zwölf Monde';
 export const PROXY_PORT = 9_790;
@@ -42,11 +42,11 @@ export async function keysBelow(app: AppProgram, prefix: string): Promise<Record
   const scope = { kind: 'prefix', prefix: Buffer.from(prefix) };
   const input = { clusterId: SECURED.clusterId, scope, format: 'jsonl' };
   const text = (await app.follow('keys.export', input)).map((item) => item.text ?? '').join('');
-  const rows: Answer[] = text.split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line)));
+  const rows: Reply[] = text.split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line)));
   return Object.fromEntries(rows.map(({ key, value }) => [key, value]));
 }
 
-export const SECURED_QUESTIONS: Record<string, (app: AppProgram) => Promise<Answer>> = {
+export const SECURED_QUERIES: Record<string, (app: AppProgram) => Promise<Reply>> = {
   'users and roles': async (app) =>
     asJson(await app.call('users.table', { clusterId: SECURED.clusterId })),
   'operations on many keys': async (app) => {
@@ -56,8 +56,8 @@ export const SECURED_QUESTIONS: Record<string, (app: AppProgram) => Promise<Answ
 };
 
 /** Replaces bytes with hexadecimal text. */
-function asJson(answer: Answer): Answer {
-  const text = JSON.stringify(answer, function (this: Answer, name, value) {
+function asJson(answer: Reply): Reply {
+  const text = JSON.stringify(answer, function (this: Reply, name, value) {
     return this[name] instanceof Uint8Array ? Buffer.from(this[name]).toString('hex') : value;
   });
   return JSON.parse(text);

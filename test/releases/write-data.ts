@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeLaterData } from './later-data.ts';
-import { type Answer, AppProgram, command, startUp } from './program.ts';
-import { until } from './questions.ts';
+import { AppProgram, command, type Reply, startUp } from './program.ts';
+import { until } from './queries.ts';
 import { PASSPHRASE, PROXY_PORT } from './secured.ts';
 import { writeSecured } from './write-secured.ts';
 
@@ -93,14 +93,14 @@ async function fill(app: AppProgram, clusterId: string): Promise<void> {
 async function changeMembers(app: AppProgram, clusterId: string): Promise<void> {
   // The app validates a change against the last member status, which it polls only while a client follows the cluster.
   const change = async (name: string, input = {}) => {
-    const isUp = ({ nodes }: Answer) => nodes.every(({ term }: Answer) => term !== null);
+    const isUp = ({ nodes }: Reply) => nodes.every(({ term }: Reply) => term !== null);
     await app.follow('cluster.overview', { clusterId }, isUp);
     return app.call(name, { clusterId, ...input });
   };
   const { id } = await until(() => change('members.add'));
   await until(() => change('members.promote', { id }));
   const { members } = await app.call('members.list', { clusterId });
-  const first = members.find(({ name }: Answer) => name === 'n1');
+  const first = members.find(({ name }: Reply) => name === 'n1');
   await until(() => change('members.remove', { id: first.id, deleteData: true }));
 }
 

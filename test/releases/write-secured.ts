@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { makeCertificate } from '#certificates/certificate.ts';
 import { writeLaterOperations } from './later-data.ts';
-import { type Answer, type AppProgram, command } from './program.ts';
-import { started } from './questions.ts';
+import { type AppProgram, command, type Reply } from './program.ts';
+import { started } from './queries.ts';
 import { addressFlags, MANY, numberedKeys, SECURED, tlsFolder } from './secured.ts';
 
 const { clusterId } = SECURED;
@@ -84,7 +84,7 @@ async function writeOperations(app: AppProgram): Promise<void> {
 
 async function interrupt(app: AppProgram, name: string, input: object): Promise<void> {
   await app.follow(name, input, ({ transactions }) => transactions > 0);
-  const isIdle = ([newest]: Answer) => !newest.isRunning;
+  const isIdle = ([newest]: Reply) => !newest.isRunning;
   const [newest] = (await app.follow('keys.operations', { clusterId }, isIdle)).at(-1);
   if (!newest.canGoOn) throw new Error(`${name} finished before it was cancelled. Record again.`);
 }

@@ -8,8 +8,8 @@ import { inFull } from '../support/full.ts';
 const UNSHARE = ['--map-root-user', '--pid', '--net', '--uts', '--mount-proc', '--kill-child'];
 const canUnshare = spawnSync('unshare', [...UNSHARE, 'true']).status === 0;
 
-function container(place: Workplace, host: string, socket: string): TestServer {
-  return place.start(
+function container(workplace: Workplace, host: string, socket: string): TestServer {
+  return workplace.start(
     ['unshare', ...UNSHARE, 'sh', '-c', 'hostname "$0" && exec "$@"', host, ...OUR_NODE],
     `--listen-client-urls unix://${socket} --listen-peer-urls unix://${socket}.peer
       --initial-advertise-peer-urls unix://peer`,
@@ -18,16 +18,16 @@ function container(place: Workplace, host: string, socket: string): TestServer {
 
 describe.skipIf(!canUnshare)('containers on one volume', inFull, () => {
   test.each(['box1', 'box2'])('%s starts only after box1 has crashed', async (host) => {
-    const place = new Workplace();
-    const first = container(place, 'box1', 'first');
+    const workplace = new Workplace();
+    const first = container(workplace, 'box1', 'first');
     await first.says(READY);
-    const { code, stderr } = await container(place, host, 'second').exit;
+    const { code, stderr } = await container(workplace, host, 'second').exit;
     expect(stderr).toContain('is in use by process 1');
     expect(code).toBe(2);
-    await place.call('unix://first', '/v3/kv/put', { key: 'aw==', value: 'dg==' });
+    await workplace.call('unix://first', '/v3/kv/put', { key: 'aw==', value: 'dg==' });
     await first.kill();
-    await container(place, host, 'second').says(READY);
-    expect(await place.call('unix://second', '/v3/kv/range', { key: 'aw==' })).toMatchObject({
+    await container(workplace, host, 'second').says(READY);
+    expect(await workplace.call('unix://second', '/v3/kv/range', { key: 'aw==' })).toMatchObject({
       kvs: [{ value: 'dg==' }],
     });
   });

@@ -9,7 +9,7 @@ import { Cable } from '#services/testing/cable.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { trials } from '../support/trials.ts';
-import { BulkTrial, type Place } from './support/bulk-run.ts';
+import { BulkTrial, type TrialTarget } from './support/bulk-run.ts';
 
 /** Trials run concurrently, because each mostly waits for the cluster or for a reconnect. */
 const LANES = 4;
@@ -18,7 +18,7 @@ let close: (() => Promise<void>) | undefined;
 afterEach(() => close?.());
 
 /** Starts an etcd cluster, with a separate breakable link for each lane. */
-async function open(count: number): Promise<Place[]> {
+async function open(count: number): Promise<TrialTarget[]> {
   const cluster = await TestCluster.start({ engine: 'etcd', count, fastElections: true });
   const lanes = Array.from({ length: LANES }, () => cluster.endpoints.map((url) => new Cable(url)));
   const etcd = new EtcdConnection(cluster.endpoints);
@@ -50,13 +50,17 @@ async function open(count: number): Promise<Place[]> {
 }
 
 /** Runs and undoes `count` operations, each with its own seed, and returns the violations. */
-async function faults(places: Place[], first: number, count: number): Promise<string[]> {
+async function faults(
+  trialTargets: TrialTarget[],
+  first: number,
+  count: number,
+): Promise<string[]> {
   const wrong: string[] = [];
   let next = first;
-  const lane = async (place: Place) => {
-    while (next < first + count) wrong.push(...(await new BulkTrial(place, next++).run()));
+  const lane = async (trialTarget: TrialTarget) => {
+    while (next < first + count) wrong.push(...(await new BulkTrial(trialTarget, next++).run()));
   };
-  await Promise.all(places.map(lane));
+  await Promise.all(trialTargets.map(lane));
   return wrong;
 }
 

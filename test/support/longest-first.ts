@@ -17,8 +17,8 @@ export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
     const rank = ({ moduleId }: TestSpecification) => {
-      const place = LONGEST.findIndex((path) => moduleId.endsWith(path));
-      return place < 0 ? LONGEST.length : place;
+      const position = LONGEST.findIndex((path) => moduleId.endsWith(path));
+      return position < 0 ? LONGEST.length : position;
     };
     return sorted.sort((a, b) => rank(a) - rank(b));
   }

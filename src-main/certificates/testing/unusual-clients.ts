@@ -52,7 +52,7 @@ export function unusualClients(
 ): [name: string, client: MadeCertificate, isAccepted: boolean][] {
   const authority = (issuer: MadeCertificate, commonName: string, extensions: Extensions = {}) =>
     issue(issuer, extensions, { isAuthority: true, commonName });
-  const stranger = makeCertificate({ commonName: 'stranger', isAuthority: true, days: 1 });
+  const untrusted = makeCertificate({ commonName: 'stranger', isAuthority: true, days: 1 });
   const past = { from: new Date(Date.now() - 3 * 86_400_000) };
   const last = authority(root, 'last', {
     [x509.id_ce_basicConstraints]: new x509.BasicConstraints({ cA: true, pathLenConstraint: 0 }),
@@ -64,8 +64,8 @@ export function unusualClients(
     ['CA with any extended usage', issue(authority(root, 'any', ANY), {}), true],
     ['servers only', issue(root, SERVER), false],
     ['CA for servers only', issue(authority(root, 'servers', SERVER), ANY), false],
-    ['untrusted CA', issue(stranger, ANY), false],
-    ['wrong signature', issue(root, ANY, {}, stranger), false],
+    ['untrusted CA', issue(untrusted, ANY), false],
+    ['wrong signature', issue(root, ANY, {}, untrusted), false],
     ['expired', issue(root, ANY, past), false],
     ['issued by a leaf', issue(issue(root, {}, { commonName: 'bob' }), ANY), false],
     ['path too long', issue(authority(last, 'below'), ANY), false],

@@ -5,7 +5,7 @@ import { none } from '../fields.ts';
 import type { SecretFile } from './secret-file.ts';
 
 /** Selects a Kubernetes cluster. A profile stores nothing else from the kubeconfig. */
-const place = {
+const kubeTarget = {
   /** Defaults to KUBECONFIG, or else ~/.kube/config. */
   kubeconfig: z.string().trim().min(1).max(4_096).optional(),
   context: z.string().min(1).max(512),
@@ -13,7 +13,7 @@ const place = {
 const namespace = z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/);
 
 const pods = {
-  ...place,
+  ...kubeTarget,
   namespace,
   /** The labels that all members share, in the syntax of kubectl's --selector. Pod names can change. */
   labels: z.string().max(2_048),
@@ -29,13 +29,13 @@ export type ViaKubernetes = z.infer<typeof viaKubernetes>;
 
 export const KUBERNETES_CALLS = {
   'kubernetes.contexts': {
-    input: z.object({ kubeconfig: place.kubeconfig }).strict(),
+    input: z.object({ kubeconfig: kubeTarget.kubeconfig }).strict(),
     output: gives<KubeContexts>(),
     effect: 'app',
   },
   /** Finds etcd clusters in the namespaces that the user may read. */
   'kubernetes.find': {
-    input: z.object({ ...place, namespace: namespace.optional() }).strict(),
+    input: z.object({ ...kubeTarget, namespace: namespace.optional() }).strict(),
     output: gives<FoundInKubernetes>(),
     effect: 'app',
   },

@@ -110,7 +110,7 @@ export type ExportItem =
       isPartial?: true;
     };
 
-export interface ImportFault {
+export interface ImportError {
   /** Counted from 1. */
   line: number;
   message: string;
@@ -187,7 +187,7 @@ export interface ImportCheck {
   detached?: number;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
-  faults: ImportFault[];
+  faults: ImportError[];
   faultCount: number;
   isDone: boolean;
 }

@@ -2,22 +2,22 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { browserPlaces, openAppWindow } from './app-window.ts';
+import { browserPaths, openAppWindow } from './app-window.ts';
 
 describe('the browser for an app window', () => {
   it('is searched for in the install locations of each platform', () => {
-    const linux = browserPlaces('linux', { PATH: '/usr/bin:/snap/bin' }, '/home/me');
+    const linux = browserPaths('linux', { PATH: '/usr/bin:/snap/bin' }, '/home/me');
     expect(linux[0]).toBe('/usr/bin/google-chrome');
     expect(linux).toContain('/snap/bin/chromium');
     expect(linux).toContain('/home/me/.local/share/flatpak/exports/bin/com.brave.Browser');
-    const mac = browserPlaces('darwin', {}, '/Users/me');
+    const mac = browserPaths('darwin', {}, '/Users/me');
     expect(mac).toContain('/Applications/Google Chrome.app/Contents/MacOS/Google Chrome');
     expect(mac).toContain('/Users/me/Applications/Chromium.app/Contents/MacOS/Chromium');
     const env = {
       ProgramFiles: 'C:\\Program Files',
       LOCALAPPDATA: 'C:\\Users\\me\\AppData\\Local',
     };
-    const windows = browserPlaces('win32', env, 'C:\\Users\\me');
+    const windows = browserPaths('win32', env, 'C:\\Users\\me');
     expect(windows).toContain('C:\\Program Files\\Microsoft\\Edge\\Application\\msedge.exe');
     expect(windows).toContain(`${env.LOCALAPPDATA}\\Google\\Chrome\\Application\\chrome.exe`);
   });

@@ -45,7 +45,7 @@ const BROWSERS: readonly Browser[] = [
 ];
 
 /** Returns the usual install paths of these browsers, in order of preference. */
-export function browserPlaces(
+export function browserPaths(
   platform: NodeJS.Platform,
   env: NodeJS.ProcessEnv,
   home: string,
@@ -73,7 +73,7 @@ export function browserPlaces(
 
 /** Opens the URL in an app window, or in a tab if no such browser is installed. */
 export async function openAppWindow(url: string): Promise<void> {
-  const browser = browserPlaces(process.platform, process.env, homedir()).find(isProgram);
+  const browser = browserPaths(process.platform, process.env, homedir()).find(isProgram);
   if (browser !== undefined && (await showsWindow(browser, url))) return;
   openUrl(url);
 }

@@ -7,7 +7,7 @@ import { readClusters } from '#supervisor/registry.ts';
 
 const CLUSTER_VALUES = ['cluster', 'to-cluster', 'confirm', 'distinct-from'];
 
-interface Place {
+interface Position {
   command: Command;
   operands: string[];
   /** The option whose value comes next. */
@@ -22,24 +22,29 @@ export async function candidatesFor(program: Command, words: readonly string[]):
   const last = (typed.at(-1) ?? '').replace(/^[ =]$|^["']|\\(?=.)/g, '');
   const [, flag] = /^(--[\w-]+)=/.exec(last) ?? [];
   const before = [...typed.slice(0, -1), ...(flag === undefined ? [] : [flag])];
-  const values = before.includes('--') ? [] : await valuesAt(placeAfter(program, before), last);
+  const values = before.includes('--') ? [] : await valuesAt(positionAfter(program, before), last);
   const all = values.map((value) => (flag === undefined ? value : `${flag}=${value}`));
   return [...new Set(all)].filter((one) => one.startsWith(last) && !hasHidden(one));
 }
 
-function placeAfter(program: Command, words: readonly string[]): Place {
-  const place: Place = { command: program, operands: [], option: undefined, dataDir: undefined };
+function positionAfter(program: Command, words: readonly string[]): Position {
+  const position: Position = {
+    command: program,
+    operands: [],
+    option: undefined,
+    dataDir: undefined,
+  };
   for (const word of words) {
-    const { command, option } = place;
-    place.option = undefined;
-    if (option?.long === '--data-dir') place.dataDir = word;
+    const { command, option } = position;
+    position.option = undefined;
+    if (option?.long === '--data-dir') position.dataDir = word;
     if (option !== undefined) continue;
     const below = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
-    if (below !== undefined) place.command = below;
-    else if (word.startsWith('-')) place.option = optionNamed(command, word);
-    else place.operands.push(word);
+    if (below !== undefined) position.command = below;
+    else if (word.startsWith('-')) position.option = optionNamed(command, word);
+    else position.operands.push(word);
   }
-  return place;
+  return position;
 }
 
 /** Returns an option that takes a value. It may belong to a subcommand, because flags can stand before its name. */
@@ -49,21 +54,21 @@ function optionNamed(command: Command, flag: string): Option | undefined {
   return command.commands.map((below) => optionNamed(below, flag)).find(Boolean);
 }
 
-async function valuesAt(place: Place, last: string): Promise<readonly string[]> {
-  const { command, operands, option } = place;
-  if (option !== undefined) return valuesOf(option, place);
+async function valuesAt(position: Position, last: string): Promise<readonly string[]> {
+  const { command, operands, option } = position;
+  if (option !== undefined) return valuesOf(option, position);
   const help = command.createHelp();
   if (last.startsWith('-')) return help.visibleOptions(command).flatMap(({ long }) => long ?? []);
   if (command.commands.length > 0) return help.visibleCommands(command).map((one) => one.name());
   const argument = command.registeredArguments[operands.length];
-  return argument === undefined ? [] : valuesOf(argument, place);
+  return argument === undefined ? [] : valuesOf(argument, position);
 }
 
 /** Reads the files without their lock, so that it never waits for an app. */
-async function valuesOf(slot: Option | Argument, place: Place): Promise<readonly string[]> {
+async function valuesOf(slot: Option | Argument, position: Position): Promise<readonly string[]> {
   const name = slot.name();
   if (name !== 'node' && !CLUSTER_VALUES.includes(name)) return slot.argChoices ?? [];
-  const { command, operands, dataDir = defaultDataDir() } = place;
+  const { command, operands, dataDir = defaultDataDir() } = position;
   const { clusters } = await readClusters(dataDir);
   if (name === 'node') {
     const cluster = clusters.find((one) => one.name === operands[0] || one.id === operands[0]);

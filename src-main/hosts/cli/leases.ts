@@ -4,15 +4,15 @@ import { CodedError } from '#base/errors.ts';
 import type { Lock, LockList } from '#contract/leases/locks.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { inParallel } from '#services/shared/parallel.ts';
+import { type EscapeOptions, formatBytes, parseArgument } from './keys/escaping.ts';
 import { jsonLine } from './keys/read.ts';
-import { formatBytes, parseArgument, type Spelling } from './keys/spelling.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 import { table } from './output/table.ts';
 
 const CONCURRENCY = 16;
 
-export interface LeasesFlags extends ClusterFlags, Spelling {
+export interface LeasesFlags extends ClusterFlags, EscapeOptions {
   prefix?: string;
   json?: true;
 }
@@ -127,14 +127,14 @@ function toJson({ id, ttl, grantedTtl, keys }: Lease, claims: readonly Claim[]):
   });
 }
 
-function toRow(lease: Lease, claims: readonly Claim[], spelling: Spelling): string[] {
+function toRow(lease: Lease, claims: readonly Claim[], escaping: EscapeOptions): string[] {
   const { id, ttl, grantedTtl, keys } = lease;
   const locks = claims.map(({ lock, position }) => {
-    const name = formatBytes(lock.name, spelling);
+    const name = formatBytes(lock.name, escaping);
     if (position > 0) return `waits for ${name} (position ${position})`;
     const waiting = lock.waiting === 0 ? '' : ` (${lock.waiting} waiting)`;
     return `${lock.kind === 'lock' ? 'holds' : 'leads'} ${name}${waiting}`;
   });
-  const first = keys?.[0] === undefined ? '-' : formatBytes(keys[0], spelling);
+  const first = keys?.[0] === undefined ? '-' : formatBytes(keys[0], escaping);
   return [id, `${ttl} s`, `${grantedTtl} s`, String(keys?.length ?? '?'), first, locks.join(', ')];
 }

@@ -8,7 +8,7 @@ import { formatSize } from '#contract/sizes.ts';
 import { HTTP_ROUTES } from '#proto/etcd/http.ts';
 import { requestJsonLine } from '#services/clients/json-lines.ts';
 import { matchesMethod } from '#services/clients/request-log.ts';
-import { parseArgument, type Spelling } from './keys/spelling.ts';
+import { type EscapeOptions, parseArgument } from './keys/escaping.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
 import { EXIT_OK, type Output } from './output/output.ts';
 import { Shutdown } from './shutdown.ts';
@@ -23,7 +23,7 @@ const METHODS = [
   ...['GET', 'PUT', 'POST', 'DELETE'].map((verb) => `${verb} /v2/keys`),
 ];
 
-export interface RequestsFlags extends ClusterFlags, Spelling {
+export interface RequestsFlags extends ClusterFlags, EscapeOptions {
   prefix?: string;
   method?: string;
   errors?: true;

@@ -32,9 +32,9 @@ export function createWindow(iconPath: string, saved: WindowState | null): OpenW
   const main = screen.getPrimaryDisplay();
   const others = screen.getAllDisplays().filter((display) => display.id !== main.id);
   const areas = [main, ...others].map((display) => display.workArea);
-  const { isMaximized, ...place } = placeWindow(saved, areas);
+  const { isMaximized, ...bounds } = placeWindow(saved, areas);
   const window = new BrowserWindow({
-    ...place,
+    ...bounds,
     minWidth: MIN_SIZE.width,
     minHeight: MIN_SIZE.height,
     show: false,

@@ -23,11 +23,11 @@ import type { Backend, CurrentPrincipal } from './backend.ts';
 import { callEnded, concurrencyError, withoutStatus } from './concurrency/errors.ts';
 import { Observer } from './concurrency/observer.ts';
 import {
-  leavePlace,
-  type Place,
+  deleteEntry,
   Queue,
-  type TakenPlace,
-  updatePlace,
+  type QueueEntry,
+  type TakenEntry,
+  updateEntry,
 } from './concurrency/queue.ts';
 import { sessionLease } from './concurrency/session.ts';
 import type { WaitingCalls } from './concurrency/waiting-calls.ts';
@@ -98,12 +98,12 @@ class ElectionApi {
     const lease = await sessionLease(this.#backend, wanted, principal);
     if (signal.aborted) throw callEnded();
     const queue = new Queue(this.#backend, name, principal);
-    const place = await queue.take(lease, value);
-    if (!place.isNew && !place.value.equals(value))
-      await this.#revalue(place, value, lease, principal);
-    await this.#win(queue, place, signal);
-    const leader: LeaderKey = { name, key: place.key, rev: place.createRevision, lease };
-    return { header: this.#backend.header(place.revision), leader };
+    const entry = await queue.take(lease, value);
+    if (!entry.isNew && !entry.value.equals(value))
+      await this.#revalue(entry, value, lease, principal);
+    await this.#win(queue, entry, signal);
+    const leader: LeaderKey = { name, key: entry.key, rev: entry.createRevision, lease };
+    return { header: this.#backend.header(entry.revision), leader };
   }
 
   async proclaim(
@@ -111,8 +111,8 @@ class ElectionApi {
     context: CallContext,
   ): Promise<ProclaimResponse> {
     const principal = () => this.#authenticator.of(context);
-    const { place, lease } = await this.#resume(leader, principal);
-    const { done, revision } = await updatePlace(this.#backend, place, value, lease, principal);
+    const { entry, lease } = await this.#resume(leader, principal);
+    const { done, revision } = await updateEntry(this.#backend, entry, value, lease, principal);
     if (!done) throw concurrencyError('NotElected');
     return { header: this.#backend.header(revision) };
   }
@@ -138,23 +138,23 @@ class ElectionApi {
   /** Resigning after leadership was lost is not an error. */
   async resign({ leader }: ResignRequest, context: CallContext): Promise<ResignResponse> {
     const principal = () => this.#authenticator.of(context);
-    const { place } = await this.#resume(leader, principal);
-    const { revision } = await leavePlace(this.#backend, place, principal);
+    const { entry } = await this.#resume(leader, principal);
+    const { revision } = await deleteEntry(this.#backend, entry, principal);
     return { header: this.#backend.header(revision) };
   }
 
   /** Updates the value of a candidate that campaigns again. */
   async #revalue(
-    place: Place,
+    entry: QueueEntry,
     value: Buffer,
     lease: bigint,
     principal: CurrentPrincipal,
   ): Promise<void> {
     try {
-      const { done } = await updatePlace(this.#backend, place, value, lease, principal);
+      const { done } = await updateEntry(this.#backend, entry, value, lease, principal);
       if (!done) throw concurrencyError('NotElected');
     } catch (error) {
-      await this.#leave(place);
+      await this.#leave(entry);
       throw error;
     }
   }
@@ -163,13 +163,13 @@ class ElectionApi {
    * Waits for leadership. As in etcd, a candidate whose wait fails keeps its key, unless the caller cancelled. Also as
    * in etcd, a lease that expires during the wait is not detected: the call succeeds, but a later Proclaim fails.
    */
-  async #win(queue: Queue, place: TakenPlace, signal: AbortSignal): Promise<void> {
+  async #win(queue: Queue, entry: TakenEntry, signal: AbortSignal): Promise<void> {
     try {
-      if (!place.isOwner)
-        await this.#waiting.hold(signal, (either) => queue.waitUntilOwner(place, either));
+      if (!entry.isOwner)
+        await this.#waiting.hold(signal, (either) => queue.waitUntilOwner(entry, either));
     } finally {
-      const abandoned = signal.aborted && (place.isNew || !place.isOwner);
-      if (abandoned) await this.#leave(place);
+      const abandoned = signal.aborted && (entry.isNew || !entry.isOwner);
+      if (abandoned) await this.#leave(entry);
     }
   }
 
@@ -177,16 +177,16 @@ class ElectionApi {
   async #resume(
     leader: LeaderKey | undefined,
     principal: CurrentPrincipal,
-  ): Promise<{ place: Place; lease: bigint }> {
+  ): Promise<{ entry: QueueEntry; lease: bigint }> {
     if (leader === undefined) throw concurrencyError('LeaderKeyMissing');
     const { key, rev } = leader;
     const lease = await sessionLease(this.#backend, leader.lease, principal);
-    return { place: { key, createRevision: rev }, lease };
+    return { entry: { key, createRevision: rev }, lease };
   }
 
   /** If the deletion fails, the key disappears when its lease expires. */
-  async #leave(place: Place): Promise<void> {
-    await leavePlace(this.#backend, place, () => MEMBER).catch((error: unknown) =>
+  async #leave(entry: QueueEntry): Promise<void> {
+    await deleteEntry(this.#backend, entry, () => MEMBER).catch((error: unknown) =>
       this.#deps.logger.debug('failed to withdraw a candidate', { reason: String(error) }),
     );
   }

@@ -12,7 +12,7 @@ import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { checkDeleteRange, checkDeleteRangeSize } from './checks.ts';
 import { callEnded, concurrencyError, withoutStatus } from './concurrency/errors.ts';
-import { isPresent, leavePlace, type Place, Queue } from './concurrency/queue.ts';
+import { deleteEntry, isPresent, Queue, type QueueEntry } from './concurrency/queue.ts';
 import { sessionLease } from './concurrency/session.ts';
 import type { WaitingCalls } from './concurrency/waiting-calls.ts';
 import type { ApiDeps } from './deps.ts';
@@ -67,14 +67,14 @@ class LockApi {
     const lease = await sessionLease(this.#backend, wanted, principal);
     if (signal.aborted) throw callEnded();
     const queue = new Queue(this.#backend, name, principal);
-    const place = await queue.take(lease, NO_VALUE);
-    if (!place.isOwner) return this.#wait(queue, place, signal);
+    const entry = await queue.take(lease, NO_VALUE);
+    if (!entry.isOwner) return this.#wait(queue, entry, signal);
     // A client that held the lock before this call keeps it.
-    if (signal.aborted && place.isNew) {
-      await this.#leave(place);
+    if (signal.aborted && entry.isNew) {
+      await this.#leave(entry);
       throw callEnded();
     }
-    return { header: this.#backend.header(place.revision), key: place.key };
+    return { header: this.#backend.header(entry.revision), key: entry.key };
   }
 
   async unlock({ key }: UnlockRequest, context: CallContext): Promise<UnlockResponse> {
@@ -90,20 +90,20 @@ class LockApi {
   }
 
   /** Waits for the lock. As in etcd 3.5, an expired key is detected only when it would have become the owner. */
-  async #wait(queue: Queue, place: Place, signal: AbortSignal): Promise<LockResponse> {
+  async #wait(queue: Queue, entry: QueueEntry, signal: AbortSignal): Promise<LockResponse> {
     try {
-      await this.#waiting.hold(signal, (either) => queue.waitUntilOwner(place, either));
+      await this.#waiting.hold(signal, (either) => queue.waitUntilOwner(entry, either));
     } catch (error) {
-      await this.#leave(place);
+      await this.#leave(entry);
       throw error;
     }
-    if (!(await isPresent(this.#backend, place))) throw concurrencyError('SessionExpired');
-    return { header: this.#backend.header(), key: place.key };
+    if (!(await isPresent(this.#backend, entry))) throw concurrencyError('SessionExpired');
+    return { header: this.#backend.header(), key: entry.key };
   }
 
   /** If the deletion fails, the key disappears when its lease expires. */
-  async #leave(place: Place): Promise<void> {
-    await leavePlace(this.#backend, place, () => MEMBER).catch((error: unknown) =>
+  async #leave(entry: QueueEntry): Promise<void> {
+    await deleteEntry(this.#backend, entry, () => MEMBER).catch((error: unknown) =>
       this.#deps.logger.debug('failed to release a lock', { reason: String(error) }),
     );
   }

@@ -41,7 +41,7 @@ export class HistoryCleaner implements Upkeep {
       if (page === undefined) break;
       // Each event identifies the version that it replaced.
       const ended = page.events.filter(
-        ({ place, row }) => previousMain(row) > 0 && revisionMain(place) <= revision,
+        ({ eventKey, row }) => previousMain(row) > 0 && revisionMain(eventKey) <= revision,
       );
       const last = Math.min(page.last, revision);
       await connections.run({

@@ -98,18 +98,18 @@ export function newestKeyValue(store: Reader, key: Buffer, row: Buffer): KeyValu
 
 /** Returns the row of `revisions` that holds the value, without copying; see StateStore.peek. */
 export function peekNewestEvent(revisions: RevisionReader, row: Buffer): Buffer {
-  copyRevisionKey(row, place);
-  const event = revisions.peek(place);
+  copyRevisionKey(row, scratchKey);
+  const event = revisions.peek(scratchKey);
   assert(event !== undefined, 'the newest version of a key is missing');
   return event;
 }
 
 /** A scratch key for lookups, which the store does not retain. */
-const place = revisionKey(0, 0);
+const scratchKey = revisionKey(0, 0);
 
 function newestEvent(store: Reader, row: Buffer): Buffer {
-  writeRevisionKey(place, currentMod(row), currentSub(row));
-  const event = store.get('revisions', place);
+  writeRevisionKey(scratchKey, currentMod(row), currentSub(row));
+  const event = store.get('revisions', scratchKey);
   assert(event !== undefined, 'the newest version of a key is missing');
   return event;
 }

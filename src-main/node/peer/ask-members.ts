@@ -18,7 +18,7 @@ export async function askMembers(
   versions: Pick<PeerIdentity, 'version' | 'apiVersion'>,
   tls?: SecurePeers,
 ): Promise<PeerMembers> {
-  const stranger: PeerIdentity = {
+  const nonMember: PeerIdentity = {
     clusterId: 0n,
     memberId: 0n,
     host: '',
@@ -26,7 +26,7 @@ export async function askMembers(
     startMs: 0,
     ...versions,
   };
-  const { socket } = await new PeerDialer(stranger, tls).dial({ id: 0n, ...address }, 'members');
+  const { socket } = await new PeerDialer(nonMember, tls).dial({ id: 0n, ...address }, 'members');
   try {
     return PeerMembers.decode(await firstFrame(socket));
   } finally {

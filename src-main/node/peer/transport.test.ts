@@ -14,7 +14,7 @@ import { MAX_UNKNOWN_PEERS, type PeerHandler } from './types.ts';
 
 const CLUSTER = 77n;
 const REMOVED = 66n;
-const STRANGER = {
+const NON_MEMBER = {
   clusterId: CLUSTER,
   memberId: 9n,
   version: 'x',
@@ -101,7 +101,7 @@ const port = () => freeBasePort(1);
 /** Simulates a dying member that accepts connections and data, but never responds or closes. */
 async function dying(id: bigint) {
   const address = { id, host: '127.0.0.1', port: await port() };
-  const self = { ...STRANGER, ...address, memberId: id };
+  const self = { ...NON_MEMBER, ...address, memberId: id };
   const sockets: Socket[] = [];
   const server = createServer(async (socket) => {
     sockets.push(socket);
@@ -211,7 +211,7 @@ describe('snapshots', () => {
     const sent = a.transport.sendSnapshot(2n, header, chunks('one')).catch(String);
     await arrives;
     server.close();
-    const back = await member(2n, address.port, {}, STRANGER.startMs + 1);
+    const back = await member(2n, address.port, {}, NON_MEMBER.startMs + 1);
     back.transport.setPeers([a.address]);
     expect(await sent).toContain('has restarted');
     const sendAndLook = () => {
@@ -252,7 +252,7 @@ describe('the peer listener', () => {
   ])('rejects a hello %s', async (_what, clusterId, from, to) => {
     const b = await member(2n, await port());
     const socket = connect({ host: '127.0.0.1', port: b.address.port });
-    socket.write(hello({ ...STRANGER, clusterId, memberId: from }, to, 'raft'));
+    socket.write(hello({ ...NON_MEMBER, clusterId, memberId: from }, to, 'raft'));
     const answer = await new Promise<Buffer>((resolve) => socket.once('data', resolve));
     expect(answer.toString('latin1')).toMatch(/is not|this is member|was removed/);
     socket.destroy();
@@ -282,7 +282,7 @@ describe('the peer listener', () => {
   test('tracks at most MAX_UNKNOWN_PEERS unknown members', async () => {
     const b = await member(2n, await port());
     const dialled = Array.from({ length: MAX_UNKNOWN_PEERS + 1 }, (_, i) =>
-      new PeerDialer({ ...STRANGER, memberId: 100n + BigInt(i) }).dial(b.address, 'raft'),
+      new PeerDialer({ ...NON_MEMBER, memberId: 100n + BigInt(i) }).dial(b.address, 'raft'),
     );
     const sockets = (await Promise.all(dialled)).map(({ socket }) => socket);
     b.seen.unreachable.length = 0;
@@ -352,7 +352,7 @@ describe('membership', () => {
 
   test('a removed ID from another cluster gets a plain refusal, not a removal notice', async () => {
     const b = await member(2n, await port());
-    const dialled = new PeerDialer({ ...STRANGER, clusterId: 5n, memberId: REMOVED }).dial(
+    const dialled = new PeerDialer({ ...NON_MEMBER, clusterId: 5n, memberId: REMOVED }).dial(
       b.address,
       'raft',
     );

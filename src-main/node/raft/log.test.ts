@@ -198,7 +198,7 @@ describe('RaftLog', () => {
   });
 
   it('tracks its size in bytes through appends, truncation, compaction and restore', () => {
-    const weigh = (log: RaftLog) => log.bytesBetween(log.baseIndex, log.lastIndex);
+    const sizeOf = (log: RaftLog) => log.bytesBetween(log.baseIndex, log.lastIndex);
     const log = new RaftLog({ index: 5, term: 1 }, [entry(6, 1, 10), entry(7, 1, 20)], 5, 5);
     expect(log.bytes).toBe(30 + 2 * ENTRY_OVERHEAD_BYTES);
     log.append(entry(8, 2, 30));
@@ -214,7 +214,7 @@ describe('RaftLog', () => {
     expect(log.bytes).toBe(0);
     log.append(entry(10, 3, 9));
     log.restore(20, 4);
-    expect([log.bytes, weigh(log)]).toEqual([0, 0]);
+    expect([log.bytes, sizeOf(log)]).toEqual([0, 0]);
   });
 
   it('finds the compaction index that keeps at most a given number of bytes', () => {

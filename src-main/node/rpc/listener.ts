@@ -52,7 +52,9 @@ export class SniffingListener {
     const bound: ListenAddress[] = [];
     try {
       for (const address of addresses) {
-        const same = addresses.filter((other) => other === address || isSamePlace(address, other));
+        const same = addresses.filter(
+          (other) => other === address || isSameAddress(address, other),
+        );
         const earlier = bound[addresses.findIndex((other) => same.includes(other))];
         bound.push(earlier ?? (await this.#bind(address, same)));
       }
@@ -158,7 +160,7 @@ export class SniffingListener {
 }
 
 /** Port 0 selects a new port each time. */
-function isSamePlace(a: ListenAddress, b: ListenAddress): boolean {
+function isSameAddress(a: ListenAddress, b: ListenAddress): boolean {
   if (a.path !== undefined || b.path !== undefined) return a.path === b.path;
   return a.host === b.host && a.port === b.port && a.port !== 0;
 }

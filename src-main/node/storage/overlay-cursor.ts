@@ -34,8 +34,8 @@ export class OverlayCursor {
 
   next(): OverlayEntry | undefined {
     const leaf = this.#leaves[this.#leafAt];
-    const place = leaf?.[this.#at];
-    if (leaf === undefined || place === undefined || this.#isPast(place)) {
+    const address = leaf?.[this.#at];
+    if (leaf === undefined || address === undefined || this.#isPast(address)) {
       this.#leafAt = -1;
       return undefined;
     }
@@ -44,18 +44,18 @@ export class OverlayCursor {
       this.#leafAt++;
       this.#at = 0;
     }
-    return { key: this.#rows.key(place), value: this.#rows.value(place) };
+    return { key: this.#rows.key(address), value: this.#rows.value(address) };
   }
 
-  #isPast(place: RowAddress): boolean {
+  #isPast(address: RowAddress): boolean {
     if (this.#stop === undefined) return false;
-    const order = this.#rows.compare(place, this.#stop);
+    const order = this.#rows.compare(address, this.#stop);
     if (order === 0) return !this.#stopInclusive;
     return this.#reverse ? order < 0 : order > 0;
   }
 
-  #isAt(place: RowAddress | undefined, bound: Uint8Array): boolean {
-    return place !== undefined && this.#rows.compare(place, bound) === 0;
+  #isAt(address: RowAddress | undefined, bound: Uint8Array): boolean {
+    return address !== undefined && this.#rows.compare(address, bound) === 0;
   }
 
   #seekFirst(bound: Uint8Array | undefined, inclusive: boolean): void {

@@ -58,11 +58,11 @@ export class Overlay {
     const unsorted = this.#unsorted;
     if (unsorted.length > 0) {
       for (; this.#namedCount < unsorted.length; this.#namedCount++) {
-        const place = unsorted[this.#namedCount] as RowAddress;
-        this.#named.set(nameOf(this.#rows.key(place)), place);
+        const address = unsorted[this.#namedCount] as RowAddress;
+        this.#named.set(nameOf(this.#rows.key(address)), address);
       }
-      const place = this.#named.get(nameOf(key));
-      if (place !== undefined) return this.#rows.value(place);
+      const address = this.#named.get(nameOf(key));
+      if (address !== undefined) return this.#rows.value(address);
     }
     // Most lookups of revisions are for rows that are older than all of these.
     const first = this.#leaves[0]?.[0];
@@ -76,13 +76,13 @@ export class Overlay {
   /** Copies the key and the value. */
   set(key: Uint8Array, value: Uint8Array | typeof TOMBSTONE): void {
     if (key.length > this.#longestKeyBytes) this.#longestKeyBytes = key.length;
-    const place = this.#rows.add(key, value);
+    const address = this.#rows.add(key, value);
     if (this.#unsorted.length === 0 && (this.#size < SMALL_ENTRIES || this.#isAfterAll(key))) {
-      this.#insert(key, place);
+      this.#insert(key, address);
       return;
     }
-    this.#unsorted.push(place);
-    this.#added(place);
+    this.#unsorted.push(address);
+    this.#added(address);
   }
 
   /** Returns a cursor over the entries in order, including tombstones. */
@@ -93,8 +93,8 @@ export class Overlay {
 
   /** Visits every entry. The only guaranteed order is that the newest write of a key comes last. */
   forEach(visit: (key: Buffer, value: OverlayValue) => void): void {
-    const visitAll = (places: readonly RowAddress[]) => {
-      for (const place of places) visit(this.#rows.key(place), this.#rows.value(place));
+    const visitAll = (addresses: readonly RowAddress[]) => {
+      for (const address of addresses) visit(this.#rows.key(address), this.#rows.value(address));
     };
     for (const leaf of this.#leaves) visitAll(leaf);
     visitAll(this.#unsorted);
@@ -111,10 +111,10 @@ export class Overlay {
     this.#unsorted = [];
     this.#named.clear();
     this.#namedCount = 0;
-    for (const place of unsorted) {
+    for (const address of unsorted) {
       this.#size--;
-      this.#dataBytes -= this.#rows.dataBytes(place);
-      this.#insert(this.#rows.key(place), place);
+      this.#dataBytes -= this.#rows.dataBytes(address);
+      this.#insert(this.#rows.key(address), address);
     }
   }
 
@@ -123,13 +123,13 @@ export class Overlay {
     return last === undefined || this.#rows.compare(last, key) < 0;
   }
 
-  #insert(key: Uint8Array, place: RowAddress): void {
+  #insert(key: Uint8Array, address: RowAddress): void {
     if (this.#isAfterAll(key)) {
       // Ascending inserts fill each leaf completely.
       const last = this.#leaves.at(-1);
-      if (last === undefined || last.length >= LEAF_LIMIT) this.#leaves.push([place]);
-      else last.push(place);
-      this.#added(place);
+      if (last === undefined || last.length >= LEAF_LIMIT) this.#leaves.push([address]);
+      else last.push(address);
+      this.#added(address);
       return;
     }
     const leafAt = leafIndex(this.#rows, this.#leaves, key);
@@ -137,18 +137,18 @@ export class Overlay {
     const at = lowerBound(this.#rows, leaf, key);
     const found = leaf[at];
     if (found !== undefined && this.#rows.compare(found, key) === 0) {
-      this.#dataBytes += this.#rows.dataBytes(place) - this.#rows.dataBytes(found);
-      leaf[at] = place;
+      this.#dataBytes += this.#rows.dataBytes(address) - this.#rows.dataBytes(found);
+      leaf[at] = address;
       return;
     }
-    leaf.splice(at, 0, place);
-    this.#added(place);
+    leaf.splice(at, 0, address);
+    this.#added(address);
     if (leaf.length > LEAF_LIMIT) this.#leaves.splice(leafAt + 1, 0, leaf.splice(leaf.length >> 1));
   }
 
-  #added(place: RowAddress): void {
+  #added(address: RowAddress): void {
     this.#size++;
-    this.#dataBytes += this.#rows.dataBytes(place);
+    this.#dataBytes += this.#rows.dataBytes(address);
   }
 }
 

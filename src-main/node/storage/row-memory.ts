@@ -66,16 +66,16 @@ export class RowMemory {
     return (this.#blocks.length - 1) * BLOCK_WORDS + word;
   }
 
-  key(place: RowAddress): Buffer {
-    const { bytes, words } = this.#blockOf(place);
-    const word = place % BLOCK_WORDS;
+  key(address: RowAddress): Buffer {
+    const { bytes, words } = this.#blockOf(address);
+    const word = address % BLOCK_WORDS;
     const start = word * WORD_BYTES + HEADER_BYTES;
     return bytes.subarray(start, start + (words[word] as number));
   }
 
-  value(place: RowAddress): OverlayValue {
-    const { bytes, words } = this.#blockOf(place);
-    const word = place % BLOCK_WORDS;
+  value(address: RowAddress): OverlayValue {
+    const { bytes, words } = this.#blockOf(address);
+    const word = address % BLOCK_WORDS;
     const length = words[word + 1] as number;
     if (length === TOMBSTONE_LENGTH) return TOMBSTONE;
     const start = word * WORD_BYTES + HEADER_BYTES + (words[word] as number);
@@ -90,16 +90,16 @@ export class RowMemory {
   }
 
   /** Returns the combined size of a row's key and value. */
-  dataBytes(place: RowAddress): number {
-    const { words } = this.#blockOf(place);
-    const word = place % BLOCK_WORDS;
+  dataBytes(address: RowAddress): number {
+    const { words } = this.#blockOf(address);
+    const word = address % BLOCK_WORDS;
     return (words[word] as number) + Math.max(0, words[word + 1] as number);
   }
 
   /** Compares a row's key with another key, in the order of `compareKeys`. */
-  compare(place: RowAddress, key: Uint8Array): number {
-    const { bytes, words } = this.#blockOf(place);
-    const word = place % BLOCK_WORDS;
+  compare(address: RowAddress, key: Uint8Array): number {
+    const { bytes, words } = this.#blockOf(address);
+    const word = address % BLOCK_WORDS;
     const length = words[word] as number;
     const start = word * WORD_BYTES + HEADER_BYTES;
     const shorter = Math.min(length, key.length);
@@ -111,8 +111,8 @@ export class RowMemory {
     return length - key.length;
   }
 
-  #blockOf(place: RowAddress): Block {
-    return this.#blocks[Math.floor(place / BLOCK_WORDS)] as Block;
+  #blockOf(address: RowAddress): Block {
+    return this.#blocks[Math.floor(address / BLOCK_WORDS)] as Block;
   }
 
   /** Adds a block. Blocks start small because most tables are nearly empty. An oversized row gets its own block. */

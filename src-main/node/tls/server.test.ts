@@ -22,7 +22,7 @@ import { createSecureServer, type SecureServerOptions } from './server.ts';
 const HOSTS = ['127.0.0.1', 'localhost'];
 const dir = mkdtempSync(join(tmpdir(), 'raftdeck-tls-'));
 const authority = makeCertificate({ commonName: 'authority', isAuthority: true, days: 1 });
-const stranger = makeCertificate({ commonName: 'stranger', isAuthority: true, days: 1 });
+const untrusted = makeCertificate({ commonName: 'stranger', isAuthority: true, days: 1 });
 const issued = (wish: Partial<CertificateOptions> = {}, issuer: Issuer = authority) =>
   makeCertificate({ hosts: HOSTS, days: 1, issuer, ...wish });
 const node = issued();
@@ -93,7 +93,7 @@ test('accepts only valid certificates of the trusted CA, and reports their commo
   const past = { from: new Date(Date.now() - 3 * 86_400_000), days: 1 };
   expect(await ask(port, alice)).toBe('hello alice');
   expect(await ask(port)).toBeUndefined();
-  expect(await ask(port, issued({}, stranger))).toBeUndefined();
+  expect(await ask(port, issued({}, untrusted))).toBeUndefined();
   expect(await ask(port, issued(past))).toBeUndefined();
   expect(reasons).toEqual([
     'no certificate was presented',

@@ -30,7 +30,7 @@ export interface WalFiles {
 
 async function openFile(path: string, flags: string): Promise<WalFile> {
   const handle = await open(path, flags, 0o600);
-  const place = new SyncPolicy();
+  const policy = new SyncPolicy();
   const sync = () =>
     new Promise<void>((resolve, reject) => {
       fdatasync(handle.fd, (error) => (error === null ? resolve() : reject(error)));
@@ -38,14 +38,14 @@ async function openFile(path: string, flags: string): Promise<WalFile> {
   return {
     // A synchronous write to the page cache is faster than a round trip to the thread pool.
     async write(bytes, position) {
-      place.wrote(bytes.length);
+      policy.wrote(bytes.length);
       return writeSync(handle.fd, bytes, 0, bytes.length, position);
     },
     async datasync() {
       const startedMs = performance.now();
-      if (place.isInline) fdatasyncSync(handle.fd);
+      if (policy.isInline) fdatasyncSync(handle.fd);
       else await sync();
-      place.synced(performance.now() - startedMs);
+      policy.synced(performance.now() - startedMs);
     },
     truncate: (length) => handle.truncate(length),
     close: () => handle.close(),

@@ -249,10 +249,10 @@ function recordCrc(record: Buffer, sequence: number, offset: number): number {
 
 /** Computes the CRC of a record's position and header. Continuing it over the items gives the record's CRC. */
 export function headerCrc(header: Buffer, sequence: number, offset: number): number {
-  const place = Buffer.allocUnsafe(16);
-  writeU64(place, sequence, 0);
-  writeU64(place, offset, 8);
-  return crc32(header.subarray(0, 12), crc32(place));
+  const location = Buffer.allocUnsafe(16);
+  writeU64(location, sequence, 0);
+  writeU64(location, offset, 8);
+  return crc32(header.subarray(0, 12), crc32(location));
 }
 
 /** Terms and indexes are exact numbers up to 2^53, and two 32-bit halves are faster than a bigint. */

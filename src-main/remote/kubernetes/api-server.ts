@@ -39,13 +39,13 @@ interface Login {
 }
 
 export class ApiServer implements Disposable {
-  readonly #place: KubeTarget;
+  readonly #kubeTarget: KubeTarget;
   #login: Promise<Login> | null = null;
   readonly #clock: Clock;
 
-  constructor(place: KubeTarget, clock: Clock = systemClock) {
+  constructor(kubeTarget: KubeTarget, clock: Clock = systemClock) {
     this.#clock = clock;
-    this.#place = place;
+    this.#kubeTarget = kubeTarget;
   }
 
   async namespace(): Promise<string> {
@@ -122,7 +122,7 @@ export class ApiServer implements Disposable {
     const expiresAtMs = (await this.#login)?.credentials.expiresAtMs ?? Number.POSITIVE_INFINITY;
     if (expiresAtMs - EARLY_MS < Date.now()) this.dispose();
     if (this.#login !== null) return this.#login;
-    const login = logIn(this.#place, isStale);
+    const login = logIn(this.#kubeTarget, isStale);
     this.#login = login;
     // A failed login is not cached.
     login.catch(() => {

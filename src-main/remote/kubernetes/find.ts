@@ -38,11 +38,12 @@ export function kubeContexts(kubeconfig?: string): KubeContexts {
 
 /** Searches all namespaces. If that is forbidden, it searches the context's namespace and kube-system. */
 export async function findEtcd(
-  place: KubeTarget & { namespace?: string | undefined },
+  kubeTarget: KubeTarget & { namespace?: string | undefined },
 ): Promise<FoundInKubernetes> {
-  const api = new ApiServer(place);
+  const api = new ApiServer(kubeTarget);
   try {
-    if (place.namespace !== undefined) return await searchNamespaces(api, [place.namespace]);
+    if (kubeTarget.namespace !== undefined)
+      return await searchNamespaces(api, [kubeTarget.namespace]);
     try {
       return {
         clusters: await clustersOf(api, await podsIn(api, null)),
@@ -59,9 +60,9 @@ export async function findEtcd(
 }
 
 export async function findCredentials(
-  place: Omit<ViaKubernetes, 'kind'>,
+  kubeTarget: Omit<ViaKubernetes, 'kind'>,
 ): Promise<KubeCredentials> {
-  const pods = new MemberPods(place);
+  const pods = new MemberPods(kubeTarget);
   try {
     return await pods.credentials();
   } finally {

@@ -58,10 +58,10 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
     return Object.fromEntries(await Promise.all(Object.entries(files).map(read)));
   }
 
-  const place = (context = 'admin') => ({ kubeconfig: kubernetes.kubeconfig, context });
+  const kubeTarget = (context = 'admin') => ({ kubeconfig: kubernetes.kubeconfig, context });
 
   async function find(kind: KubeEtcd['kind']): Promise<KubeEtcd> {
-    const { clusters } = await findEtcd(place());
+    const { clusters } = await findEtcd(kubeTarget());
     const found = clusters.find((cluster) => cluster.kind === kind);
     if (found === undefined) throw new Error(`there is no ${kind}`);
     return found;
@@ -72,7 +72,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
     { namespace, labels, endpoints }: KubeEtcd,
     tls: (way: KubernetesTunnel) => Omit<TlsSettings, 'skipVerify'>,
   ) {
-    const way = new KubernetesTunnel({ kind: 'kubernetes', ...place(), namespace, labels });
+    const way = new KubernetesTunnel({ kind: 'kubernetes', ...kubeTarget(), namespace, labels });
     const access = new Access({ tls: { ...tls(way), skipVerify: false }, tunnel: way });
     const connection = new EtcdConnection(endpoints, { access });
     return {
@@ -93,7 +93,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
     const { port: metricsPort } = server.address() as AddressInfo;
     kubernetes.kubelet.ports.set('kube-system/etcd-control-1:2381', metricsPort);
     const { namespace, labels } = await find('controlPlane');
-    const tunnel = new KubernetesTunnel({ kind: 'kubernetes', ...place(), namespace, labels });
+    const tunnel = new KubernetesTunnel({ kind: 'kubernetes', ...kubeTarget(), namespace, labels });
     const access = new Access({ tunnel });
     onTestFinished(() => {
       access.dispose();
@@ -107,7 +107,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
 
   it('is found and read, and found again when its pod was replaced', async () => {
     const cluster = await find('controlPlane');
-    const { onNode } = await findCredentials({ ...place(), ...cluster });
+    const { onNode } = await findCredentials({ ...kubeTarget(), ...cluster });
     const pki = '/etc/kubernetes/pki/etcd';
     expect(onNode?.command.join(' ')).toBe(
       `ssh ${NODE_ADDRESS} sudo cat ${pki}/ca.crt ${pki}/healthcheck-client.crt ${pki}/healthcheck-client.key`,
@@ -147,7 +147,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
 
   it('is reached with the certificates in its Secret, which are reloaded after a change', async () => {
     const cluster = await find('vcluster');
-    const { ca, cert, key, refused } = await findCredentials({ ...place(), ...cluster });
+    const { ca, cert, key, refused } = await findCredentials({ ...kubeTarget(), ...cluster });
     expect([refused, ca?.key, cert?.key, key?.key]).toEqual([
       null,
       'etcd-ca.crt',
@@ -179,7 +179,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
   });
 
   it('is found by a user without permissions after the suggested RBAC manifests are applied', async () => {
-    const jane = { ...place('jane'), namespace: 'team' };
+    const jane = { ...kubeTarget('jane'), namespace: 'team' };
     const { refused, clusters } = await findEtcd(jane);
     expect([clusters, refused?.message]).toEqual([
       [],

@@ -123,8 +123,8 @@ describe.skipIf(!hasOpenssl)('loadTls', () => {
     const server = await desk.sign('server', 'DNS:localhost');
     const trusted = (ca: string) => handshake(server, load({ ca: file(ca) }).context);
     expect(await trusted(desk.ca)).toBe(true);
-    const stranger = new Authority(dir, 'stranger');
-    expect(await trusted(stranger.ca)).toBe(false);
+    const untrusted = new Authority(dir, 'stranger');
+    expect(await trusted(untrusted.ca)).toBe(false);
   });
 });
 

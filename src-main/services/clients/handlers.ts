@@ -1,6 +1,6 @@
 import type { RequestBatch } from '#contract/clients/rows.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import type { Weight } from '../session/stream.ts';
+import type { ItemSize } from '../session/stream.ts';
 import type { ClientInspector } from './inspector.ts';
 
 const ROW_BYTES = 300;
@@ -27,14 +27,14 @@ export function clientHandlers(
       },
       'clients.requests': {
         mode: 'queue',
-        weigh: weighBatch,
+        sizeOf: sizeOfBatch,
         open: (input, sink) => clients(input).requests(input, sink),
       },
     },
   };
 }
 
-function weighBatch({ rows }: RequestBatch): Weight {
+function sizeOfBatch({ rows }: RequestBatch): ItemSize {
   let bytes = 0;
   for (const { messages, requestBytes, responseBytes } of rows) {
     bytes +=

@@ -62,9 +62,9 @@ export class ClusterAppearances {
   }
 
   arranged<C extends { id: string }>(clusters: readonly C[]): C[] {
-    const places = new Map(this.#order.map((id, place) => [id, place]));
-    const placeOf = ({ id }: C) => places.get(id) ?? places.size;
-    return [...clusters].sort((a, b) => placeOf(a) - placeOf(b));
+    const positions = new Map(this.#order.map((id, position) => [id, position]));
+    const positionOf = ({ id }: C) => positions.get(id) ?? positions.size;
+    return [...clusters].sort((a, b) => positionOf(a) - positionOf(b));
   }
 
   /** Throws DataDir. */

@@ -160,8 +160,8 @@ async function restoreWithUsers(etcd?: string): Promise<void> {
   // The certificate for other clients grants no access without a login.
   const { ca, program } = certificateFiles(join(dir, 'clusters', copy));
   const files = ['--cacert', ca, '--cert', program, '--key', program];
-  const stranger = () => etcdctl('--endpoints', endpoints.join(), ...files, 'get', '/k');
-  expect(stranger).toThrow(/permission denied|user name is empty/);
+  const readWithoutUser = () => etcdctl('--endpoints', endpoints.join(), ...files, 'get', '/k');
+  expect(readWithoutUser).toThrow(/permission denied|user name is empty/);
   const members = etcdctl('--endpoints', endpoints.join(), ...files, ...root, 'member', 'list');
   expect(members).not.toContain('http://');
 }

@@ -50,7 +50,7 @@ interface SavedId {
 }
 
 /** The folder of a test cluster, and the TLS settings that it has provided. */
-interface TestPlace {
+interface TestClusterRef {
   folder: string;
   settings: AccessSettings;
 }
@@ -81,7 +81,7 @@ export class Cluster implements Disposable {
   readonly #ownNodes: OwnNodes | undefined;
   readonly #traits: () => ClusterTraits;
   readonly #access: Access;
-  readonly #test: TestPlace | undefined;
+  readonly #test: TestClusterRef | undefined;
   readonly #identity: ClusterIdentity;
   /** The endpoints that the user entered. Those of a remote cluster can be edited. */
   #endpoints: string[];
@@ -96,7 +96,7 @@ export class Cluster implements Disposable {
       supervisor: ClusterSupervisor | null;
       access: Access;
       saved?: SavedId;
-      test?: TestPlace;
+      test?: TestClusterRef;
     },
     operationsDir: string,
     times: Times,
@@ -215,7 +215,13 @@ export class Cluster implements Disposable {
 
   /** Also creates the entry of a test cluster, and that of a snapshot, whose traits describe the file. */
   static remote(
-    profile: { id: string; endpoints: string[]; access: Access; saved?: SavedId; test?: TestPlace },
+    profile: {
+      id: string;
+      endpoints: string[];
+      access: Access;
+      saved?: SavedId;
+      test?: TestClusterRef;
+    },
     traits: () => ClusterTraits,
     operationsDir: string,
     times: Times,

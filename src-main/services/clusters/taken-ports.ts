@@ -11,7 +11,7 @@ const SERVES_WITHIN_MS = 30_000;
 
 /**
  * Moves stopped nodes whose ports another process uses to free ports, and updates their peer URLs through the remaining
- * nodes. Returns true if any node moved; call `settlePorts` once all nodes run. Throws PortInUse if the remaining nodes
+ * nodes. Returns true if any node moved; call `dropOldPorts` once all nodes run. Throws PortInUse if the remaining nodes
  * are not a quorum.
  */
 export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {

@@ -98,7 +98,7 @@ export function diffHandlers(
       },
       'diff.rows': {
         mode: 'queue',
-        weigh: ({ rows }) => ({
+        sizeOf: ({ rows }) => ({
           count: rows.length,
           bytes: rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0),
         }),

@@ -24,7 +24,7 @@ import { KeyFollower } from './live/key-follower.ts';
 import type { PageEnds } from './page-ends.ts';
 import { addSampleKeys } from './sample-keys.ts';
 import { saveChanges } from './save-changes.ts';
-import { openSearch, weighSearch } from './search/key-search.ts';
+import { openSearch, sizeOfSearch } from './search/key-search.ts';
 import { type KeyReader, readerOf } from './stale-reads.ts';
 import type { StoreKeys } from './store-keys.ts';
 import { markPartial } from './unreadable-keys.ts';
@@ -112,12 +112,12 @@ export function keyHandlers(
       },
       'keys.search': {
         mode: 'queue',
-        weigh: weighSearch,
+        sizeOf: sizeOfSearch,
         open: (input, sink) => openSearch(reader(input), input, sink, connection(input)),
       },
       'keys.sort': {
         mode: 'queue',
-        weigh: weighSearch,
+        sizeOf: sizeOfSearch,
         open: (input, sink) => openSearch(reader(input), input, sink, connection(input)),
       },
     },

@@ -40,7 +40,7 @@ export async function keyLevel(
     end,
     revision: input.revision ?? 0,
     // The next entry of a level usually differs only in the last byte.
-    reachBytes: input.from === undefined ? undefined : 1,
+    suffixBytes: input.from === undefined ? undefined : 1,
   });
   const until = clock.nowMs() + PAGE_MS;
   let rows = LEAP_ROWS;

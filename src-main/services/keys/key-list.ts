@@ -28,15 +28,15 @@ export async function listKeys(
     skip === 0 ? { key, left: 0 } : await seekOffset(etcd, { key, end, revision }, skip, options);
   const isFirst = input.after === undefined && skip === 0;
   const firstUntil = isFirst && input.mayCountLater ? endWithin(ends.after(key), end) : undefined;
-  const reachBytes =
+  const suffixBytes =
     isFirst && firstUntil === undefined
       ? undefined
-      : (ends.reachBytesAt(position.key) ?? ROW_REACH_BYTES);
+      : (ends.suffixBytesAt(position.key) ?? ROW_REACH_BYTES);
   const cursor = new RangeCursor((request) => etcd.range({ ...request, keysOnly: true }, options), {
     key: position.key,
     end,
     revision,
-    reachBytes,
+    suffixBytes,
     firstUntil,
   });
   let chunkRows = FIRST_CHUNK_ROWS;

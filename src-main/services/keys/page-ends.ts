@@ -17,17 +17,17 @@ interface FirstPage {
 
 export class PageEnds {
   #pages: FirstPage[] = [];
-  #continuations: { from: Buffer; reachBytes: number }[] = [];
+  #continuations: { from: Buffer; suffixBytes: number }[] = [];
 
   /** Records the cursor's prefix length for the page that will start at `from`. */
   learnContinuation(from: Buffer, sharedBytes: number): void {
-    const reachBytes = Math.max(0, from.length - sharedBytes);
-    this.#continuations = [{ from, reachBytes }, ...this.#continuations].slice(0, MAX_ENDS);
+    const suffixBytes = Math.max(0, from.length - sharedBytes);
+    this.#continuations = [{ from, suffixBytes }, ...this.#continuations].slice(0, MAX_ENDS);
   }
 
-  /** Returns the cursor's `reachBytes` for a page that continues a recent one. */
-  reachBytesAt(from: Buffer): number | undefined {
-    return this.#continuations.find((known) => known.from.equals(from))?.reachBytes;
+  /** Returns the cursor's `suffixBytes` for a page that continues a recent one. */
+  suffixBytesAt(from: Buffer): number | undefined {
+    return this.#continuations.find((known) => known.from.equals(from))?.suffixBytes;
   }
 
   /**

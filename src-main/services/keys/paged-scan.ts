@@ -64,7 +64,7 @@ export async function* scanPages(
   const cursor = new RangeCursor(read, { key, end, revision: options.revision });
   let limit = keysOnly ? FIRST_PAGE_NAMES : FIRST_PAGE_KEYS;
   let isMixed = false;
-  let looked = 0;
+  let scanned = 0;
   while (!cursor.hasEnded) {
     let rows: readonly KeyValue[];
     try {
@@ -82,8 +82,8 @@ export async function* scanPages(
       continue;
     }
     // After a compaction there may be more keys than were counted at first.
-    const remaining = Math.max(rows.length, (cursor.count ?? 0) - looked);
-    looked += rows.length;
+    const remaining = Math.max(rows.length, (cursor.count ?? 0) - scanned);
+    scanned += rows.length;
     yield { rows, revision: cursor.revision, remaining, isMixed, isLast: cursor.hasEnded };
     if (rows.length > 0) {
       limit = nextLimit(rows, limit, keysOnly ? MAX_PAGE_NAMES : MAX_PAGE_KEYS);

@@ -84,21 +84,21 @@ for (const [name, make] of Object.entries(SPACES)) {
     const keys = new Keys(make());
 
     it('reads to the end without gaps or duplicates', async () => {
-      for (const reachBytes of [undefined, 1, ROW_REACH_BYTES]) {
+      for (const suffixBytes of [undefined, 1, ROW_REACH_BYTES]) {
         const [second = FIRST] = keys.all.slice(1);
-        const start = reachBytes === undefined ? FIRST : second;
+        const start = suffixBytes === undefined ? FIRST : second;
         const cursor = new RangeCursor(keys.range, {
           key: start,
           end: NO_END,
           revision: 1,
-          reachBytes,
+          suffixBytes,
         });
         const read: Buffer[] = [];
         while (!cursor.hasEnded) read.push(...(await cursor.read(900)).map((kv) => kv.key));
-        const wanted = reachBytes === undefined ? keys.all : keys.all.slice(1);
+        const wanted = suffixBytes === undefined ? keys.all : keys.all.slice(1);
         expect(read.length).toBe(wanted.length);
         expect(read.every((key, i) => key === wanted[i])).toBe(true);
-        expect(cursor.count).toBe(reachBytes === undefined ? keys.all.length : null);
+        expect(cursor.count).toBe(suffixBytes === undefined ? keys.all.length : null);
       }
     });
 

@@ -32,8 +32,8 @@ export interface CursorStart {
    * If undefined, the first request covers the whole range and counts it. Otherwise no count is needed, and the first
    * request covers the keys that differ from `key` only in this many trailing bytes.
    */
-  reachBytes?: number | undefined;
-  /** With `reachBytes`, an end for the first request that is known to cover few keys. */
+  suffixBytes?: number | undefined;
+  /** With `suffixBytes`, an end for the first request that is known to cover few keys. */
   firstUntil?: Buffer | undefined;
 }
 
@@ -65,10 +65,10 @@ export class RangeCursor {
     this.#end = start.end;
     this.#key = start.key;
     this.revision = start.revision;
-    const { key, reachBytes } = start;
-    this.#isFirst = reachBytes === undefined;
+    const { key, suffixBytes } = start;
+    this.#isFirst = suffixBytes === undefined;
     this.#firstUntil = start.firstUntil;
-    this.#shared = reachBytes === undefined ? 0 : Math.max(0, key.length - reachBytes);
+    this.#shared = suffixBytes === undefined ? 0 : Math.max(0, key.length - suffixBytes);
     this.#folder = folderBytes(key);
   }
 

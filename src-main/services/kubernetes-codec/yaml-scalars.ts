@@ -1,7 +1,7 @@
 // Quotes and folds scalars as kubectl does, which follows YAML 1.1.
 
 /** Where a scalar starts, the indentation of its further lines, and the column after which it is folded. */
-export interface Place {
+export interface Position {
   column: number;
   indent: number;
   width: number;
@@ -45,17 +45,17 @@ export function isSimpleKey(key: string): boolean {
   return Buffer.byteLength(key) <= MAX_SIMPLE_KEY_BYTES && !/[\n\r\x85\u2028\u2029]/.test(key);
 }
 
-/** `place` is null for a simple key, which is never folded. */
-export function formatString(text: string, place: Place | null): string {
-  if (UNPRINTABLE.test(text)) return doubleQuoted(text, place);
+/** `position` is null for a simple key, which is never folded. */
+export function formatString(text: string, position: Position | null): string {
+  if (UNPRINTABLE.test(text)) return doubleQuoted(text, position);
   if (text.includes('\n')) {
-    return place === null || / (\n|$)/.test(text)
-      ? doubleQuoted(text, place)
-      : literal(text, place.indent);
+    return position === null || / (\n|$)/.test(text)
+      ? doubleQuoted(text, position)
+      : literal(text, position.indent);
   }
-  if (looksLikeOtherType(text)) return doubleQuoted(text, place);
-  if (NOT_PLAIN.test(text)) return fold(`'${text.replaceAll("'", "''")}'`, place, "'");
-  return fold(text, place, '');
+  if (looksLikeOtherType(text)) return doubleQuoted(text, position);
+  if (NOT_PLAIN.test(text)) return fold(`'${text.replaceAll("'", "''")}'`, position, "'");
+  return fold(text, position, '');
 }
 
 function looksLikeOtherType(text: string): boolean {
@@ -71,14 +71,14 @@ function looksLikeOtherType(text: string): boolean {
   );
 }
 
-function doubleQuoted(text: string, place: Place | null): string {
+function doubleQuoted(text: string, position: Position | null): string {
   const escaped = text.replace(NEEDS_ESCAPE, (character) => {
     if (character in ESCAPES) return `\\${ESCAPES[character]}`;
     const hex = (character.codePointAt(0) as number).toString(16).toUpperCase();
     if (hex.length <= 2) return `\\x${hex.padStart(2, '0')}`;
     return hex.length <= 4 ? `\\u${hex.padStart(4, '0')}` : `\\U${hex.padStart(8, '0')}`;
   });
-  return fold(`"${escaped}"`, place, '"');
+  return fold(`"${escaped}"`, position, '"');
 }
 
 function literal(text: string, indent: number): string {
@@ -91,25 +91,25 @@ function literal(text: string, indent: number): string {
 }
 
 /** Breaks the line at the first space past the width. `text` includes its quotes. */
-function fold(text: string, place: Place | null, quote: string): string {
-  if (place === null || place.column + text.length <= place.width) return text;
+function fold(text: string, position: Position | null, quote: string): string {
+  if (position === null || position.column + text.length <= position.width) return text;
   const lines: string[] = [];
   let lineStart = 0;
-  let column = place.column;
+  let column = position.column;
   let lead = '';
   for (let at = text.indexOf(' '); at >= 0; at = text.indexOf(' ', at + 1)) {
     const isAtEdge = at === quote.length || at === text.length - 1 - quote.length;
-    if (column + at - lineStart <= place.width || isAtEdge || text[at - 1] === ' ') continue;
+    if (column + at - lineStart <= position.width || isAtEdge || text[at - 1] === ' ') continue;
     // Only double quotes can keep a space at the start of a line, by escaping it.
     const isRun = text[at + 1] === ' ';
     if (isRun && quote !== '"') continue;
     lines.push(lead + text.slice(lineStart, at));
     lead = isRun ? '\\' : '';
     lineStart = at + 1;
-    column = place.indent + lead.length;
+    column = position.indent + lead.length;
   }
   lines.push(lead + text.slice(lineStart));
-  return lines.join(`\n${' '.repeat(place.indent)}`);
+  return lines.join(`\n${' '.repeat(position.indent)}`);
 }
 
 /** Prints integers in full, and other numbers in Go's shortest `%g` format. */

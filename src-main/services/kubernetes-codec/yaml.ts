@@ -51,8 +51,8 @@ function hasEntries(value: Json): value is Json[] | JsonObject {
   return (Array.isArray(value) ? value : Object.keys(value)).length > 0;
 }
 
-function formatScalar(value: Json, place: Parameters<typeof formatString>[1]): string {
-  if (typeof value === 'string') return formatString(value, place);
+function formatScalar(value: Json, position: Parameters<typeof formatString>[1]): string {
+  if (typeof value === 'string') return formatString(value, position);
   if (typeof value === 'number') return formatNumber(value);
   if (typeof value !== 'object' || value === null) return String(value);
   return Array.isArray(value) ? '[]' : '{}';

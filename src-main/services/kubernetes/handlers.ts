@@ -43,7 +43,7 @@ export function kubernetesStoreHandlers(
       },
       'kubernetesStore.manifests': {
         mode: 'queue',
-        weigh: (item) => ({ count: 1, bytes: item.kind === 'chunk' ? 2 * item.text.length : 0 }),
+        sizeOf: (item) => ({ count: 1, bytes: item.kind === 'chunk' ? 2 * item.text.length : 0 }),
         open: (input, sink) => {
           const source = cluster(input);
           return pausable(sink, (signal) => exportManifests(source, input, signal));

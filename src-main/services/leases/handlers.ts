@@ -1,5 +1,5 @@
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import { weighLeaseChange } from './lease-feed.ts';
+import { sizeOfLeaseChange } from './lease-feed.ts';
 import type { LeaseInspector } from './leases.ts';
 
 export function leaseHandlers(
@@ -19,7 +19,7 @@ export function leaseHandlers(
     streams: {
       'leases.follow': {
         mode: 'queue',
-        weigh: weighLeaseChange,
+        sizeOf: sizeOfLeaseChange,
         open: ({ clusterId, read }, sink) => cluster({ clusterId }).leases.follow(sink, read),
       },
       'leases.count': {

@@ -1,5 +1,5 @@
 import { type LeaseChange, type LeaseRow, MANY_LEASES } from '#contract/leases/leases.ts';
-import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
+import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import type { LeaseRegister, RegisterChange } from './lease-register.ts';
 
@@ -9,7 +9,7 @@ const ROWS_PER_ITEM = 500;
 const ID_BYTES = 18;
 const ROW_BYTES = 120;
 
-export function weighLeaseChange(change: LeaseChange): Weight {
+export function sizeOfLeaseChange(change: LeaseChange): ItemSize {
   const keys = change.rows.reduce((sum, row) => sum + (row.firstKey?.length ?? 0), 0);
   return {
     // Rows are expensive for the renderer, so they count extra against the stream's window.

@@ -1,6 +1,6 @@
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import { LogFollower, weighLogLines } from './logs.ts';
+import { LogFollower, sizeOfLogLines } from './logs.ts';
 
 export function logHandlers(
   supervisor: ClusterLookup<ClusterSupervisor>,
@@ -13,7 +13,7 @@ export function logHandlers(
     streams: {
       'logs.follow': {
         mode: 'queue',
-        weigh: weighLogLines,
+        sizeOf: sizeOfLogLines,
         open: ({ clusterId, tail }, sink) => new LogFollower(supervisor({ clusterId }), tail, sink),
       },
     },

@@ -1,7 +1,7 @@
 import { DisposableStore } from '#base/disposable.ts';
 import type { LogLine } from '#contract/logs/logs.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
-import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
+import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 
 /** The maximum number of lines per stream item. */
 const MAX_LINES = 500;
@@ -77,7 +77,7 @@ export class LogFollower implements StreamSource {
   }
 }
 
-export function weighLogLines(lines: readonly LogLine[]): Weight {
+export function sizeOfLogLines(lines: readonly LogLine[]): ItemSize {
   let bytes = 0;
   for (const line of lines) {
     bytes += LINE_OVERHEAD_BYTES + line.message.length;

@@ -78,7 +78,7 @@ function memberChanges(was: MemberFacts, is: MemberFacts): NewEvent[] {
   const isSame = before?.state === 'running' && before.pid === after?.pid;
   const event =
     (hasProcess ? processChange(before, after) : null) ??
-    (!hasProcess || isSame ? reachChange(was, is) : null);
+    (!hasProcess || isSame ? reachabilityChange(was, is) : null);
   if (event !== null) events.push(event);
   const known = ownWarnings(was);
   // An unreachable member's earlier alarms are unknown, so reporting its alarms now could repeat them.
@@ -96,7 +96,7 @@ function memberChanges(was: MemberFacts, is: MemberFacts): NewEvent[] {
   return events;
 }
 
-function reachChange(was: MemberFacts, is: MemberFacts): NewEvent | null {
+function reachabilityChange(was: MemberFacts, is: MemberFacts): NewEvent | null {
   if (!is.hasResponded) return null;
   if (is.status === null && is.error !== null && was.error === null) {
     const text = `${is.name} is unreachable: ${is.error}`;

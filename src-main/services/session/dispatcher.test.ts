@@ -55,7 +55,7 @@ function setUp() {
   };
   const streams = {
     'clusters.follow': { mode: 'latest', open },
-    'logs.follow': { mode: 'queue', open, weigh: () => ({ count: 1, bytes: 10 }) },
+    'logs.follow': { mode: 'queue', open, sizeOf: () => ({ count: 1, bytes: 10 }) },
     'watch.open': {
       mode: 'queue',
       open: () => {

@@ -12,11 +12,11 @@ import type { ClientFrame, Confirmed, ServerFrame } from '#contract/wire.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import {
+  type ItemSize,
   OutgoingStream,
   type StreamMode,
   type StreamSink,
   type StreamSource,
-  type Weight,
 } from './stream.ts';
 
 export interface CallContext extends Confirmed {
@@ -36,7 +36,7 @@ export type CallHandlers = {
 export interface StreamHandler<N extends StreamName> {
   mode: StreamMode;
   /** If absent, every item counts as one. */
-  weigh?: (item: StreamItem<N>) => Weight;
+  sizeOf?: (item: StreamItem<N>) => ItemSize;
   open(
     input: StreamParsed<N>,
     sink: StreamSink<StreamItem<N>>,
@@ -216,7 +216,7 @@ export class Session implements Disposable {
     const stream: OutgoingStream = new OutgoingStream({
       id: frame.id,
       mode: handler.mode,
-      weigh: (item) => handler.weigh?.(item as StreamItem<StreamName>) ?? { count: 1, bytes: 0 },
+      sizeOf: (item) => handler.sizeOf?.(item as StreamItem<StreamName>) ?? { count: 1, bytes: 0 },
       credits: frame.credits,
       send: (out) => this.#send(out),
       toError: (error) => this.#toError(this.#explained(error, frame.input)),

@@ -21,7 +21,7 @@ export interface StreamSink<Item> {
 export type StreamMode = 'latest' | 'queue';
 
 /** The size of one queued item: the number of entries that it carries, and its approximate bytes. */
-export interface Weight {
+export interface ItemSize {
   count: number;
   bytes: number;
 }
@@ -40,14 +40,14 @@ const MAX_CREDITS = 1_024;
 
 interface Entry {
   item: unknown;
-  weight: Weight;
+  size: ItemSize;
 }
 
 /** The sending side of one stream. It queues items until the client grants a credit for the next batch. */
 export class OutgoingStream implements StreamSink<unknown>, Disposable {
   readonly #id: number;
   readonly #mode: StreamMode;
-  readonly #weigh: (item: unknown) => Weight;
+  readonly #sizeOf: (item: unknown) => ItemSize;
   readonly #send: (frame: ServerFrame) => void;
   readonly #toError: (error: unknown) => ContractError;
   readonly #onEnd: () => void;
@@ -65,7 +65,7 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
   constructor(options: {
     id: number;
     mode: StreamMode;
-    weigh: (item: unknown) => Weight;
+    sizeOf: (item: unknown) => ItemSize;
     credits: number;
     send: (frame: ServerFrame) => void;
     toError: (error: unknown) => ContractError;
@@ -73,7 +73,7 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
   }) {
     this.#id = options.id;
     this.#mode = options.mode;
-    this.#weigh = options.weigh;
+    this.#sizeOf = options.sizeOf;
     this.#credits = Math.min(options.credits, MAX_CREDITS);
     this.#send = options.send;
     this.#toError = options.toError;
@@ -93,10 +93,10 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
   push(item: unknown): void {
     if (this.#closed || this.#ending !== null) return;
     if (this.#mode === 'latest') this.#clearQueue();
-    const weight = this.#weigh(item);
-    this.#queue.push({ item, weight });
-    this.#count += weight.count;
-    this.#bytes += weight.bytes;
+    const size = this.#sizeOf(item);
+    this.#queue.push({ item, size });
+    this.#count += size.count;
+    this.#bytes += size.bytes;
     if (this.#mode === 'queue') this.#checkLimit();
     this.#flushSoon();
   }
@@ -165,12 +165,11 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
     let count = 0;
     let bytes = 0;
     let taken = 0;
-    for (const { weight } of this.#queue) {
-      const isFull =
-        count + weight.count > MAX_BATCH_COUNT || bytes + weight.bytes > MAX_BATCH_BYTES;
+    for (const { size } of this.#queue) {
+      const isFull = count + size.count > MAX_BATCH_COUNT || bytes + size.bytes > MAX_BATCH_BYTES;
       if (taken > 0 && isFull) break;
-      count += weight.count;
-      bytes += weight.bytes;
+      count += size.count;
+      bytes += size.bytes;
       taken += 1;
     }
     this.#count -= count;

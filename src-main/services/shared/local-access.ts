@@ -3,21 +3,21 @@ import type { AccessSettings } from '#remote/access.ts';
 import { certificateFiles, isSecure } from '#supervisor/certificates.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 
-type Place = Pick<ClusterSupervisor, 'definition' | 'clusterDir'>;
+type LocalCluster = Pick<ClusterSupervisor, 'definition' | 'clusterDir'>;
 
 /** Returns the client certificates of a local cluster; undefined if it does not use TLS. */
 export function localCertificates({
   definition,
   clusterDir,
-}: Place): ClientCertificates | undefined {
+}: LocalCluster): ClientCertificates | undefined {
   if (!isSecure(definition)) return undefined;
   const { ca, client, program } = certificateFiles(clusterDir);
   return { ca, client, program };
 }
 
 /** Returns the settings with which the app connects to a local cluster. */
-export function localAccess(place: Place): AccessSettings {
-  const files = localCertificates(place);
+export function localAccess(cluster: LocalCluster): AccessSettings {
+  const files = localCertificates(cluster);
   if (files === undefined) return {};
   const own = { kind: 'file', path: files.client } as const;
   const ca = { kind: 'file', path: files.ca } as const;

@@ -3,7 +3,7 @@ import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
-import { openSnapshot, weighSnapshotItem } from './snapshot-download.ts';
+import { openSnapshot, sizeOfSnapshotItem } from './snapshot-download.ts';
 import { scanSpace } from './space-scan.ts';
 import type { StorageInspector } from './storage.ts';
 import { compactionEffect, compareHashes } from './storage-checks.ts';
@@ -49,7 +49,7 @@ export function storageHandlers(
       },
       'storage.snapshot': {
         mode: 'queue',
-        weigh: weighSnapshotItem,
+        sizeOf: sizeOfSnapshotItem,
         open: ({ clusterId, node, readPages }, sink) =>
           openSnapshot(cluster({ clusterId }), node, sink, readPages),
       },

@@ -16,7 +16,7 @@ import { isServiceError, toRemoteError } from '#remote/errors.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { pausable } from '../session/pausable.ts';
-import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
+import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Spool } from '../shared/spool.ts';
 import { checkPages, nullIfDamaged } from '../snapshots/check.ts';
@@ -33,7 +33,7 @@ interface Source {
   storage: StorageInspector;
 }
 
-export function weighSnapshotItem(item: SnapshotItem): Weight {
+export function sizeOfSnapshotItem(item: SnapshotItem): ItemSize {
   return { count: 1, bytes: item.kind === 'chunk' ? item.bytes.length : 0 };
 }
 

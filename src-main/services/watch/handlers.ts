@@ -1,7 +1,7 @@
 import type { Clock } from '#base/clock.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import { openWatch, weighWatchItem } from './watch.ts';
+import { openWatch, sizeOfWatchItem } from './watch.ts';
 
 export function watchHandlers(
   clusterOf: ClusterLookup<{
@@ -15,7 +15,7 @@ export function watchHandlers(
     streams: {
       'watch.open': {
         mode: 'queue',
-        weigh: weighWatchItem,
+        sizeOf: sizeOfWatchItem,
         open: (input, sink) => {
           const cluster = clusterOf(input);
           const nodeName = (endpoint: string) => cluster.nodeName(endpoint);

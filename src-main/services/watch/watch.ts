@@ -5,7 +5,7 @@ import { type Event, Event_EventType } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type WatchReport, WatchSubscription } from '#remote/watch.ts';
 import { toRange } from '../keys/keys.ts';
-import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
+import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { WatchBatcher } from './watch-batcher.ts';
 
@@ -50,7 +50,7 @@ export function openWatch(
   };
 }
 
-export function weighWatchItem(item: WatchItem): Weight {
+export function sizeOfWatchItem(item: WatchItem): ItemSize {
   if (item.kind === 'batch') return { count: item.count, bytes: item.bytes.length };
   if (item.kind !== 'events') return { count: 1, bytes: 0 };
   let bytes = 0;

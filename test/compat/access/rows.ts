@@ -134,7 +134,7 @@ function operations(keys: readonly string[]): [name: string, op: RequestOp][] {
 }
 
 /** The positions of an operation in a transaction. Permissions are also checked on the branch that is not taken. */
-const PLACES: Record<string, (op: RequestOp) => Partial<TxnRequest>> = {
+const POSITIONS: Record<string, (op: RequestOp) => Partial<TxnRequest>> = {
   success: (op) => ({ success: [op] }),
   failure: (op) => ({ failure: [op] }),
   nested: (op) => ({ success: [nested({ failure: [op] })] }),
@@ -145,13 +145,13 @@ function nested(txn: Partial<TxnRequest>): RequestOp {
   return { request: { $case: 'requestTxn', value: TxnRequest.fromPartial(txn) } };
 }
 
-function operationRows(keys: readonly string[], places: readonly string[]): Row[] {
+function operationRows(keys: readonly string[], positions: readonly string[]): Row[] {
   return operations(keys).flatMap(([name, op]) => {
     const alone =
       op.request?.$case === 'requestPut' ? [row(name, KVService.put, op.request.value)] : [];
-    const within = places.map((place) => {
-      const txn = TxnRequest.fromPartial(PLACES[place]?.(op) ?? {});
-      return row(`${place}: ${name}`, KVService.txn, txn);
+    const within = positions.map((position) => {
+      const txn = TxnRequest.fromPartial(POSITIONS[position]?.(op) ?? {});
+      return row(`${position}: ${name}`, KVService.txn, txn);
     });
     return [...alone, ...within];
   });
@@ -295,5 +295,5 @@ export const ROWS: readonly Row[] = inOrder(
 /** Every boundary case in every position. */
 export const ALL_ROWS: readonly Row[] = inOrder(
   ...rangeRows(RANGES),
-  ...operationRows(['k', 'b', 'd', 'p/x', 'x'], Object.keys(PLACES)),
+  ...operationRows(['k', 'b', 'd', 'p/x', 'x'], Object.keys(POSITIONS)),
 );

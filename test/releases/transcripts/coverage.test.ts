@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { HTTP_ROUTES } from '#proto/etcd/http.ts';
-import type { Promises } from '../promises.ts';
+import type { PublicInterfaces } from '../interfaces.ts';
 import { breaks, type Outcome } from './outcome.ts';
 import { RELEASES, RELEASES_FOLDER, readRecording, releasesOf } from './recordings.ts';
 import { parseStep, stepsOf } from './script.ts';
@@ -12,7 +12,7 @@ import { SCRIPTS } from './scripts/index.ts';
 const EXIT_USAGE = 2;
 
 describe.each(RELEASES)('the transcripts of release %s', (release) => {
-  const offered: Promises = JSON.parse(
+  const offered: PublicInterfaces = JSON.parse(
     readFileSync(join(RELEASES_FOLDER, release, 'promises.json'), 'utf8'),
   );
   const scripts = Object.entries(SCRIPTS).filter(([, one]) => releasesOf(one).includes(release));

@@ -8,7 +8,7 @@ import { until } from '#base/testing/wait.ts';
 import { spreadOverForeignTables } from '../../support/database-engines.ts';
 import { sharedPostgres } from '../../support/postgres.ts';
 import { programPath } from '../../support/programs/find.mjs';
-import type { Answer } from '../program.ts';
+import type { Reply } from '../program.ts';
 import { inProcess, type Result, Running, type Shell } from './commands.ts';
 import { changes, filesIn, keysIn, type State } from './effects.ts';
 import { makeFolder } from './folder.ts';
@@ -60,7 +60,7 @@ class Session {
   readonly #background: Running[] = [];
   #observer: Etcd3 | undefined;
   #state: Record<'files' | 'keys', State>;
-  #lastOutput: Answer;
+  #lastOutput: Reply;
   #stderr = '';
 
   constructor(build: Build, dir: string, ports: number[]) {
@@ -91,7 +91,7 @@ class Session {
       if (changed.length > 0) outcome[part] = changed;
     }
     this.#state = state;
-    return withoutVolatile(line, JSON.parse(this.#withoutPlace(JSON.stringify(outcome))));
+    return withoutVolatile(line, JSON.parse(this.#withoutPaths(JSON.stringify(outcome))));
   }
 
   async dispose(): Promise<void> {
@@ -99,7 +99,7 @@ class Session {
     await Promise.all(this.#background.map((running) => running.stop()));
     // The nodes of local clusters outlive the commands that started them.
     const { stdout } = await this.#command(parseStep('raftdeck clusters list --json'));
-    for (const { id } of (stdout as Answer)?.[0] ?? []) {
+    for (const { id } of (stdout as Reply)?.[0] ?? []) {
       await this.#command(parseStep(`raftdeck clusters stop ${id}`));
     }
     rmSync(this.#dir, { recursive: true, force: true });
@@ -179,7 +179,7 @@ class Session {
     return { cwd: this.#dir, env };
   }
 
-  #withoutPlace(text: string): string {
+  #withoutPaths(text: string): string {
     return text.replaceAll(this.#dir, '$DIR').replace(/(?<=127\.0\.0\.1[:_-])\d+/g, (port) => {
       const index = this.#ports.indexOf(Number(port));
       return index === -1 ? '<port>' : `$PORT${index}`;

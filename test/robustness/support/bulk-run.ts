@@ -23,7 +23,7 @@ const MAX_OTHER_WRITES = 60;
 const KINDS = ['delete', 'move', 'copy', 'lease', 'import'] as const;
 
 /** The cluster and the faults that can be injected into it. */
-export interface Place {
+export interface TrialTarget {
   etcd: EtcdConnection;
   /** The endpoints that the app connects to. */
   endpoints: readonly string[];
@@ -48,7 +48,7 @@ interface Plan {
 export class BulkTrial {
   readonly seed: number;
   readonly #random: Random;
-  readonly #place: Place;
+  readonly #trialTarget: TrialTarget;
   readonly #prefix: string;
   readonly #folder = newFolder();
   /** The last state that other clients wrote to each key. */
@@ -59,12 +59,12 @@ export class BulkTrial {
   #connection: EtcdConnection;
   #said: string[] = [];
 
-  constructor(place: Place, seed: number) {
+  constructor(trialTarget: TrialTarget, seed: number) {
     this.seed = seed;
     this.#random = seededRandom(seed);
-    this.#place = place;
+    this.#trialTarget = trialTarget;
     this.#prefix = `run-${seed}/`;
-    this.#connection = new EtcdConnection(place.endpoints);
+    this.#connection = new EtcdConnection(trialTarget.endpoints);
     this.#bulk = new BulkOperations(this.#connection, this.#folder);
   }
 
@@ -131,8 +131,8 @@ export class BulkTrial {
   }
 
   #fail(trouble: Trouble): void {
-    if (trouble === 'connection') this.#place.cutConnections();
-    if (trouble === 'leader') void this.#place.changeLeader?.();
+    if (trouble === 'connection') this.#trialTarget.cutConnections();
+    if (trouble === 'leader') void this.#trialTarget.changeLeader?.();
     if (trouble === 'compaction') void this.#compact();
     if (trouble !== 'app') return;
     // Simulate an app crash: no further requests get through.
@@ -142,12 +142,12 @@ export class BulkTrial {
 
   /** Simulates an app restart on the same files. */
   #openAgain(): void {
-    this.#connection = new EtcdConnection(this.#place.endpoints);
+    this.#connection = new EtcdConnection(this.#trialTarget.endpoints);
     this.#bulk = new BulkOperations(this.#connection, this.#folder);
   }
 
   async #compact(): Promise<void> {
-    const { etcd } = this.#place;
+    const { etcd } = this.#trialTarget;
     const { header } = await this.#range({ key: Buffer.from('x') });
     // Another trial may have compacted first.
     await etcd.compact({ revision: header?.revision ?? 1, physical: false }).catch(() => {});
@@ -175,7 +175,7 @@ export class BulkTrial {
   async #range(request: Parameters<EtcdConnection['range']>[0]): Promise<RangeResponse> {
     for (let tries = 0; ; tries++) {
       try {
-        return await this.#place.etcd.range(request);
+        return await this.#trialTarget.etcd.range(request);
       } catch (error) {
         if (tries === 50) throw error;
         await sleep(100);
@@ -184,7 +184,7 @@ export class BulkTrial {
   }
 
   async #writeOne(key: string, value: string | null): Promise<void> {
-    const { etcd } = this.#place;
+    const { etcd } = this.#trialTarget;
     for (;;) {
       try {
         if (value !== null) await etcd.put({ key: Buffer.from(key), value: Buffer.from(value) });
@@ -202,7 +202,7 @@ export class BulkTrial {
   }
 
   async #plan(): Promise<Plan> {
-    const { etcd } = this.#place;
+    const { etcd } = this.#trialTarget;
     const random = this.#random;
     const size = 130 + random.below(130);
     const name = (folder: string, i: number) =>

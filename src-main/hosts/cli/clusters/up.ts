@@ -156,11 +156,11 @@ function readyText(
     name === leader && !isOnDatabase ? `leader, term ${term}` : '',
   ]);
   const head = ['NODE', 'CLIENTS', ...(isOnDatabase ? [] : ['PEERS']), 'PID', ''];
-  const place = isOnDatabase ? `Keys: ${engine.url}` : `Data: ${supervisor.clusterDir}`;
+  const location = isOnDatabase ? `Keys: ${engine.url}` : `Data: ${supervisor.clusterDir}`;
   const data = isOnDatabase ? 'the keys' : 'their data';
   const endpoints = nodes.map((node) => node.clientUrl);
   return [
-    `Ready after ${(tookMs / 1_000).toFixed(1)} s. ${place}`,
+    `Ready after ${(tookMs / 1_000).toFixed(1)} s. ${location}`,
     '',
     table([head, ...rows], '  '),
     ...environmentLines(endpoints, localCertificates(supervisor)),

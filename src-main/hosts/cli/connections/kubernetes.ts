@@ -24,9 +24,9 @@ export async function findPods(
     if ((kubeconfig ?? namespace ?? selector) === undefined) return null;
     throw new UsageError('a route into Kubernetes needs a context', 'add --kube-context NAME');
   }
-  const place = { kind: 'kubernetes', kubeconfig, context } as const;
+  const kubeTarget = { kind: 'kubernetes', kubeconfig, context } as const;
   if (namespace !== undefined && selector !== undefined && flags.endpoints !== undefined) {
-    return { via: { ...place, namespace, labels: selector }, endpoints: [] };
+    return { via: { ...kubeTarget, namespace, labels: selector }, endpoints: [] };
   }
   const found = await client.call('kubernetes.find', { kubeconfig, context, namespace });
   const wanted = selector?.split(',') ?? [];
@@ -35,7 +35,7 @@ export async function findPods(
   );
   const [only] = matches;
   if (only !== undefined && matches.length === 1) {
-    const via = { ...place, namespace: only.namespace, labels: only.labels };
+    const via = { ...kubeTarget, namespace: only.namespace, labels: only.labels };
     return { via, endpoints: only.endpoints };
   }
   if (only !== undefined) {

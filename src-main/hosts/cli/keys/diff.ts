@@ -8,8 +8,8 @@ import { type Difference, kindOf, locateSides, mergeScans } from '#services/diff
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
 import { countKeys, StatusLine } from './bulk/operation.ts';
+import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
-import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
 import type { Target } from './target/cluster.ts';
 import { noOldValues } from './target/store.ts';
 import {
@@ -30,7 +30,7 @@ const CHANGES: Readonly<Record<DiffKind, string>> = {
   changed: 'changed',
 };
 
-export interface DiffFlags extends SecondClusterFlags, Spelling {
+export interface DiffFlags extends SecondClusterFlags, EscapeOptions {
   to?: string;
   rev?: number;
   toRev?: number;
@@ -119,9 +119,9 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
   return counts.left + counts.right + counts.changed === 0 ? EXIT_OK : EXIT_DIFFERENT;
 }
 
-function lineOf(difference: Difference<Row>, spelling: Spelling): string {
+function lineOf(difference: Difference<Row>, escaping: EscapeOptions): string {
   const { key } = (difference.left ?? difference.right) as Row;
-  return `${SIGNS[kindOf(difference)]} ${formatBytes(key, spelling)}\n`;
+  return `${SIGNS[kindOf(difference)]} ${formatBytes(key, escaping)}\n`;
 }
 
 /** Values are left out, because they may hold secrets. */

@@ -15,9 +15,9 @@ import { FORMAT_NAMES, questionText } from '#services/keys/files/detect/question
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { countKeys, type OperationPlan, runOperation, StatusLine } from './bulk/operation.ts';
+import { formatBytes, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
 import type { ScopeFlags } from './scope.ts';
-import { formatBytes, parseArgument } from './spelling.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 export interface ImportFlags extends ClusterFlags, ScopeFlags {
@@ -215,7 +215,7 @@ function errorsOf({ faults, faultCount }: ImportCheck): string {
 /** How many differing keys a dry run lists. */
 const MAX_SHOWN = 20;
 
-function planText(check: ImportCheck, { overwrite, ...spelling }: ImportFlags): string {
+function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): string {
   const { adds, changes, conflicts, same, kept, revision } = check;
   const rows: [number, string][] = [
     [adds, 'new'],
@@ -226,8 +226,8 @@ function planText(check: ImportCheck, { overwrite, ...spelling }: ImportFlags): 
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
   const keys = check.sample.slice(0, MAX_SHOWN).map(({ key, value, what, isTruncated }) => {
-    const text = formatBytes(value, spelling) + (isTruncated ? '…' : '');
-    return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, spelling)}: ${text}\n`;
+    const text = formatBytes(value, escaping) + (isTruncated ? '…' : '');
+    return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
   });
   const total = adds + changes + kept + same;
   const more = total - same > keys.length ? '  …\n' : '';

@@ -11,15 +11,15 @@ import { showValue } from '../output/escaped-output.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import type { DecodeFlags } from './decode-options.ts';
+import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { OLDER_MISSING } from './list.ts';
 import { jsonLine, noSuchKey } from './read.ts';
-import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 const DEFAULT_VERSIONS = 20;
 const SHOWN_BYTES = 60;
 
-export interface HistoryFlags extends ClusterFlags, Spelling, DecodeFlags {
+export interface HistoryFlags extends ClusterFlags, EscapeOptions, DecodeFlags {
   json?: true;
   limit?: number;
 }
@@ -102,7 +102,7 @@ async function eventsOf(
   return { events, isCompacted, isComplete };
 }
 
-function neverSeen(key: Uint8Array, isComplete: boolean, flags: Spelling): Error {
+function neverSeen(key: Uint8Array, isComplete: boolean, flags: EscapeOptions): Error {
   const error = noSuchKey([key], flags);
   if (isComplete) return error;
   const message = `${error.message}, and the search reached its limit before it found a deletion`;
@@ -123,7 +123,7 @@ function eventJson(
   return jsonLine({ ...name, ...held, modRevision: revision, version });
 }
 
-function eventRow(flags: Spelling): (event: Event) => string[] {
+function eventRow(flags: EscapeOptions): (event: Event) => string[] {
   return ({ revision, was }) => {
     if (was === null) return [String(revision), '', '(deleted)'];
     // Truncating the bytes, not the text, keeps every escape intact.
@@ -133,7 +133,7 @@ function eventRow(flags: Spelling): (event: Event) => string[] {
   };
 }
 
-export interface RestoreFlags extends ClusterFlags, Spelling {
+export interface RestoreFlags extends ClusterFlags, EscapeOptions {
   json?: true;
   dryRun?: true;
   rev?: number;
@@ -180,7 +180,7 @@ async function revisionBeforeDeletion(
   { client, clusterId }: Target,
   key: Uint8Array,
   now: KeyDetail | null,
-  flags: Spelling,
+  flags: EscapeOptions,
 ): Promise<number> {
   if (now !== null) {
     const message = `${formatBytes(key, flags)} exists, last modified at revision ${now.modRevision}`;

@@ -4,9 +4,9 @@ import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '#contract/keys/level.ts'
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
+import { formatBytes, parseArgument } from './escaping.ts';
 import { jsonLine, type ReadFlags, rowJson } from './read.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
-import { formatBytes, parseArgument } from './spelling.ts';
 import { type Target, withCluster } from './target/cluster.ts';
 
 export interface ListFlags extends ReadFlags, RangeFlags {

@@ -13,11 +13,11 @@ import {
 import { shellQuote } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { type EscapeOptions, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
-import { parseArgument, type Spelling } from './spelling.ts';
 import { type ClusterFlags, withCluster } from './target/cluster.ts';
 
-export interface ManifestFlags extends ClusterFlags, Spelling {
+export interface ManifestFlags extends ClusterFlags, EscapeOptions {
   json?: true;
   namespace?: string;
   kind?: string;

@@ -2,11 +2,11 @@
 import { buffer } from 'node:stream/consumers';
 import { CodedError } from '#base/errors.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { type EscapeOptions, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
-import { parseArgument, type Spelling } from './spelling.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
-export interface PutFlags extends ClusterFlags, Spelling {
+export interface PutFlags extends ClusterFlags, EscapeOptions {
   json?: true;
   /** null detaches the key from its lease. If absent, the key keeps its lease. */
   lease?: string | null;

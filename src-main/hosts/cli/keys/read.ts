@@ -5,10 +5,10 @@ import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
 import type { DecodeFlags } from './decode-options.ts';
-import { formatBytes, parseArgument, type Spelling, valueLine } from './spelling.ts';
+import { type EscapeOptions, formatBytes, parseArgument, valueLine } from './escaping.ts';
 import type { ClusterFlags, Target } from './target/cluster.ts';
 
-export interface ReadFlags extends ClusterFlags, Spelling {
+export interface ReadFlags extends ClusterFlags, EscapeOptions {
   json?: true;
   /** 0 or absent means the current revision. */
   rev?: number;
@@ -90,7 +90,7 @@ async function printDecoded(
 
 export function noSuchKey(
   keys: readonly Uint8Array[],
-  flags: Spelling & { rev?: number },
+  flags: EscapeOptions & { rev?: number },
 ): CodedError<ContractErrorCode> {
   const when = flags.rev ? ` at revision ${flags.rev}` : '';
   const names = keys.map((key) => formatBytes(key, flags)).join(', ');

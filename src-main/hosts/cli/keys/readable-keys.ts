@@ -3,7 +3,7 @@ import { equalBytes, prefixEnd, successor } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { type Span, spansWith } from '#contract/users/spans.ts';
 import type { ContractClient } from '../../control/client.ts';
-import { formatBytes } from './spelling.ts';
+import { formatBytes } from './escaping.ts';
 
 const MAX_LISTED = 10;
 

@@ -7,7 +7,7 @@ import {
   MAX_BULK_RANGES,
 } from '#contract/keys/bulk.ts';
 import { UsageError } from '../output/output.ts';
-import { parseArgument, type Spelling } from './spelling.ts';
+import { type EscapeOptions, parseArgument } from './escaping.ts';
 
 /** The range end that means "to the end of the key space". */
 const NO_END = Uint8Array.of(0);
@@ -18,7 +18,7 @@ export interface Piece {
   end?: string;
 }
 
-export interface RangeFlags extends Spelling {
+export interface RangeFlags extends EscapeOptions {
   start?: Piece[];
 }
 
@@ -68,7 +68,7 @@ export function oneRange(prefix: string | undefined, flags: RangeFlags): BulkRan
     : rangeOf(first, flags);
 }
 
-function rangeOf({ start, end }: Piece, flags: Spelling): BulkRange {
+function rangeOf({ start, end }: Piece, flags: EscapeOptions): BulkRange {
   const rangeEnd = end === undefined ? NO_END : parseArgument(end, flags);
   return { prefix: parseArgument(start, flags), rangeEnd };
 }

@@ -6,9 +6,9 @@ import { searchGapOf, type UnsearchedValues } from '#contract/values/decoded.ts'
 import { pageDecompressor } from '#services/values/compressed.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { DecodeFlags } from './decode-options.ts';
+import { formatBytes } from './escaping.ts';
 import { jsonLine, type ReadFlags, rowJson } from './read.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
-import { formatBytes } from './spelling.ts';
 import { type Target, withCluster } from './target/cluster.ts';
 
 export interface SearchFlags extends ReadFlags, RangeFlags, DecodeFlags {

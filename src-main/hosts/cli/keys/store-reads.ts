@@ -8,7 +8,7 @@ import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { StreamName } from '#contract/streams.ts';
 import type { ContractClient } from '../../control/client.ts';
 import type { Output } from '../output/output.ts';
-import { formatBytes } from './spelling.ts';
+import { formatBytes } from './escaping.ts';
 
 const SLASH = 0x2f;
 

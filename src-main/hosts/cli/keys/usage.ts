@@ -17,14 +17,14 @@ import { asText } from '#services/keys/files/as-text.ts';
 import { currentOverview } from '../clusters/cluster-state.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { table } from '../output/table.ts';
+import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
-import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 const DEFAULT_ENTRIES = 20;
 const OBSERVE_MS = 2 * MIN_OBSERVED_MS;
 
-export interface UsageFlags extends ClusterFlags, Spelling {
+export interface UsageFlags extends ClusterFlags, EscapeOptions {
   json?: true;
   limit?: number;
   sort?: UsageOrder;
@@ -105,7 +105,7 @@ function reportJson({ scan, prefix, totals, children, others, topKeys }: UsageRe
   });
 }
 
-function reportText(report: UsageReport, flags: Spelling): string {
+function reportText(report: UsageReport, flags: EscapeOptions): string {
   const { scan, totals, children, others, topKeys } = report;
   if (totals.versions === 0) return `${fileText(scan.file)}No keys and no history.\n`;
   const rate = (text: string) => (scan.observedMs === null ? [] : [text]);

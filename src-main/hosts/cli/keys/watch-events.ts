@@ -7,14 +7,14 @@ import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../output/output.ts';
 import { decodedJson, decoderFor, notesOf } from './decode.ts';
 import type { DecodeFlags } from './decode-options.ts';
+import { type EscapeOptions, formatBytes, valueLine } from './escaping.ts';
 import { jsonLine, rowJson } from './read.ts';
-import { formatBytes, type Spelling, valueLine } from './spelling.ts';
 import type { Target } from './target/cluster.ts';
 
 /** The cost of a diff grows quadratically, so texts that differ more are shown as one replacement. */
 const MAX_EDITS = 1_500;
 
-export interface EventFlags extends DecodeFlags, Spelling {
+export interface EventFlags extends DecodeFlags, EscapeOptions {
   diff?: true;
   prevKv?: true;
   json?: true;

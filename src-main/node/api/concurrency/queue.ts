@@ -25,13 +25,13 @@ import { callEnded } from './errors.ts';
 import { follow } from './follow.ts';
 
 /** A candidate's key. */
-export interface Place {
+export interface QueueEntry {
   readonly key: Buffer;
   /** Distinguishes this key from a later one with the same name. */
   readonly createRevision: number;
 }
 
-export interface TakenPlace extends Place {
+export interface TakenEntry extends QueueEntry {
   /** False if the lease already had a key in the queue. */
   readonly isNew: boolean;
   readonly isOwner: boolean;
@@ -53,7 +53,7 @@ export class Queue {
   }
 
   /** Creates the lease's key, or returns its existing one. */
-  async take(lease: bigint, value: Buffer): Promise<TakenPlace> {
+  async take(lease: bigint, value: Buffer): Promise<TakenEntry> {
     const key = Buffer.concat([this.prefix, Buffer.from(lease.toString(16))]);
     const { response, revision } = await proposeTxn(this.#backend, this.#principal, {
       compare: [createdAt(key, 0)],
@@ -75,7 +75,7 @@ export class Queue {
   }
 
   /** Resolves once no older key remains. Rejects if the call ends first. */
-  async waitUntilOwner({ createRevision }: Place, signal: AbortSignal): Promise<void> {
+  async waitUntilOwner({ createRevision }: QueueEntry, signal: AbortSignal): Promise<void> {
     const { hub } = this.#backend.state;
     const older = RangeRequest.fromPartial({
       ...this.#all(),
@@ -130,7 +130,7 @@ export class Queue {
 /** Returns true if the same key still exists in this member's state. */
 export async function isPresent(
   backend: Backend,
-  { key, createRevision }: Place,
+  { key, createRevision }: QueueEntry,
 ): Promise<boolean> {
   const request = RangeRequest.fromPartial({ key, serializable: true });
   const { kvs } = await backend.reads.keys(request, () => MEMBER);
@@ -144,9 +144,9 @@ export interface Outcome {
 }
 
 /** Updates the key's value, if the key still exists. */
-export async function updatePlace(
+export async function updateEntry(
   backend: Backend,
-  { key, createRevision }: Place,
+  { key, createRevision }: QueueEntry,
   value: Buffer,
   lease: bigint,
   principal: CurrentPrincipal,
@@ -155,9 +155,9 @@ export async function updatePlace(
 }
 
 /** Deletes the key, if it still exists. */
-export async function leavePlace(
+export async function deleteEntry(
   backend: Backend,
-  { key, createRevision }: Place,
+  { key, createRevision }: QueueEntry,
   principal: CurrentPrincipal,
 ): Promise<Outcome> {
   const value = { key, rangeEnd: Buffer.alloc(0), prevKv: false };

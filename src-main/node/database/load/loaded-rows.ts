@@ -45,7 +45,7 @@ interface Fact {
 export class LoadedRows implements StateStore {
   missing = new MissingRows();
   /** Key changes since the last `rewind`, each as a key and value of the table `revisions`. */
-  events: { place: Buffer; row: Buffer }[] = [];
+  events: { eventKey: Buffer; row: Buffer }[] = [];
   /** Rows written to other tables since the last `rewind`, except those derived from key changes. */
   written: Fact[] = [];
   /** Whether missing keys are loaded with their values. */
@@ -95,8 +95,8 @@ export class LoadedRows implements StateStore {
     this.learn('current', key, version);
     // An empty value looks like one that is stored in `revisions`, so that row is added too.
     if (!hasValue || version.length > CURRENT_BYTES) return;
-    const place = revisionKey(currentMod(version), currentSub(version));
-    this.learn('revisions', place, encodePut(key, EMPTY, numbersOf(version), 0, 0));
+    const eventKey = revisionKey(currentMod(version), currentSub(version));
+    this.learn('revisions', eventKey, encodePut(key, EMPTY, numbersOf(version), 0, 0));
   }
 
   learnNoLease(id: bigint): void {
@@ -174,7 +174,7 @@ export class LoadedRows implements StateStore {
     this.#keepLoaded();
     this.#tables[table].set(key, value);
     if (table === 'revisions') {
-      this.events.push({ place: key as Buffer, row: value as Buffer });
+      this.events.push({ eventKey: key as Buffer, row: value as Buffer });
     } else this.#note(table, key, value);
   }
 
@@ -307,8 +307,8 @@ export class LoadedRows implements StateStore {
   }
 
   /** Requests the value of a key that was loaded without it. */
-  #missingValue(place: Uint8Array): never {
-    const wanted = nameOf(place);
+  #missingValue(eventKey: Uint8Array): never {
+    const wanted = nameOf(eventKey);
     for (const { table, key, value } of this.#loaded ?? this.#rows()) {
       if (table !== 'current' || value === TOMBSTONE) continue;
       const row = value as Buffer;

@@ -17,9 +17,9 @@ import { nameOf } from '../load/missing-rows.ts';
 
 const LENGTH_BYTES = 4;
 
-/** One change of a key. `place` encodes its main revision and sub-revision. */
+/** One change of a key. `eventKey` encodes its main revision and sub-revision. */
 export interface LogEvent {
-  place: Buffer;
+  eventKey: Buffer;
   row: Buffer;
 }
 
@@ -32,8 +32,8 @@ export function encodeEvents(events: readonly LogEvent[]): Buffer {
   const around = REVISION_KEY_BYTES + LENGTH_BYTES;
   const bytes = Buffer.allocUnsafe(events.reduce((sum, { row }) => sum + around + row.length, 0));
   let at = 0;
-  for (const { place, row } of events) {
-    bytes.set(place, at);
+  for (const { eventKey, row } of events) {
+    bytes.set(eventKey, at);
     bytes.set(row, bytes.writeUInt32BE(row.length, at + REVISION_KEY_BYTES));
     at += around + row.length;
   }
@@ -46,7 +46,7 @@ export function decodeEvents(bytes: Buffer): LogEvent[] {
     const lengthAt = at + REVISION_KEY_BYTES;
     const rowAt = lengthAt + LENGTH_BYTES;
     const end = rowAt + bytes.readUInt32BE(lengthAt);
-    events.push({ place: bytes.subarray(at, lengthAt), row: bytes.subarray(rowAt, end) });
+    events.push({ eventKey: bytes.subarray(at, lengthAt), row: bytes.subarray(rowAt, end) });
     at = end;
   }
   return events;
@@ -57,14 +57,14 @@ export function decodeEvents(bytes: Buffer): LogEvent[] {
  * Only that version can be read later, and watchers receive it as the previous value.
  */
 export function withoutInnerVersions(events: readonly LogEvent[]): readonly LogEvent[] {
-  if (events.every(({ place }) => revisionSub(place) === 0)) return events;
+  if (events.every(({ eventKey }) => revisionSub(eventKey) === 0)) return events;
   const before = new Map<string, Revision & { at: number }>();
-  return events.map(({ place, row }) => {
+  return events.map(({ eventKey, row }) => {
     const name = nameOf(revisionUserKey(row));
-    const at = revisionMain(place);
+    const at = revisionMain(eventKey);
     const first = before.get(name);
-    if (first?.at === at) return { place, row: replacing(row, first) };
+    if (first?.at === at) return { eventKey, row: replacing(row, first) };
     before.set(name, { main: previousMain(row), sub: previousSub(row), at });
-    return { place, row };
+    return { eventKey, row };
   });
 }

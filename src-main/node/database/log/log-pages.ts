@@ -68,7 +68,9 @@ export function joinRows(rows: readonly LogPage[], from: number): LogPage | unde
     last: end.last,
     sequence: end.sequence,
     lastBatch: end.lastBatch,
-    events: rows.flatMap(({ events }) => events).filter(({ place }) => revisionMain(place) >= from),
+    events: rows
+      .flatMap(({ events }) => events)
+      .filter(({ eventKey }) => revisionMain(eventKey) >= from),
     settings,
   };
 }
@@ -108,9 +110,9 @@ export async function readReplaced(
   await session.read(statement, (reader) => {
     const { row } = replacing[reader.int4()] as LogEvent;
     const { key, version } = keyOf(reader);
-    const place = revisionKey(previousMain(row), previousSub(row));
+    const eventKey = revisionKey(previousMain(row), previousSub(row));
     const replaced = encodePut(key, versionValue(version), numbersOf(version), 0, 0);
-    found.set(nameOf(place), { place, row: replaced });
+    found.set(nameOf(eventKey), { eventKey, row: replaced });
   });
   return found;
 }

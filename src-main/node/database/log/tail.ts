@@ -48,8 +48,8 @@ class PageRows extends LoadedRows {
     this.first = first;
     this.last = Math.min(last, upTo);
     // If a version is in both lists, the event must win, because only it refers to its predecessor.
-    for (const { place, row } of [...replaced.values(), ...events]) {
-      if (revisionMain(place) <= upTo) this.learn('revisions', place, row);
+    for (const { eventKey, row } of [...replaced.values(), ...events]) {
+      if (revisionMain(eventKey) <= upTo) this.learn('revisions', eventKey, row);
     }
   }
 
@@ -237,11 +237,11 @@ export class Tail implements WatchHub {
 
   #publish({ last, events }: LogPage, replaced: ReplacedVersions): void {
     let changes: Change[] = [];
-    for (const [i, { place, row }] of events.entries()) {
-      const revision = revisionMain(place);
+    for (const [i, { eventKey, row }] of events.entries()) {
+      const revision = revisionMain(eventKey);
       changes.push(changeOf(row, replaced));
       const next = events[i + 1];
-      if (next !== undefined && revisionMain(next.place) === revision) continue;
+      if (next !== undefined && revisionMain(next.eventKey) === revision) continue;
       this.#state.revision = revision;
       this.#hub.publish(revision, changes);
       changes = [];

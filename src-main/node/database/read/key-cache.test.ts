@@ -6,11 +6,11 @@ import { KeyCache, type KeysAt } from './key-cache.ts';
 function put(key: string, revision: number, value: string): LogEvent {
   const numbers = { createRevision: 2, modRevision: revision, sub: 0, version: 1, lease: 0n };
   const row = encodePut(Buffer.from(key), Buffer.from(value), numbers, 0, 0);
-  return { place: revisionKey(revision, 0), row };
+  return { eventKey: revisionKey(revision, 0), row };
 }
 
 function deletion(key: string, revision: number): LogEvent {
-  return { place: revisionKey(revision, 0), row: encodeDelete(Buffer.from(key), 2, 0) };
+  return { eventKey: revisionKey(revision, 0), row: encodeDelete(Buffer.from(key), 2, 0) };
 }
 
 function endOf(known: KeysAt, key: string): string | null | undefined {

@@ -44,7 +44,7 @@ class RestoringRows extends LoadedRows {
 
   override put(table: TableName, key: Uint8Array, value: Uint8Array): void {
     const row = Buffer.from(value);
-    if (table === 'revisions') this.events.push({ place: Buffer.from(key), row });
+    if (table === 'revisions') this.events.push({ eventKey: Buffer.from(key), row });
     else if (table === 'meta' && META_APPLIED.equals(key)) {
       this.#revision = decodeApplied(row).revision;
     } else if (table === 'meta' && META_COMPACTION.equals(key)) {
@@ -80,11 +80,11 @@ class RestoringRows extends LoadedRows {
   async #write(isEnd: boolean): Promise<void> {
     const all = this.events;
     const newest = all.at(-1);
-    const isWhole = ({ place }: LogEvent) =>
-      isEnd || (newest !== undefined && revisionMain(place) < revisionMain(newest.place));
+    const isWhole = ({ eventKey }: LogEvent) =>
+      isEnd || (newest !== undefined && revisionMain(eventKey) < revisionMain(newest.eventKey));
     this.events = all.filter(isWhole);
     const last = this.events.at(-1);
-    const revision = last === undefined ? this.#head.revision : revisionMain(last.place);
+    const revision = last === undefined ? this.#head.revision : revisionMain(last.eventKey);
     const { compacted } = this.#head;
     const batch = { id: randomUUID(), head: this.#head, revision, compacted, rows: this };
     const statements = statementsOf(batch, this.#isSharded);

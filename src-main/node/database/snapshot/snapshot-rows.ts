@@ -51,7 +51,7 @@ export async function* hashedRows(
   });
   yield* versions(history.session, compacted, there.length > 0 ? revision : compacted);
   for await (const events of pagesFrom(history, Math.max(compacted + 1, 1))) {
-    const due = events.filter(({ place }) => revisionMain(place) <= revision);
+    const due = events.filter(({ eventKey }) => revisionMain(eventKey) <= revision);
     yield* rowsOf(due);
     if (due.length < events.length) return undefined;
   }
@@ -59,7 +59,7 @@ export async function* hashedRows(
 }
 
 function rowsOf(events: readonly LogEvent[]): Row[] {
-  return events.map(({ place, row }) => ({ key: place, value: row }));
+  return events.map(({ eventKey, row }) => ({ key: eventKey, value: row }));
 }
 
 async function* pagesFrom(history: History, from: number): AsyncGenerator<LogEvent[], undefined> {
@@ -87,8 +87,8 @@ async function* versions(
     await session.read({ text: `FETCH ${ROWS} FROM versions` }, (row) => {
       const { key, version } = keyOf(row);
       const numbers = numbersOf(version);
-      const place = revisionKey(numbers.modRevision, numbers.sub);
-      rows.push({ key: place, value: encodePut(key, versionValue(version), numbers, 0, 0) });
+      const eventKey = revisionKey(numbers.modRevision, numbers.sub);
+      rows.push({ key: eventKey, value: encodePut(key, versionValue(version), numbers, 0, 0) });
     });
     yield* rows;
     if (rows.length < ROWS) return undefined;
@@ -99,13 +99,13 @@ async function* versions(
 function newestOnly(events: readonly LogEvent[], compacted: number): LogEvent[] {
   const last = new Map<string, LogEvent>();
   for (const event of events) {
-    if (revisionMain(event.place) === compacted) {
+    if (revisionMain(event.eventKey) === compacted) {
       last.set(nameOf(revisionUserKey(event.row)), event);
     }
   }
   return events.filter(
     (event) =>
-      revisionMain(event.place) > compacted ||
+      revisionMain(event.eventKey) > compacted ||
       last.get(nameOf(revisionUserKey(event.row))) === event,
   );
 }

@@ -54,10 +54,10 @@ export function changesOf(events: readonly LogEvent[]): KeyChanges {
   const latest = new Map<string, Latest>();
   const replaced: KeyChanges['replaced'] = [];
   const passed: Version[] = [];
-  for (const { place, row } of events) {
+  for (const { eventKey, row } of events) {
     const key = revisionUserKey(row);
     const name = nameOf(key);
-    const main = revisionMain(place);
+    const main = revisionMain(eventKey);
     const before = latest.get(name);
     const isInDatabase = before?.isInDatabase ?? previousMain(row) > 0;
     if (before === undefined) {
@@ -85,7 +85,7 @@ export function movesOf(events: readonly LogEvent[]): { keys: Buffer[]; at: numb
   const moves = events.filter(isMove);
   return {
     keys: moves.map(({ row }) => revisionUserKey(row)),
-    at: moves.map(({ place, row }) => (isDelete(row) ? -1 : 1) * revisionMain(place)),
+    at: moves.map(({ eventKey, row }) => (isDelete(row) ? -1 : 1) * revisionMain(eventKey)),
   };
 }
 

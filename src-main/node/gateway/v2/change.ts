@@ -222,8 +222,8 @@ class Planner {
     if (last === undefined) this.#read(key);
     else this.#compare.push(lessThan(Buffer.from(key), Buffer.from(name)));
     this.#put(key, name);
-    const place = `${path === ROOT_DIR ? '' : path}/${name}`;
-    const event = this.#create('create', { ...change, path: place });
+    const childPath = `${path === ROOT_DIR ? '' : path}/${name}`;
+    const event = this.#create('create', { ...change, path: childPath });
     this.#names.last = number;
     return event;
   }

@@ -72,11 +72,11 @@ export function claimDataDir(dir: string): void {
       hint: 'Start etcd on it, or move its data: run `etcdctl snapshot save`, then start with another --data-dir and --experimental-restore-from FILE. Nothing was changed.',
     });
   }
-  const strangers = readdirSync(dir).filter((name) => !TOLERATED.has(name));
-  if (strangers.length > 0) {
+  const unrelated = readdirSync(dir).filter((name) => !TOLERATED.has(name));
+  if (unrelated.length > 0) {
     throw new CodedError(
       'DataDirForeign',
-      `data folder ${dir} contains unrelated files (${strangers.slice(0, 3).join(', ')})`,
+      `data folder ${dir} contains unrelated files (${unrelated.slice(0, 3).join(', ')})`,
       { hint: 'Choose an empty folder with --data-dir. Nothing was changed.' },
     );
   }

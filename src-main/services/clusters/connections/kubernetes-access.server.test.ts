@@ -29,16 +29,16 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd from a Helm chart', inFull, ()
   });
 
   it('accepts a root login with the password from its Secret', async () => {
-    const place = { kubeconfig: kubernetes.kubeconfig, context: 'admin' };
-    const [found] = (await findEtcd(place)).clusters;
+    const kubeTarget = { kubeconfig: kubernetes.kubeconfig, context: 'admin' };
+    const [found] = (await findEtcd(kubeTarget)).clusters;
     if (found === undefined) throw new Error('none');
     const { namespace, labels, endpoints } = found;
-    const { login } = await findCredentials({ ...place, namespace, labels });
+    const { login } = await findCredentials({ ...kubeTarget, namespace, labels });
     const password = { name: 'orders-etcd', key: 'etcd-root-password' };
     expect(login).toEqual({ user: 'root', password });
     const tryWith = async (written: string) => {
       const user = { name: 'root', password: written };
-      const via = { kind: 'kubernetes', ...place, namespace, labels } as const;
+      const via = { kind: 'kubernetes', ...kubeTarget, namespace, labels } as const;
       return testEndpoints(endpoints, accessSettings({ endpoints, user, via }, {}, new Ssh()));
     };
     expect(await tryWith('secret:orders-etcd/etcd-root-password')).toMatchObject([{ ok: true }]);

@@ -86,7 +86,7 @@ export class Sample implements Disposable {
   of(
     member: MemberSnapshot,
     metricsUrls: readonly string[],
-  ): Omit<MemberObservations, 'reachSinceMs'> {
+  ): Omit<MemberObservations, 'reachabilitySinceMs'> {
     const read = tlsUrlsOf(member).flatMap((url) => this.#certificates.get(url) ?? []);
     return {
       ...member,

@@ -5,7 +5,7 @@ import { type ClusterLookup, done, type FeatureHandlers } from '../../session/fe
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import type { KeySource } from '../stale-reads.ts';
 import type { BulkOperations } from './bulk-operations.ts';
-import { openExport, weighExport } from './key-export.ts';
+import { openExport, sizeOfExport } from './key-export.ts';
 
 type Names = keyof (typeof KEY_BULK_CALLS &
   typeof KEY_BULK_STREAMS &
@@ -35,7 +35,7 @@ export function bulkHandlers(
     streams: {
       'keys.export': {
         mode: 'queue',
-        weigh: weighExport,
+        sizeOf: sizeOfExport,
         open: ({ clusterId, ...input }, sink) => openExport(connection({ clusterId }), input, sink),
       },
       'keys.importCheck': {
@@ -69,7 +69,7 @@ export function bulkHandlers(
       },
       'keys.leftAlone': {
         mode: 'queue',
-        weigh: (page) => ({ count: page.length, bytes: 0 }),
+        sizeOf: (page) => ({ count: page.length, bytes: 0 }),
         open: ({ clusterId, id }, sink) => cluster({ clusterId }).bulk.skippedKeys(id, sink),
       },
     },

@@ -5,7 +5,7 @@ import { exportsMessage } from '#messages/exports.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { pausable } from '../../session/pausable.ts';
-import type { StreamSink, StreamSource, Weight } from '../../session/stream.ts';
+import type { ItemSize, StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { ValueDecoder } from '../../values/value-decoder.ts';
 import { DECODED_HEAD, decodedEntry } from '../files/write-decoded.ts';
@@ -92,6 +92,6 @@ export function openExport(
   });
 }
 
-export function weighExport(item: ExportItem): Weight {
+export function sizeOfExport(item: ExportItem): ItemSize {
   return { count: 1, bytes: item.kind === 'chunk' ? 2 * item.text.length : 0 };
 }

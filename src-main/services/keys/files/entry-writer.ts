@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
-import { type ImportFault, MAX_IMPORT_SAMPLE } from '#contract/keys/transfer.ts';
+import { type ImportError, MAX_IMPORT_SAMPLE } from '#contract/keys/transfer.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { asText } from './as-text.ts';
 import type { ParsedEntry } from './entry.ts';
@@ -16,7 +16,7 @@ const RUN_CHARS = 16 * 1024 * 1024;
 export class EntryWriter {
   count = 0;
   faultCount = 0;
-  readonly faults: ImportFault[] = [];
+  readonly faults: ImportError[] = [];
   readonly #file: number;
   readonly #prefix: Buffer;
   /** 64-bit hashes of the keys seen so far. A million take about 60 MB, regardless of key length. */
@@ -31,13 +31,13 @@ export class EntryWriter {
 
   add(one: ParsedEntry): void {
     if ('message' in one) {
-      this.#fault(one);
+      this.#addError(one);
       return;
     }
     const key = this.#prefix.length === 0 ? one.key : Buffer.concat([this.#prefix, one.key]);
     const name = key.toString('latin1');
     if (this.#isKnown(key)) {
-      this.#fault({
+      this.#addError({
         line: one.line,
         message: keysMessage('duplicateKey', { key: key.toString() }).text,
       });
@@ -57,9 +57,9 @@ export class EntryWriter {
     closeSync(this.#file);
   }
 
-  #fault(fault: ImportFault): void {
+  #addError(parseError: ImportError): void {
     this.faultCount++;
-    if (this.faults.length < MAX_IMPORT_SAMPLE) this.faults.push(fault);
+    if (this.faults.length < MAX_IMPORT_SAMPLE) this.faults.push(parseError);
   }
 
   /** Returns whether the key was seen before, and records it. */

@@ -1,6 +1,6 @@
 /** Builds and validates one entry of an imported file from its fields. */
 import { MAX_KEY_BYTES } from '#contract/fields.ts';
-import type { ImportFault } from '#contract/keys/transfer.ts';
+import type { ImportError } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 
@@ -16,7 +16,7 @@ export interface FileEntry {
   isLeased?: boolean;
 }
 
-export type ParsedEntry = FileEntry | ImportFault;
+export type ParsedEntry = FileEntry | ImportError;
 
 /** A reader yields one of these for everything in a file that is neither syntax nor a comment. */
 export type Parsed =
@@ -55,7 +55,7 @@ function checked(entry: FileEntry): ParsedEntry {
   return key.length <= MAX_KEY_BYTES ? entry : tooLong(line, key.length);
 }
 
-function tooLong(line: number, n: number): ImportFault {
+function tooLong(line: number, n: number): ImportError {
   return { line, message: keysMessage('keyTooLong', { n, max: MAX_KEY_BYTES }).text };
 }
 

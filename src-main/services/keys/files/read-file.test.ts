@@ -219,8 +219,8 @@ describe('a file without values', () => {
   it('yields no keys for a list of paths, unless the format is given', () => {
     const text = '/a/1\n/b/1\n/c/1\n/d/1\n';
     expect(read(text, 'lines')).toMatchObject({ count: 2, isCreateOnly: true });
-    const fault = { line: 1, message: expect.stringContaining('keys without values') };
-    expect(read(text)).toMatchObject({ keys: [], faults: [fault] });
+    const parseError = { line: 1, message: expect.stringContaining('keys without values') };
+    expect(read(text)).toMatchObject({ keys: [], faults: [parseError] });
   });
 
   it.each([

@@ -1,7 +1,7 @@
 /** Converts a key file of any supported format to validated JSON Lines. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
-import type { ImportedFile, ImportFault } from '#contract/keys/transfer.ts';
+import type { ImportError, ImportedFile } from '#contract/keys/transfer.ts';
 import { exportsMessage } from '#messages/exports.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { chooseFormat, encodingQuestion } from './detect/choose-reading.ts';
@@ -32,7 +32,7 @@ export interface ReadingJob {
 
 export interface ReadFile extends ImportedFile {
   count: number;
-  faults: ImportFault[];
+  faults: ImportError[];
   faultCount: number;
 }
 

@@ -4,7 +4,7 @@ import { compareBytes, prefixEnd, startsWith } from '#base/bytes.ts';
 import { MAX_SEARCH_HITS, type SearchHit, type SearchProgress } from '#contract/keys/search.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { pausable } from '../../session/pausable.ts';
-import type { StreamSink, StreamSource, Weight } from '../../session/stream.ts';
+import type { ItemSize, StreamSink, StreamSource } from '../../session/stream.ts';
 import { readAhead } from '../../shared/read-ahead.ts';
 import { withLeases } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
@@ -199,7 +199,7 @@ export function openSearch(
   });
 }
 
-export function weighSearch({ hits }: SearchProgress): Weight {
+export function sizeOfSearch({ hits }: SearchProgress): ItemSize {
   const bytes = hits.reduce((sum, hit) => sum + hit.row.key.length + HIT_BYTES, 0);
   return { count: Math.max(1, hits.length), bytes };
 }

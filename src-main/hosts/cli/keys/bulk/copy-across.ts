@@ -153,8 +153,8 @@ async function compare(
   });
   status.clear();
   const check = last as ImportCheck;
-  const [fault] = check.faults;
-  if (fault !== undefined) throw new CodedError('InvalidArgument', fault.message);
+  const [parseError] = check.faults;
+  if (parseError !== undefined) throw new CodedError('InvalidArgument', parseError.message);
   return check;
 }
 

@@ -4,7 +4,7 @@ import { OBSTACLE_KINDS, type ObstacleKind, type Obstacles } from '#contract/dif
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../../output/output.ts';
-import { formatBytes, type Spelling } from '../spelling.ts';
+import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import type { Target } from '../target/cluster.ts';
 import { StatusLine } from './operation.ts';
 
@@ -31,7 +31,7 @@ export async function reportObstacles(
   { client, clusterId }: Target,
   product: StoreProduct,
   scope: BulkScope,
-  flags: Spelling & { skipLeased?: boolean },
+  flags: EscapeOptions & { skipLeased?: boolean },
   output: Output,
 ): Promise<Obstacles['found']> {
   const status = new StatusLine(output);

@@ -5,8 +5,8 @@ import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
+import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
-import { formatBytes, type Spelling } from '../spelling.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import {
   countKeys,
@@ -17,7 +17,7 @@ import {
   runOperation,
 } from './operation.ts';
 
-export interface OperationFlags extends ClusterFlags, Spelling {
+export interface OperationFlags extends ClusterFlags, EscapeOptions {
   json?: true;
   /** Includes changes to single keys, which would otherwise displace the operation that a script has just run. */
   edits?: true;
@@ -192,7 +192,7 @@ async function operation(target: Target, id: string): Promise<KeyOperation> {
   throw new CodedError<ContractErrorCode>('NotFound', `there is no operation ${id}`, { hint });
 }
 
-function rowOf(flags: Spelling): (operation: KeyOperation) => string[] {
+function rowOf(flags: EscapeOptions): (operation: KeyOperation) => string[] {
   return (one) => {
     const { id, kind, undoes, places, placeCount, progress, startedAtMs } = one;
     const [first] = places.map(

@@ -2,8 +2,8 @@
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { type Output, UsageError } from '../../output/output.ts';
+import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
-import { formatBytes, type Spelling } from '../spelling.ts';
 import { countKeys, type OperationPlan } from './operation.ts';
 
 const DONE: Readonly<Record<BulkAction['kind'], string>> = {
@@ -13,7 +13,7 @@ const DONE: Readonly<Record<BulkAction['kind'], string>> = {
   lease: 'moved to another lease',
 };
 
-export interface PlanFlags extends Spelling {
+export interface PlanFlags extends EscapeOptions {
   json?: true;
   dryRun?: true;
   rev?: number;
@@ -52,10 +52,10 @@ export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): Operat
   return { total: check.changes * places, places, done: DONE[kind], kept, details };
 }
 
-export function planText(plan: Plan, spelling: Spelling): string {
+export function planText(plan: Plan, escaping: EscapeOptions): string {
   const { changes, occupied, sample, revision } = plan.check;
   const lines = sample.map(({ key, target }) => {
-    const names = new Set([key, target ?? key].map((name) => formatBytes(name, spelling)));
+    const names = new Set([key, target ?? key].map((name) => formatBytes(name, escaping)));
     return `  ${[...names].join(' -> ')}\n`;
   });
   const more = changes + occupied > sample.length ? '  …\n' : '';

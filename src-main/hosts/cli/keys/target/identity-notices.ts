@@ -1,6 +1,6 @@
 import type { ContractClient } from '#hosts/control/client.ts';
 import type { Output } from '../../output/output.ts';
-import { formatBytes } from '../spelling.ts';
+import { formatBytes } from '../escaping.ts';
 
 /** Reports once that a saved cluster has a new ID. Also reports an address of another cluster, and unreadable keys. */
 export async function reportIdentity(

@@ -245,7 +245,7 @@ describe('the import of a large file', () => {
 
   it('suggests exporting fewer objects for a Kubernetes List that is too large', () => {
     const items = `- ${'x'.repeat(2 ** 20)}\n`.repeat(17);
-    const [fault] = read(`apiVersion: v1\nkind: List\nitems:\n${items}`).faults;
-    expect(fault?.message).toMatch(/List is limited to 16 MiB; export fewer objects/);
+    const [parseError] = read(`apiVersion: v1\nkind: List\nitems:\n${items}`).faults;
+    expect(parseError?.message).toMatch(/List is limited to 16 MiB; export fewer objects/);
   });
 });

@@ -33,11 +33,11 @@ export function tryReading(
   let [misfits, count, faultCount] = [0, 0, 0];
   for (const one of parsed(file, format)) {
     if (!('line' in one)) continue;
-    const isFault = 'message' in one;
+    const isError = 'message' in one;
     // Consul's keys are text in either reading, so only its values distinguish the formats.
-    misfits += isFault || !isReadable(format === 'consul' ? one.value : one.key) ? 1 : -1;
+    misfits += isError || !isReadable(format === 'consul' ? one.value : one.key) ? 1 : -1;
     if (misfits > maxMisfits) break;
-    if (isFault) faultCount++;
+    if (isError) faultCount++;
     else {
       count++;
       hash.update(`${one.key.length} ${one.value.length} `).update(one.key).update(one.value);

@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Accepted, narrowed } from './accepts.ts';
-import { type Promises, readPromises } from './promises.ts';
+import { type PublicInterfaces, readInterfaces } from './interfaces.ts';
 import { RELEASES } from './transcripts/recordings.ts';
 
 const HERE = import.meta.dirname;
 
-let now: Promises;
+let now: PublicInterfaces;
 beforeAll(async () => {
-  now = await readPromises();
+  now = await readInterfaces();
 });
 
 /** Returns the inputs of that release that are no longer accepted. */
@@ -22,9 +22,11 @@ function broken(then: Record<string, Accepted>, today: Record<string, Accepted>)
 }
 
 describe.each(RELEASES)('a client written against release %s', (name) => {
-  const then = JSON.parse(readFileSync(join(HERE, name, 'promises.json'), 'utf8')) as Promises;
+  const then = JSON.parse(
+    readFileSync(join(HERE, name, 'promises.json'), 'utf8'),
+  ) as PublicInterfaces;
 
-  it.each(Object.keys(then) as (keyof Promises)[])('still finds all %s', (group) => {
+  it.each(Object.keys(then) as (keyof PublicInterfaces)[])('still finds all %s', (group) => {
     expect(broken(then[group], now[group])).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 /**
  * The inputs that clients may rely on: those accepted by the app's contract, the command line and a node. make.mjs
- * extracts them from a release's sources, and promises.test.ts from the current sources.
+ * extracts them from a release's sources, and interfaces.test.ts from the current sources.
  */
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -19,7 +19,7 @@ import { createGateway } from '#node/gateway/gateway.ts';
 import type { Accepted } from './accepts.ts';
 import { schemaWords } from './schema-words.ts';
 
-export type Promises = Record<
+export type PublicInterfaces = Record<
   'calls' | 'streams' | 'commands' | 'nodeFlags' | 'grpc' | 'http',
   Record<string, Accepted>
 >;
@@ -27,7 +27,7 @@ export type Promises = Record<
 /** The HTTP paths of etcd's client port. A client may request any of them from a node. */
 const HTTP_PATHS = ['/health', '/livez', '/readyz', '/version', '/metrics', '/debug/vars'];
 
-export async function readPromises(): Promise<Promises> {
+export async function readInterfaces(): Promise<PublicInterfaces> {
   return {
     calls: inputs(tableOf(calls, 'CALLS', 'CALL_INPUTS')),
     streams: inputs(tableOf(streams, 'STREAMS', 'STREAM_INPUTS')),
@@ -99,16 +99,16 @@ async function httpPaths(): Promise<Record<string, Accepted>> {
         response.resume().on('end', () => resolve(response.statusCode));
       }).on('error', reject);
     });
-  const answers = await Promise.all(HTTP_PATHS.map(async (path) => [path, await status(path)]));
+  const responses = await Promise.all(HTTP_PATHS.map(async (path) => [path, await status(path)]));
   await new Promise((resolve) => server.close(resolve));
   return Object.fromEntries(
-    answers.flatMap(([path, code]) => (code === 200 ? [[path, 'GET']] : [])),
+    responses.flatMap(([path, code]) => (code === 200 ? [[path, 'GET']] : [])),
   );
 }
 
 /** Formats the promises with one line per name. */
-export function promisesText(promises: Promises): string {
-  const groups = Object.entries(promises).map(([group, names]) => {
+export function interfacesText(interfaces: PublicInterfaces): string {
+  const groups = Object.entries(interfaces).map(([group, names]) => {
     const lines = Object.entries(names)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, accepted]) => `    ${JSON.stringify(name)}: ${JSON.stringify(accepted)}`);

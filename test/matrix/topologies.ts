@@ -29,7 +29,7 @@ export interface Opened {
   close?: () => Promise<unknown> | unknown;
 }
 
-export interface Way {
+export interface Topology {
   open(server: Server): Promise<Opened>;
   health: 'healthy' | 'degraded';
   /** Matches the members' reachability states, sorted alphabetically. */
@@ -161,7 +161,7 @@ const all = { health: 'healthy', reach: /^answers answers answers$/, spare: 1 } 
 const one = { health: 'healthy', reach: /^answers$/, spare: 0 } as const;
 const few = { ...all, reach: /^answers unseen unseen$/ };
 
-export const WAYS = {
+export const TOPOLOGIES = {
   direct: { open: direct, ...all },
   oneAddress: { open: oneAddress, ...few },
   sameAddress: { open: sameAddress, ...few },
@@ -180,6 +180,6 @@ export const WAYS = {
   lagging: { open: lagging, ...all },
   sameName: { open: sameName, ...all },
   restored: { open: single, ...one },
-} satisfies Record<string, Way>;
+} satisfies Record<string, Topology>;
 
-export type WayName = keyof typeof WAYS;
+export type TopologyName = keyof typeof TOPOLOGIES;

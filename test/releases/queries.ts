@@ -3,43 +3,43 @@
  * be equal except for added fields, so no query reads transient state.
  */
 import { createHash } from 'node:crypto';
-import type { Answer, AppProgram } from './program.ts';
+import type { AppProgram, Reply } from './program.ts';
 
-type Question = (app: AppProgram) => Promise<Answer>;
-type ClusterQuestion = (app: AppProgram, clusterId: string) => Promise<Answer>;
+type Query = (app: AppProgram) => Promise<Reply>;
+type ClusterQuery = (app: AppProgram, clusterId: string) => Promise<Reply>;
 
 /** A longer value is recorded as its digest. */
 const MAX_SHOWN_BYTES = 1_000;
 const EVERY_KEY = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 
-export const APP_QUESTIONS: Record<string, Question> = {
+export const APP_QUERIES: Record<string, Query> = {
   settings: (app) => app.call('settings.get'),
   'own notes': (app) => app.call('notes.own'),
   /** The user's notes are attached to these rows. */
   'rows of the notes': async (app) => {
     const topics = await app.call('notes.list');
-    const rowIds = ({ id, rows }: Answer) => [
+    const rowIds = ({ id, rows }: Reply) => [
       id,
-      Object.fromEntries(rows.map((r: Answer) => [r.id, {}])),
+      Object.fromEntries(rows.map((r: Reply) => [r.id, {}])),
     ];
     return Object.fromEntries(topics.map(rowIds));
   },
   scenarios: async (app) => {
     const scenarios = await app.call('scenarios.list');
-    return Object.fromEntries(scenarios.map(({ id }: Answer) => [id, {}]));
+    return Object.fromEntries(scenarios.map(({ id }: Reply) => [id, {}]));
   },
   'clusters, in their order': async (app) => {
     const clusters = await app.call('clusters.list');
-    return clusters.map(({ upCount, health, alarms, lastCrash, ...lasting }: Answer) => lasting);
+    return clusters.map(({ upCount, health, alarms, lastCrash, ...lasting }: Reply) => lasting);
   },
   'profiles of remote clusters': async (app) => {
     const clusters = await app.call('clusters.list');
-    const remote = clusters.filter(({ kind }: Answer) => kind === 'remote');
-    return Promise.all(remote.map(({ id }: Answer) => app.call('profiles.get', { clusterId: id })));
+    const remote = clusters.filter(({ kind }: Reply) => kind === 'remote');
+    return Promise.all(remote.map(({ id }: Reply) => app.call('profiles.get', { clusterId: id })));
   },
 };
 
-export async function keysThenAndNow(app: AppProgram, clusterId: string): Promise<Answer> {
+export async function keysThenAndNow(app: AppProgram, clusterId: string): Promise<Reply> {
   const { compactedAt, newest } = await app.call('keys.bounds', { clusterId });
   const revisions = [Math.max(compactedAt, 1), newest];
   const ask = async (revision: number) => [revision, await keysAt(app, clusterId, revision)];
@@ -47,15 +47,15 @@ export async function keysThenAndNow(app: AppProgram, clusterId: string): Promis
 }
 
 /** The queries for a running local cluster. */
-export const CLUSTER_QUESTIONS: Record<string, ClusterQuestion> = {
+export const CLUSTER_QUERIES: Record<string, ClusterQuery> = {
   'ids and members': async (app, clusterId) => {
-    const isWhole = ({ clusterIdHex }: Answer) => clusterIdHex !== null;
+    const isWhole = ({ clusterIdHex }: Reply) => clusterIdHex !== null;
     const seen = await app.follow('cluster.overview', { clusterId }, isWhole);
     const { members, token } = await app.call('members.list', { clusterId });
     return {
       clusterIdHex: seen.at(-1).clusterIdHex,
       token,
-      members: members.map(({ id, name, isLearner, peerUrls, clientUrls, node }: Answer) => {
+      members: members.map(({ id, name, isLearner, peerUrls, clientUrls, node }: Reply) => {
         return { id, name, isLearner, peerUrls, clientUrls, node };
       }),
     };
@@ -64,11 +64,11 @@ export const CLUSTER_QUESTIONS: Record<string, ClusterQuestion> = {
   'every change since': async (app, clusterId) => {
     const { compactedAt, newest } = await app.call('keys.bounds', { clusterId });
     const from = { clusterId, ...EVERY_KEY, startRevision: compactedAt + 1 };
-    const isNewest = ({ kind, events }: Answer) =>
+    const isNewest = ({ kind, events }: Reply) =>
       kind === 'events' && events.at(-1).modRevision >= newest;
     const items = await app.follow('watch.open', from, isNewest);
     return items.flatMap(({ events = [] }) =>
-      events.map(({ receivedAtMs, ...event }: Answer) => readable(event)),
+      events.map(({ receivedAtMs, ...event }: Reply) => readable(event)),
     );
   },
   leases: async (app, clusterId) => {
@@ -83,14 +83,14 @@ export const CLUSTER_QUESTIONS: Record<string, ClusterQuestion> = {
   /** Members of different releases compare their data by this hash during an upgrade. */
   'hash of the history': async (app, clusterId) => {
     const { revision, members } = await app.call('storage.hashes', { clusterId });
-    return { revision, hashes: members.map(({ name, hash }: Answer) => ({ name, hash })) };
+    return { revision, hashes: members.map(({ name, hash }: Reply) => ({ name, hash })) };
   },
 };
 
-async function keysAt(app: AppProgram, clusterId: string, revision: number): Promise<Answer> {
+async function keysAt(app: AppProgram, clusterId: string, revision: number): Promise<Reply> {
   const all = { clusterId, prefix: Buffer.alloc(0), limit: 1_000, revision };
   const { rows, count } = await app.call('keys.list', all);
-  const keys = rows.map(({ key }: Answer) => app.call('keys.get', { clusterId, key, revision }));
+  const keys = rows.map(({ key }: Reply) => app.call('keys.get', { clusterId, key, revision }));
   const found = (await Promise.all(keys)).map(({ leaseTtl, revision: readAt, ...row }) =>
     readable(row),
   );
@@ -98,7 +98,7 @@ async function keysAt(app: AppProgram, clusterId: string, revision: number): Pro
 }
 
 /** Converts bytes to text where possible. */
-function readable(row: Record<string, Answer>): Record<string, Answer> {
+function readable(row: Record<string, Reply>): Record<string, Reply> {
   const entries = Object.entries(row).map(([name, value]) => [
     name,
     value instanceof Uint8Array ? text(value) : value,
@@ -129,8 +129,8 @@ export async function until<T>(ask: () => Promise<T>, withinMs = 60_000): Promis
 
 /** Starts a local cluster, if it does not run, and waits for all of its members. */
 export async function started(app: AppProgram, clusterId: string): Promise<void> {
-  const isLed = ({ leader, nodes }: Answer) =>
-    leader !== null && nodes.every(({ term }: Answer) => term !== null);
+  const isLed = ({ leader, nodes }: Reply) =>
+    leader !== null && nodes.every(({ term }: Reply) => term !== null);
   // Another run of this test on this machine may hold the ports.
   await until(() => app.call('clusters.start', { clusterId }));
   await app.follow('cluster.overview', { clusterId }, isLed);

@@ -2,13 +2,13 @@
 import { displayBytes, parseEscapes } from '#contract/escapes.ts';
 import { UsageError } from '../output/output.ts';
 
-export interface Spelling {
+export interface EscapeOptions {
   /** Arguments and output use the escapes \\ and \xNN, and those for newline and tab. */
   escapes?: true;
 }
 
 /** Throws UsageError. */
-export function parseArgument(word: string, { escapes }: Spelling): Uint8Array {
+export function parseArgument(word: string, { escapes }: EscapeOptions): Uint8Array {
   if (escapes !== true) {
     // Node decodes arguments as UTF-8 and replaces invalid bytes with U+FFFD.
     if (!word.includes('\ufffd')) return Buffer.from(word);
@@ -22,13 +22,13 @@ export function parseArgument(word: string, { escapes }: Spelling): Uint8Array {
 }
 
 /** Formats bytes as one line. Without --escapes a backslash is literal, so that ordinary keys print unchanged. */
-export function formatBytes(bytes: Uint8Array, { escapes }: Spelling): string {
+export function formatBytes(bytes: Uint8Array, { escapes }: EscapeOptions): string {
   const text = displayBytes(bytes);
   return escapes === true ? text : text.replaceAll('\\\\', '\\');
 }
 
 /** Returns a value with a newline. Its bytes are unchanged unless --escapes is set. */
-export function valueLine(value: Uint8Array, spelling: Spelling): Buffer {
-  if (spelling.escapes === true) return Buffer.from(`${formatBytes(value, spelling)}\n`);
+export function valueLine(value: Uint8Array, escaping: EscapeOptions): Buffer {
+  if (escaping.escapes === true) return Buffer.from(`${formatBytes(value, escaping)}\n`);
   return Buffer.concat([value, Buffer.from('\n')]);
 }

@@ -70,7 +70,7 @@ export class Collector implements Disposable {
       hasAutoCompaction: cluster.hasAutoCompaction || sample.hasAutoCompaction,
       members: cluster.members.map((member) => ({
         ...sample.of(member, metricsUrls),
-        reachabilitySinceMs: this.#reaches.get(member.name)?.sinceMs ?? 0,
+        reachSinceMs: this.#reaches.get(member.name)?.sinceMs ?? 0,
       })),
       examined: isExamined ? 'all' : this.#wasExamined ? 'some' : 'none',
       observedSinceMs: this.#rounds > 0 ? this.#startedAtMs : clock.nowMs(),

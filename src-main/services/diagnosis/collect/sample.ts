@@ -86,7 +86,7 @@ export class Sample implements Disposable {
   of(
     member: MemberSnapshot,
     metricsUrls: readonly string[],
-  ): Omit<MemberObservations, 'reachabilitySinceMs'> {
+  ): Omit<MemberObservations, 'reachSinceMs'> {
     const read = tlsUrlsOf(member).flatMap((url) => this.#certificates.get(url) ?? []);
     return {
       ...member,

@@ -97,7 +97,7 @@ export interface MemberState {
 
 export interface MemberObservations extends MemberSnapshot {
   /** When `reach` last changed; 0 if it has not. */
-  reachabilitySinceMs: number;
+  reachSinceMs: number;
   /** Oldest first, for about the last minute. */
   probes: Probe[];
   /** Oldest first, all of the same process. */

@@ -120,7 +120,7 @@ export function linksTo(seen: Observations, member: Member): Link[] {
   if (id === null || seen.isOnDatabase || !seen.hasMemberList) return [];
   return seen.members.flatMap((from) => {
     if (from === member || !isRunning(from)) return [];
-    const sinceMs = Math.max(from.reachabilitySinceMs, member.reachabilitySinceMs);
+    const sinceMs = Math.max(from.reachSinceMs, member.reachSinceMs);
     const scrapes = scrapesOf(from)
       .slice(-2)
       .filter(({ atMs }) => atMs >= sinceMs);

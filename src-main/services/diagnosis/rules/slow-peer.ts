@@ -74,7 +74,7 @@ function slowLinks(seen: Observations): SlowLink[] {
 /** Returns the mean of the recent samples or, if the app has seen none arrive yet, of all samples. */
 function roundTripMs(from: Member, to: Member): number | null {
   // Round trips that began while either end was frozen do not measure the link.
-  const changedAtMs = Math.max(from.reachabilitySinceMs, to.reachabilitySinceMs);
+  const changedAtMs = Math.max(from.reachSinceMs, to.reachSinceMs);
   const scrapes = scrapesOf(from).filter(
     ({ atMs }) => changedAtMs === 0 || atMs > changedAtMs + SETTLE_MS,
   );

@@ -4,6 +4,8 @@ import { Task } from './task.svelte.ts';
 
 /** The streams that send a file in chunks, followed by an item of the kind `done`. */
 type FileStream = 'keys.export' | 'storage.snapshot' | 'kubernetesStore.manifests';
+/** TypeScript cannot infer that an item of a generic `FileStream` has this type. */
+type FileItem = StreamItem<FileStream>;
 
 interface DownloadOptions<N extends FileStream> {
   /** The file's media type. */
@@ -27,9 +29,9 @@ export class Download<Name extends FileStream> extends Task<Name> {
     // Each chunk becomes a Blob immediately, which the browser can move out of the JavaScript heap.
     const parts: Blob[] = [];
     this.run(client, name, input, {
-      isComplete: (item: StreamItem<FileStream>) => item.kind === 'done',
+      isComplete: (item) => (item as FileItem).kind === 'done',
       onItems: (items) => {
-        const part = new Blob(items.map(contentOf));
+        const part = new Blob((items as FileItem[]).map(contentOf));
         parts.push(part);
         this.bytes += part.size;
         for (const item of items) onItem(item);
@@ -46,7 +48,7 @@ export class Download<Name extends FileStream> extends Task<Name> {
   }
 }
 
-function contentOf(item: StreamItem<FileStream>): BlobPart {
+function contentOf(item: FileItem): BlobPart {
   if (item.kind !== 'chunk') return '';
   return 'text' in item ? item.text : new Uint8Array(item.bytes);
 }

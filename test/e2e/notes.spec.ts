@@ -5,7 +5,7 @@ import { expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
 import { launchApp } from './hosts.ts';
 
 const row = (page: Page, key: string) => page.getByTestId(`note-${key}`);
-const rows = (page: Page) => page.locator('[data-testid^="note-"][class~="row"]');
+const rows = (page: Page) => page.locator('[data-testid^="note-"][role="row"]');
 const title = (page: Page) => page.getByTestId('note-title');
 
 async function openTable(page: Page): Promise<void> {

@@ -161,6 +161,10 @@ test('link and disk faults can be healed individually', {
     await expect(active).toContainText(text);
   }
   await screenshots(page, 'raft-faults');
+  // The lab stays open, with its form.
+  await goTo(page, 'overview');
+  await goTo(page, 'raft');
+  await expect(page.getByTestId('fault-kind')).toHaveValue('slowDisk');
   // Removing one fault leaves the others active.
   for (const [i, [, text]] of faults.entries()) {
     await active.getByRole('listitem').filter({ hasText: text }).getByRole('button').click();

@@ -110,6 +110,8 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
               {textOf(column, row)}
             {/if}
           </div>
+          <!-- Separates the cells in the row's text, which a live region announces. -->
+          {' '}
         {/if}
       {/each}
     </div>
@@ -186,6 +188,9 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   .actions,
   .cell:focus-within {
     overflow: visible;
+  }
+  .prose {
+    overflow-wrap: anywhere;
   }
   /* A row that wraps aligns its first lines. */
   .body:has(> .prose) {

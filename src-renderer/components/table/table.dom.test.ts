@@ -34,6 +34,7 @@ test('formats numbers, distinguishes zero from unknown, and omits a false column
   const view = render(RowTable, { ...PROPS, columns: [NAME, false, KEYS] });
   expect(texts(view)).toEqual(['Name|Keys', 'a1|1,234', 'a2|0', 'b1|']);
   expect(all(view, 'table')[0]?.getAttribute('aria-label')).toBe('Members');
+  expect(all(view, 'row')[1]?.textContent).toMatch(/a1\s+1,234/);
   expect(all(view, 'rowheader').map((cell) => cell.title)).toEqual(['a1', 'a2', 'b1']);
 });
 

@@ -53,7 +53,7 @@ const columns: Columns<FollowerView> = $derived([
   }),
   numeric(w('colInflight'), ({ inflight }) => inflight),
   numeric(w('colRoundTrip'), roundTrip),
-  { label: w('colRole'), kind: 'actions', width: grow(64), cell: remark },
+  { label: w('colRole'), kind: 'actions', width: grow(64, 3), cell: remark },
 ]);
 </script>
 

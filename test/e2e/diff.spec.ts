@@ -126,6 +126,11 @@ test.describe('Compare with a second cluster', inFull, () => {
       await applyAndClose(page, 'Restored 1 key.');
       const stored = Object.fromEntries(await target.client.local('/app/'));
       expect(stored).toEqual({ '/app/gone': 'gone', '/app/kept': 'changed' });
+      await goTo(page, 'history');
+      await expect(page.getByTestId('history-entry')).toHaveText([/kept/, /gone/]);
+      await page.getByTestId('history-entry').last().click();
+      await expect(page.getByTestId('history-values')).toContainText('gone');
+      await expect(page.getByTestId('history-revert')).toHaveCount(0);
       await goTo(page, 'overview');
       await page.getByTestId('snapshot-close').click();
     } finally {

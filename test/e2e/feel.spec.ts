@@ -325,7 +325,7 @@ test(
     await expect(page.getByTestId('keys-say')).toContainText('1 key starts with /large/');
     await page.getByTestId('keys-search').press('ArrowDown');
     await expect(page.getByTestId('key-pane')).toContainText('before');
-    await page.keyboard.press('Enter');
+    await page.keyboard.press('e');
     const editor = page.getByTestId('key-pane').getByRole('textbox', { name: /value/i });
     await expect(editor).toBeFocused();
     await expect(editor).toBeInViewport();

@@ -32,7 +32,7 @@ test('History follows changes with their previous values, and reverts an edit', 
   await id('revert-close').click();
   expect(Object.fromEntries(await client.local('/app/'))).toEqual({ '/app/db/host': 'db1' });
   await expect(rows.first()).toHaveText(/Revert revision.*host.*typo\s*→\s*db1/s);
-  await expect(rows.nth(1)).toContainText('60 created');
+  await expect(rows.nth(1)).toContainText('60 keys created');
   await expect(rows).toHaveCount(6);
   await screenshots(page, 'history-operation');
 
@@ -101,7 +101,7 @@ test(
   inFull,
   async ({ page, target: { client } }) => {
     const id = (name: string) => page.getByTestId(name);
-    const transaction = id('history-entry').filter({ hasText: '60 created' });
+    const transaction = id('history-entry').filter({ hasText: '60 keys created' });
     await putMany(client, 60, (i) => [`${DEPLOYMENTS}${i}`, 'replicas: 2']);
     await Promise.all(
       Array.from({ length: 150 }, (_, i) => client.put(`${DEPLOYMENTS}${i % 7}`, `replicas: ${i}`)),

@@ -34,6 +34,11 @@ test(
       await expect(page.getByTestId('key-ttl')).toContainText('TTL');
       await expect(page.locator('body')).not.toContainText(/leader|quorum|candidate|expired/i);
       await screenshots(page, 'kine-keys');
+      await page.getByTestId('keys-search').fill('/web/');
+      await expect(page.getByTestId('key-row').first()).toContainText('changed');
+      await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live');
+      await kine.change('/web/0', 'followed');
+      await expect(page.getByTestId('key-row').first()).toContainText('followed');
       await goTo(page, 'kubernetes');
       await expect(page.getByTestId('kubernetes-summary')).toContainText('52 objects');
       await screenshots(page, 'kine-kubernetes');

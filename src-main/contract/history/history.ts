@@ -86,6 +86,13 @@ export interface KeyChange {
   revision: number;
 }
 
+export interface ValueSummary extends DiffSummary {
+  /** The sizes of the values that exist, the previous one first. */
+  sizesBytes: number[];
+  /** The write left the value as it was. */
+  isSame: boolean;
+}
+
 /** The changes of one revision or operation that pass the filter. */
 export interface HistoryEntry {
   /** The revision of the last change. */
@@ -93,8 +100,8 @@ export interface HistoryEntry {
   counts: Record<ChangeKind, number>;
   /** The first few changes. */
   changes: KeyChange[];
-  /** Describes the first change. Null if its values are unknown or too large. */
-  summary: DiffSummary | null;
+  /** Describes the first change. Null if its values are unknown. */
+  summary: ValueSummary | null;
   atMs: number | null;
 }
 

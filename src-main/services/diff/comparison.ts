@@ -25,7 +25,7 @@ import { Differences, isLeased, type StoredDifference, type StoredVersion } from
 import { GroupedRows } from './grouped-rows.ts';
 import { kindOf, locateSides } from './merge.ts';
 import { type Extent, locate, type ScanPlan, type ScanSide, scanDifferences } from './scan.ts';
-import { type Decoder, MAX_SUMMARY_VALUE_BYTES, summarize } from './summary.ts';
+import { type Decoder, MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from './summary.ts';
 
 /** A scan of current revisions starts again this many times if a compaction overtakes it. */
 const MAX_RESTARTS = 2;
@@ -220,9 +220,7 @@ export class Comparison {
       return { key, value: await differences.valueOf(version), decoder };
     };
     const isLarge = Math.max(left?.size ?? 0, right?.size ?? 0) > MAX_SUMMARY_VALUE_BYTES;
-    const summary = isLarge
-      ? { left: null, right: null, lines: 0 }
-      : await summarize(await read('left'), await read('right'));
+    const summary = isLarge ? NO_SUMMARY : await summarize(await read('left'), await read('right'));
     const versions = { left: left && versionOf(left), right: right && versionOf(right) };
     return { kind: kindOf(difference), index, name, ...versions, summary };
   }

@@ -8,7 +8,7 @@ import { notableFields, partsByRelevance } from './object-fields.ts';
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
 const MAX_CHARS = 120;
-const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
+export const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
 /** A member of a JSON object or a YAML mapping, up to its value. */
 const FIELD = /^(?:- )?"?([^":]{1,60})"?: /;
 

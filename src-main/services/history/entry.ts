@@ -1,11 +1,17 @@
 /** Builds one entry of the history, and reads the values of its changes. */
+
+import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import type { DiffSummary } from '#contract/diff/diff.ts';
-import type { ChangedValues, HistoryEntry, KeyChange } from '#contract/history/history.ts';
+import type {
+  ChangedValues,
+  HistoryEntry,
+  KeyChange,
+  ValueSummary,
+} from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { type Decoder, MAX_SUMMARY_VALUE_BYTES, summarize } from '../diff/summary.ts';
+import { type Decoder, MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from '../diff/summary.ts';
 import { failure } from '../shared/errors.ts';
 
 const MAX_CHANGES_NAMED = 50;
@@ -27,12 +33,13 @@ export async function summaryOf(
   decoder: Decoder,
   key: Uint8Array,
   { before, after }: ChangedValues,
-): Promise<DiffSummary | null> {
-  if (Math.max(before?.length ?? 0, after?.length ?? 0) > MAX_SUMMARY_VALUE_BYTES) return null;
-  return summarize(
-    before && { key, value: before, decoder },
-    after && { key, value: after, decoder },
-  );
+): Promise<ValueSummary> {
+  const sizesBytes = [before, after].flatMap((value) => value?.length ?? []);
+  const isSame = before === null || after === null ? before === after : equalBytes(before, after);
+  const version = (value: Uint8Array | null) => value && { key, value, decoder };
+  const isLarge = sizesBytes.some((size) => size > MAX_SUMMARY_VALUE_BYTES);
+  const text = isLarge ? NO_SUMMARY : await summarize(version(before), version(after));
+  return { ...text, sizesBytes, isSame };
 }
 
 /** Throws Compacted if the previous value is unknown. */

@@ -1,7 +1,7 @@
 /** Plans the writes that revert one revision. The plan reads fixed revisions, so the run repeats the preview. */
 import { createHash } from 'node:crypto';
 import type { CallParsed } from '#contract/calls.ts';
-import type { RevertCheck } from '#contract/history/history.ts';
+import type { KeyChange, RevertCheck } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { historyMessage } from '#messages/history.ts';
@@ -100,14 +100,16 @@ async function* readVersions(
   const keys = await changedKeys(source, revert, signal);
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
   for (let first = 0; first < keys.length; first += LOOKUP_KEYS) {
-    const some = keys.slice(first, first + LOOKUP_KEYS);
+    const changes = keys.slice(first, first + LOOKUP_KEYS);
+    const some = changes.map(({ key }) => key);
+    const areDeleted = changes.every(({ kind }) => kind === 'deleted');
     const read = (at: number) =>
       lookup.find(some, at, signal ? { signal } : {}).catch((error: unknown) => {
         throw isCompacted(error) ? previousUnknown(revision) : error;
       });
     const [befores, afters, presents] = await Promise.all([
       read(revision - 1),
-      read(revision),
+      areDeleted ? [] : read(revision),
       read(checkedAt),
     ]);
     for (const [i, before] of befores.entries()) {
@@ -122,13 +124,13 @@ async function changedKeys(
   source: HistorySource,
   { filter, revision }: Revert,
   signal?: AbortSignal,
-): Promise<Uint8Array[]> {
+): Promise<KeyChange[]> {
   // A nested transaction can change a key twice.
-  const keys = new Map<string, Uint8Array>();
+  const keys = new Map<string, KeyChange>();
   const end = await replayChanges(
     source,
     { filter, after: revision - 1, upTo: revision },
-    { reset: () => keys.clear(), add: ({ key }) => keys.set(nameOf(key), key) },
+    { reset: () => keys.clear(), add: (change) => keys.set(nameOf(change.key), change) },
     signal,
   );
   // Some etcd versions omit the deletions of the compact revision without an error.

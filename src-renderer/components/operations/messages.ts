@@ -61,6 +61,7 @@ const en = {
   cancel: 'Cancel remaining',
   show: 'Show',
   forget: 'Discard undo data',
+  keptRevert: 'The values are stored on this machine for undo, for your last {max} reverts.',
   kept: 'The previous values are stored on this machine for undo, until you discard them or {max} newer bulk operations finish.',
 } as const;
 
@@ -116,6 +117,7 @@ const zh: Translation<typeof en> = {
   cancel: '取消其余部分',
   show: '查看',
   forget: '丢弃撤销数据',
+  keptRevert: '为便于撤销，最近 {max} 次还原的值保存在本机。',
   kept: '为便于撤销，键的原有内容保存在本机，直到你将其移除，或有 {max} 个更新的批量操作完成。',
 };
 

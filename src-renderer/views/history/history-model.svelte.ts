@@ -8,6 +8,9 @@ import { EventLog } from './list/event-log.svelte.ts';
 import { type HistoryRow, keyCount, mergeRows, operationRow, revisionOf } from './list/rows.ts';
 import { AGES_MS, filterOf, type HistoryQuery } from './query.ts';
 
+/** Each entry costs the server two reads, so a busy cluster is polled less often. */
+const PAUSE_MS_PER_ENTRY = 50;
+
 interface StartOptions {
   nowMs: number;
   visit: RevisionAt | null;
@@ -35,6 +38,7 @@ export class HistoryModel {
   readonly #requested = new Map<string, number | 'running'>();
   readonly #abort = new AbortController();
   #polledRevision = 0;
+  #nextPollAtMs = 0;
 
   constructor(operations: OperationsModel, query: HistoryQuery) {
     this.operations = operations;
@@ -119,14 +123,15 @@ export class HistoryModel {
   }
 
   /** Reads new entries if the cluster has moved on to another revision. */
-  poll(revision: number): void {
+  async poll(revision: number, nowMs: number): Promise<void> {
     const { log } = this;
-    if (!log?.shown || log.reading !== null || log.hasGap || this.isStarting) return;
+    if (!log?.shown || log.reading !== null || this.isStarting) return;
+    if (this.hasNewer || nowMs < this.#nextPollAtMs) return;
     // The transactions of a running operation would be listed one by one.
     if (this.operations.all?.some(({ isRunning }) => isRunning)) return;
     if (revision === (log.held ?? log.shown).upTo || revision === this.#polledRevision) return;
     this.#polledRevision = revision;
-    void log.readNewer();
+    this.#nextPollAtMs = nowMs + (await log.readNewer()) * PAUSE_MS_PER_ENTRY;
   }
 
   async readOlder(): Promise<void> {

@@ -77,7 +77,11 @@ const headline = $derived.by(() => {
 });
 
 $effect(() => {
-  if (source !== '') untrack(() => load(source === kept.source ? kept.span : null));
+  if (source === '') return;
+  untrack(() => {
+    const hasPlace = source === kept.source && (selectedId !== '' || scroll.topPx > 0);
+    load(hasPlace ? kept.span : null);
+  });
 });
 $effect(() => {
   if (model?.isOutdated) untrack(() => load());
@@ -96,7 +100,7 @@ $effect(() => {
   const atMs = Math.round(app.nowMs);
   untrack(() => {
     if (!overview?.revision) return;
-    model?.poll(overview.revision);
+    void model?.poll(overview.revision, atMs);
     if (model?.log?.shown) visits.record({ atMs, revision: model.log.shown.upTo });
   });
 });

@@ -283,11 +283,12 @@ export class OperationFolder {
   }
 }
 
-/** Takes the operations newest first. Edits and bulk operations are counted separately. */
+/** Takes the operations newest first. Edits, reverts and bulk operations are counted separately. */
 function beyondLimits(all: readonly StoredOperation[]): StoredOperation[] {
-  let [bulks, edits, bytes] = [0, 0, 0];
+  let [bulks, reverts, edits, bytes] = [0, 0, 0, 0];
   return all.filter(({ begun }) => {
     const edit = editOf(begun.work);
+    if (begun.work.kind === 'apply' && begun.work.reverts) return ++reverts > MAX_OPERATIONS_KEPT;
     if (edit === null) return ++bulks > MAX_OPERATIONS_KEPT;
     bytes += edit.bytes;
     return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);

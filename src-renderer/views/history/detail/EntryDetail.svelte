@@ -41,7 +41,8 @@ const writeText = useMessages(writeMessages);
 const access = useAccess();
 
 const TITLE_CHARS = 48;
-const MAX_KEY_ROWS = 6;
+/** Half a row shows that the list scrolls. */
+const MAX_KEY_ROWS = 6.5;
 
 const { entry, operation } = $derived(row);
 const changes = $derived(entry?.changes ?? []);
@@ -101,11 +102,11 @@ function compare(to?: number): void {
     </div>
     <div class="line actions">
       {#if operation?.progress.canUndo && !operation.isRunning}
-        <Button size="sm" icon="history" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-undo" onclick={() => onrevert({ operation, title })}>
+        <Button size="sm" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-undo" onclick={() => onrevert({ operation, title })}>
           {w(outcomeVerb(operation) === 'undo' ? 'redo' : 'undo')}
         </Button>
       {:else if operation === null && can(cluster, 'write')}
-        <Button size="sm" icon="history" disabled={refusal !== null} title={refusal ?? undefined} testid="history-revert" onclick={() => onrevert({ revision, filter: model.filter })}>
+        <Button size="sm" disabled={refusal !== null} title={refusal ?? undefined} testid="history-revert" onclick={() => onrevert({ revision, filter: model.filter })}>
           {w(entry?.counts.deleted === count ? 'restore' : 'revert')}
         </Button>
       {/if}

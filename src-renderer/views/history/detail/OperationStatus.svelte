@@ -31,6 +31,7 @@ const state = $derived(model.stateOf(operation));
 const verb = $derived(outcomeVerb(operation));
 const retention = $derived.by(() => {
   if (state === 'unreadable') return w('unreadableKept');
+  if (operation.reverts !== undefined) return w('keptRevert', { max: MAX_OPERATIONS_KEPT });
   if (operation.edit === undefined) return w('kept', { max: MAX_OPERATIONS_KEPT });
   return w('keptEdit', { max: MAX_EDITS_KEPT, size: formatBytes(MAX_EDIT_BYTES_KEPT) });
 });

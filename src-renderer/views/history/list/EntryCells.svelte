@@ -8,7 +8,7 @@ import type { OperationsModel } from '#components/operations/operations-model.sv
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatInteger, formatWhen } from '#lib/format.ts';
+import { formatBytes, formatInteger, formatWhen } from '#lib/format.ts';
 import { historyMessages } from '../messages.ts';
 import ChangeCounts from './ChangeCounts.svelte';
 import { type HistoryRow, keyCount, revisionOf, SIGN_OF } from './rows.ts';
@@ -50,7 +50,6 @@ function firstKeyOf(other: HistoryRow | undefined): string | undefined {
     <span class="grow mono key">
       <TruncatedKey shown={displayBytes(first.key)} above={firstKeyOf(above)} below={firstKeyOf(below)} />
     </span>
-    {#if count > 1}<span class="faint xs">{w('andMore', { n: count - 1 })}</span>{/if}
   {/if}
 </span>
 <span role="gridcell">
@@ -62,7 +61,8 @@ function firstKeyOf(other: HistoryRow | undefined): string | undefined {
   {:else if entry !== null && count > 1}
     <span class="faint ell"><ChangeCounts {entry} /></span>
   {:else if entry?.summary && first !== undefined}
-    <ChangeSummary summary={entry.summary} isChanged={first.kind === 'changed'} />
+    {@const fallback = entry.summary.isSame ? w('sameValue') : entry.summary.sizesBytes.map((size) => formatBytes(size)).join(' → ')}
+    <ChangeSummary summary={entry.summary} {fallback} isChanged={first.kind === 'changed'} />
   {/if}
 </span>
 <span role="gridcell" class="faint">{atMs === null ? '' : formatWhen(atMs, app.nowMs)}</span>

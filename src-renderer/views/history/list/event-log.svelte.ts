@@ -61,12 +61,16 @@ export class EventLog {
     });
   }
 
-  async readNewer(): Promise<void> {
+  /** Holds the entries that follow the known ones, and returns their number. */
+  async readNewer(): Promise<number> {
     const newest = this.held ?? this.shown;
-    if (newest === null) return;
+    if (newest === null) return 0;
+    let count = 0;
     await this.#read('newer', { after: Math.max(newest.upTo, this.#since) }, (page) => {
       this.held = this.held === null ? page : prepend(page, this.held);
+      count = page.entries.length;
     });
+    return count;
   }
 
   /** Shows the held entries. */

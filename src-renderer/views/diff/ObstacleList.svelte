@@ -1,12 +1,13 @@
 <!-- Finds and lists what a copy from ZooKeeper or Consul cannot carry over. -->
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
+import { Task } from '#api/task.svelte.ts';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { StoreProduct } from '#contract/clusters/store-address.ts';
 import type { SideName } from '#contract/diff/diff.ts';
-import { OBSTACLE_KINDS, type Obstacles } from '#contract/diff/obstacles.ts';
+import { OBSTACLE_KINDS } from '#contract/diff/obstacles.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -33,25 +34,19 @@ const viewMessages = useMessages(diffMessages);
 const { clusterId, prefix } = $derived(request[from]);
 const isKey = $derived(request.isKey);
 const within = $derived(from === 'left' ? request.within : '');
-let obstacles = $state.raw<Obstacles | null>(null);
-let error = $state.raw<unknown>(null);
+const check = new Task<'diff.obstacles'>();
+const { latest: obstacles, error } = $derived(check);
 $effect(() => {
   const key = typedBytes(prefix);
   const whole: BulkScope = isKey ? { kind: 'keys', keys: [key] } : { kind: 'prefix', prefix: key };
   const input = { clusterId, scope: parseScope(within) ?? whole };
-  obstacles = null;
-  error = null;
   isChecked = false;
-  const stream = client.open('diff.obstacles', input, {
-    onItems: (items) => {
-      obstacles = items.at(-1) ?? null;
-      isChecked = obstacles?.isDone === true;
-    },
-    onEnd: (cause) => {
-      error = cause;
+  check.run(client, 'diff.obstacles', input, {
+    onLatest: ({ isDone }) => {
+      isChecked = isDone;
     },
   });
-  return () => stream.close();
+  return () => check.cancel();
 });
 
 const found = $derived(

@@ -70,7 +70,7 @@ test(
     await expect(page.getByTestId('keys-say')).toContainText('3,000');
     await list.hover();
     await page.mouse.wheel(0, 26 * 700);
-    await row('0705').getByRole('checkbox').check();
+    await row('0705').getByRole('checkbox').click();
     const box = await row('0705').boundingBox();
     await page.mouse.move(0, 0);
     await putMany(client, 600, (i) => [`/above/${i}`, 'v']);
@@ -100,15 +100,20 @@ test(
     await goTo(page, 'keys');
     const rows = page.getByTestId('key-row');
     await page.getByTestId('keys-search').fill(prefix);
+    await expect(page.getByTestId('keys-say')).toContainText('9 keys start with');
+    // The second click lands on the pane that the first one opens.
+    await rows.nth(1).getByTestId('key-row-value').dblclick();
+    await page.keyboard.press('Home');
+    await page.getByTestId('keys-search').focus();
     await page.keyboard.press('ArrowDown');
     await expect(page.getByTestId('value-pane')).toContainText('value 0');
     await page.keyboard.press('Enter');
     await expect(page.getByTestId('value-pane')).toBeVisible();
     await expect(page.getByTestId('keys-list')).toBeFocused();
-    await rows.nth(1).dblclick();
+    await rows.nth(6).dblclick();
     await rows.nth(2).click();
     await rows.nth(3).click();
-    await expect(page.getByTestId('key-tab')).toHaveText([/limit-0/, /limit-1/, /limit-3/]);
+    await expect(page.getByTestId('key-tab')).toHaveText([/-1/, /-0/, /-6/, /-3/]);
 
     await page.getByTestId('keys-more').click();
     const note = page.getByTestId('keys-more-menu').getByText(prefix);

@@ -79,7 +79,8 @@ test.describe('browsing a past revision', () => {
       // If the revision is compacted meanwhile, the UI reports that and offers the oldest readable revision.
       const newest = revisionNow();
       expect(etcdctl(nodes, 'compaction', String(newest)).code).toBe(0);
-      await page.getByTestId('keys-refresh').click();
+      await page.getByTestId('keys-more').click();
+      await page.getByTestId('menu-refresh').click();
       await expect(page.getByTestId('past-compacted')).toContainText(shown(then));
       await expect(page.getByTestId('past-earliest')).toContainText(shown(newest));
       await page.getByTestId('past-earliest').click();

@@ -49,7 +49,7 @@ test.describe('key search', () => {
     await text.press('ArrowDown');
     await page.keyboard.press('End');
     await expect(page.getByTestId('key-pane')).toContainText('orders/01233');
-    await page.keyboard.press('Enter');
+    await page.keyboard.press('e');
     await expect(
       page.getByTestId('key-pane').getByRole('textbox', { name: /value/i }),
     ).toBeFocused();

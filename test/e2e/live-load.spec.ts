@@ -17,7 +17,7 @@ const SECONDS = Number(process.env.RAFTDECK_LOAD_SECONDS ?? 2);
 const WRITES_PER_SECOND = 5_000;
 /** With single puts, the writer would compete with the app for the CPU. */
 const PUTS_PER_TXN = 10;
-const WRITERS = 16;
+const WRITERS = 64;
 const FOLDER_KEYS = 5_000;
 const VISIBLE_KEYS = 40;
 

@@ -96,6 +96,7 @@ test(
     await readable.getByRole('button', { name: '/config/limits' }).click();
     await expect(page.getByTestId('key-row')).toHaveText(/\/config\/limits/);
     await expect(page.getByTestId('key-name')).toContainText('/config/limits');
+    await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live');
     await goTo(page, 'overview');
     await goTo(page, 'keys');
     await page.getByTestId('keys-readable').getByRole('button', { name: '/billing/' }).click();

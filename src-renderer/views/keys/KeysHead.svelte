@@ -110,7 +110,7 @@ const statusText = $derived(place === 'txn' ? txnMessages('status') : listed);
     }
   }
   /* Show only the icons. Screen readers still get the labels. */
-  @container pane (max-width: 800px) {
+  @container pane (max-width: 600px) {
     .acts :global(.quiet .label) {
       gap: 0;
       font-size: 0;

@@ -51,7 +51,7 @@ const { scan } = $derived(results);
 
 /** Beside an open key, a list below these widths drops its numbers, and then its values. */
 const NARROW_PX = 600;
-const MIN_VALUES_PX = 420;
+const MIN_VALUES_PX = 360;
 
 let root: HTMLElement | undefined = $state();
 let widthPx = $state(0);
@@ -179,6 +179,20 @@ function change(action: BulkKind, scope: BulkScope): void {
   else app.toasts.failed(writeText('notAllowed', { user: model.access.user?.name ?? '' }));
 }
 
+let wasListClicked = false;
+
+/** The first click on a row can open the detail pane under the pointer, where the second must not press a button. */
+function finishDoubleClick(event: MouseEvent): void {
+  const isInList = root !== undefined && event.composedPath().includes(root);
+  const { key } = browser.opened;
+  if (event.detail === 2 && wasListClicked && !isInList && key !== null) {
+    event.stopPropagation();
+    model.tabs.keep(key);
+    focus();
+  }
+  wasListClicked = isInList;
+}
+
 const commands: RowCommands = {
   deleteMarked: () => change('delete', browser.markedScope),
   change: (target, action) => change(action, scopeAt(target)),
@@ -199,7 +213,7 @@ const commands: RowCommands = {
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />
   {/if}
-  <div class="split" class:beside={isOpen} style:--share="{mode.share * 100}%">
+  <div class="split" class:beside={isOpen} style:--share="{mode.share * 100}%" onclickcapture={finishDoubleClick}>
     <section bind:this={root} bind:clientWidth={widthPx} class="pane" style:--key-columns={template} aria-label={w('listLabel')}>
       {#if pages.problem !== null && pages.loaded && !(isCompacted && browser.past !== null)}
         <Notice tone="warn" testid="keys-stale">
@@ -276,7 +290,7 @@ const commands: RowCommands = {
     column-gap: var(--s-3);
     padding: 0 var(--s-4) 0 var(--gutter);
   }
-  .pane :global(.key-columns.changed) {
+  .pane :global(.key-columns.changed:not(.deleted)) {
     background: var(--ok-soft);
     box-shadow: inset 2px 0 var(--ok);
   }

@@ -42,8 +42,8 @@ const selectionText = $derived.by(() => {
 <div class="foot-bar" data-testid="keys-marked">
   <span class="med grow ell">{selectionText}</span>
   {#if first !== undefined && second !== undefined && browser.markedCount === 2}
-    <Button size="sm" testid="keys-compare-two" onclick={() => model.tabs.compare(first.key, second.key)}>
-      {listMessages('compareTwo')}
+    <Button size="sm" title={listMessages('compareTwo')} testid="keys-compare-two" onclick={() => model.tabs.compare(first.key, second.key)}>
+      {listMessages('compareShort')}
     </Button>
   {/if}
   {#if model.isLive}

@@ -100,6 +100,8 @@ function nextItem(items: readonly HTMLElement[], key: string): HTMLElement | und
 }
 </script>
 
+<svelte:window onresize={() => open && element && place(element)} />
+
 <div
   bind:this={element}
   class="popover"

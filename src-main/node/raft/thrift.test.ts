@@ -82,6 +82,20 @@ describe('reads', () => {
     ]);
   });
 
+  it('on a follower get no response until a new leader has committed an entry of its term', () => {
+    const cluster = new Cluster({ config: { thrifty: true } });
+    const sent: MessageType[] = [];
+    cluster.filter = ({ type }) => {
+      sent.push(type);
+      return type === MessageType.APPEND_RESPONSE;
+    };
+    cluster.elect(1);
+    cluster.node(3).read();
+    cluster.settle();
+    expect(sent).toContain(READ_INDEX);
+    expect(sent).not.toContain(READ_INDEX_RESPONSE);
+  });
+
   it.each([
     ['one of four followers', { voters: 5 }, 5],
     ['a learner', { learners: 1 }, 4],

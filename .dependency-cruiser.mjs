@@ -67,7 +67,7 @@ const FOLDERS = [
   [
     'src-main/services/snapshots/',
     main('services/', 'supervisor/', 'remote/', 'contract/', 'base/'),
-    ['node:*', 'tar-stream', 'fflate'],
+    ['node:*', 'tar-stream', 'fflate', 'zod'],
   ],
   [
     'src-main/services/kubernetes-codec/',
@@ -123,20 +123,20 @@ const TEST_PACKAGES = [
 /**
  * Layers, from the top. A module may import itself and the layers below, but not the other modules
  * of its own layer. `a/*` is the files directly in a folder, `a` a whole folder or a single file.
+ * `a/(b/)?*` includes the subfolder `b`.
  */
 const LAYERS = {
   'src-main/services/': [
     ['app/*'],
     ['notes/*'],
     ['notes/experiments', 'raft/scenarios'],
-    ['clusters/*'],
-    ['clusters/connections'],
+    ['clusters/(connections/)?*'],
     ['history/*'],
     ['diagnosis/*', 'diff/*'],
     ['clients/*', 'kubernetes/*'],
     ['clusters/secrets'],
     ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],
-    ['keys/(history/|search/)?*', 'keys/files', 'logs/*', 'members/*', 'users/*'],
+    ['keys/(history/|live/|search/)?*', 'keys/files', 'logs/*', 'members/*', 'users/*'],
     ['values'],
     ['kubernetes-codec'],
     ['overview/*', 'session/*', 'snapshots/*'],

@@ -17,9 +17,9 @@ import type {
 } from '#contract/diff/diff.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { diffMessage } from '#messages/diff.ts';
-import type { BulkChange } from '../keys/bulk/bulk-change.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
+import type { BulkChange } from '../keys/bulk-change.ts';
 import { failure } from '../shared/errors.ts';
 import { Differences, isLeased, type StoredDifference, type StoredVersion } from './differences.ts';
 import { GroupedRows } from './grouped-rows.ts';

@@ -8,8 +8,8 @@ import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
-import { MAX_BULK_OPS } from './bulk/bulk-change.ts';
 import { runBulk } from './bulk/bulk-runner.ts';
+import { MAX_BULK_OPS } from './bulk-change.ts';
 import { NO_END, RangeCursor } from './range-cursor.ts';
 
 const ALL = { key: Buffer.from([0]), rangeEnd: NO_END };

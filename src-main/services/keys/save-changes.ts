@@ -6,7 +6,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { hexToLease } from '../shared/ids.ts';
-import { type BulkChange, toReads, toTxn } from './bulk/bulk-change.ts';
+import { type BulkChange, toReads, toTxn } from './bulk-change.ts';
 import type { AppliedEdit, EditCluster } from './key-edit.ts';
 import { nameOf } from './key-lookup.ts';
 

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { EtcdConnection } from '#remote/connection.ts';
-import type { BulkPut, BulkStep } from '../keys/bulk/bulk-change.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
+import type { BulkPut, BulkStep } from '../keys/bulk-change.ts';
 
 const folders: string[] = [];
 process.once('exit', () => {

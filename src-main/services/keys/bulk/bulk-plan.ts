@@ -13,13 +13,13 @@ import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
 import { hexToLease } from '../../shared/ids.ts';
+import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import { KEYS_WITH_LEASES, withLeases } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
 import { countAll, isBefore } from '../key-seek.ts';
 import { revisionNow } from '../keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../paged-scan.ts';
-import type { BulkChange, BulkStep } from './bulk-change.ts';
 import {
   type CopyRules,
   type CopyVerdict,

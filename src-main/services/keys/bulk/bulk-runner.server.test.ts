@@ -5,7 +5,7 @@ import { RemoteError } from '#remote/errors.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
-import { type BulkChange, type BulkStep, MAX_BULK_BYTES, MAX_BULK_OPS } from './bulk-change.ts';
+import { type BulkChange, type BulkStep, MAX_BULK_BYTES, MAX_BULK_OPS } from '../bulk-change.ts';
 import {
   type BulkOptions,
   MAX_CONFLICTS_NAMED,

@@ -19,7 +19,7 @@ import {
   sizeOf,
   toReads,
   toTxn,
-} from './bulk-change.ts';
+} from '../bulk-change.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { resend } from './txn-outcome.ts';
 

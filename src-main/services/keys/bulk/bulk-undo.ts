@@ -1,7 +1,7 @@
 /** Inverts an operation: each key is restored to its previous state, unless it has changed since. */
 
+import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import { nameOf } from '../key-lookup.ts';
-import type { BulkChange, BulkStep } from './bulk-change.ts';
 import type { OperationFile } from './operation-file.ts';
 
 /** The next step to undo, as a position in the journal of the original operation. */

@@ -6,7 +6,7 @@ import { startsWith } from '#base/bytes.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
-import type { BulkChange } from './bulk-change.ts';
+import type { BulkChange } from '../bulk-change.ts';
 
 export interface CopyRules {
   overwrite: boolean;

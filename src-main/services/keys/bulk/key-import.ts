@@ -8,11 +8,11 @@ import {
 } from '#contract/keys/transfer.ts';
 import { wholeCharacters } from '#contract/values/preview.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
+import type { BulkStep } from '../bulk-change.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
-import type { BulkStep } from './bulk-change.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import { type CopyRules, copyChange, copyVerdict, losesLease, needsStep } from './copy-plan.ts';
 import type { StagedKeys } from './import-staging.ts';

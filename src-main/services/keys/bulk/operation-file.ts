@@ -6,8 +6,8 @@ import { z } from 'zod';
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
 import type { EditVerb, LeftKey } from '#contract/keys/operations.ts';
 import { RecordFile } from '../../shared/record-file.ts';
+import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import type { UndoPlan } from '../edit-undo.ts';
-import type { BulkChange, BulkStep } from './bulk-change.ts';
 import { type Attempt, type BulkJournal, NOTHING_DONE, type RunProgress } from './bulk-runner.ts';
 import type { ApplyWork } from './staged-changes.ts';
 

@@ -3,8 +3,8 @@
 import { rename, rm } from 'node:fs/promises';
 import type { Clock } from '#base/clock.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import type { BulkStep, Cursor } from '../bulk-change.ts';
 import { readInThread } from '../files/file-reader.ts';
-import type { BulkStep, Cursor } from './bulk-change.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
 import { type Attempt, progressAfter, type RunProgress } from './bulk-runner.ts';
 import { undoSteps } from './bulk-undo.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm, stat, truncate } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { BulkChange } from './bulk-change.ts';
+import type { BulkChange } from '../bulk-change.ts';
 import { stageChanges, stagedSteps } from './staged-changes.ts';
 
 it('resumes after the changes that are done, and rejects an incomplete file', async () => {

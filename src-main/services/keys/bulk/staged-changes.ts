@@ -1,6 +1,6 @@
 /** Stores changes that were planned in advance, so that their operation can be resumed without its source. */
 import { RecordFile } from '../../shared/record-file.ts';
-import { type BulkChange, type BulkStep, StepBatcher } from './bulk-change.ts';
+import { type BulkChange, type BulkStep, StepBatcher } from '../bulk-change.ts';
 
 /** An operation that applies the differences of a comparison. It is part of the journal's format. */
 export interface ApplyWork {

@@ -5,7 +5,7 @@
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { ResponseHeader, type TxnResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { type BulkChange, type BulkPut, toReads, toTxn } from './bulk-change.ts';
+import { type BulkChange, type BulkPut, toReads, toTxn } from '../bulk-change.ts';
 
 type TxnClient = Pick<EtcdConnection, 'txn'>;
 

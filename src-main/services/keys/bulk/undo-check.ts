@@ -1,7 +1,7 @@
 /** Counts the keys that an undo restores, deletes and skips. */
 import { MAX_BULK_SAMPLE, type UndoCheck } from '#contract/keys/bulk.ts';
+import { type BulkChange, type BulkStep, StepBatcher } from '../bulk-change.ts';
 import { KeyLookup } from '../key-lookup.ts';
-import { type BulkChange, type BulkStep, StepBatcher } from './bulk-change.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { OperationFile } from './operation-file.ts';
 

@@ -207,3 +207,47 @@ it('notifies listeners of logins and of invalidated tokens', () => {
   machine.do('authDisable', {});
   expect(heard).toEqual([`ann ${token}`, 'out ann', 'out all']);
 });
+
+describe('a rejected change to users or roles', () => {
+  const secondRoot = { name: 'root', password: '', hashedPassword: 'b3RoZXI=' };
+  const otherRange = { role: 'editor', key: bytes('a/'), rangeEnd: bytes('b') };
+  const accessState = () => {
+    const { users } = machine.state;
+    const roles = ['root', 'editor'].map((name) => users.role(name));
+    return structuredClone({ revision: users.revision, users: [...users.users()], roles });
+  };
+
+  it.each<[string, InternalRequestBody]>([
+    ['UserAlreadyExist', { $case: 'userAdd', value: secondRoot }],
+    ['UserEmpty', { $case: 'userAdd', value: { ...secondRoot, name: '' } }],
+    ['UserNotFound', { $case: 'userDelete', value: { name: 'bob' } }],
+    ['RoleAlreadyExist', { $case: 'roleAdd', value: { name: 'editor' } }],
+    ['RoleEmpty', { $case: 'roleAdd', value: { name: '' } }],
+    ['RoleNotFound', { $case: 'userGrantRole', value: { user: 'ann', role: 'admin' } }],
+    ['RoleNotGranted', { $case: 'userRevokeRole', value: { name: 'ann', role: 'root' } }],
+    ['InvalidAuthMgmt', { $case: 'roleDelete', value: { role: 'root' } }],
+    ['PermissionNotGiven', { $case: 'roleGrantPermission', value: { name: 'editor' } }],
+    ['PermissionNotGranted', { $case: 'roleRevokePermission', value: otherRange }],
+  ])('reports %s and changes nothing', (code, request) => {
+    machine.do('roleAdd', { name: 'root' });
+    secure();
+    const before = accessState();
+    expect(outcome(principal('root'), request)).toBe(code);
+    expect(accessState()).toEqual(before);
+  });
+});
+
+it('does not let a deleted administrator disable auth', () => {
+  secure();
+  addUser('bob', 'root');
+  const bob = principal('bob');
+  machine.do('userDelete', { name: 'bob' });
+  expect(outcome(bob, { $case: 'authDisable', value: {} })).toBe('UserNotFound');
+  expect(machine.state.users.enabled).toBe(true);
+});
+
+it('issues no token while auth is disabled', () => {
+  addUser('root', 'root');
+  const login = { user: 'root', tokenPrefix: 'early', authRevision: machine.state.users.revision };
+  expect(machine.refused('login', login)).toBe('AuthNotEnabled');
+});

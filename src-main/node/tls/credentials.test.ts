@@ -1,5 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -80,4 +80,34 @@ test('generates a self-signed certificate once, for the given hosts and years', 
   expect(certificate.verify(certificate.publicKey)).toBe(true);
   if (process.platform !== 'win32') expect(statSync(made.key.path).mode & 0o777).toBe(0o600);
   expect((await read({ ...made, selfSigned })).context.cert).toBe(context.cert);
+});
+
+const autoTls = (folder: string) => ({
+  cert: named('auto-tls', join(folder, 'cert.pem')),
+  key: named('auto-tls', join(folder, 'key.pem')),
+  selfSigned: { hosts: ['127.0.0.1'], years: 1 },
+});
+
+test.each(['cert', 'key'] as const)(
+  'replaces an auto-TLS pair whose %s is missing',
+  async (part) => {
+    const options = autoTls(`missing-${part}`);
+    const { context: before } = await read(options);
+    rmSync(options[part].path);
+    const { context: after } = await read(options);
+    expect(after.cert).not.toBe(before.cert);
+    expect(after.key).not.toBe(before.key);
+    expect((await read(options)).context).toEqual(after);
+  },
+);
+
+test('reports a damaged auto-TLS certificate without overwriting the key', async () => {
+  const options = autoTls('damaged');
+  const { context } = await read(options);
+  writeFileSync(
+    options.cert.path,
+    '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n',
+  );
+  await expect(read(options)).rejects.toThrow('a certificate in it is damaged');
+  expect(readFileSync(options.key.path, 'utf8')).toBe(context.key);
 });

@@ -93,3 +93,21 @@ it('lets an accepted history replace the old one gradually, but not a further on
   );
   expect([pruned.deleted, (await readdir(dir)).length]).toEqual([[old], 2]);
 });
+
+it('warns of a backup that cannot be deleted, and still prunes the others', async () => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const stuck = await add(folder, 1);
+  const old = await add(folder, 2);
+  const latest = await add(folder, 3);
+  const pruned = await prune(folder, latest, 1, async (older) => {
+    // A folder that replaces the listed file makes the deletion fail, even for root.
+    if (older === stuck) {
+      await rm(stuck);
+      await mkdir(stuck);
+    }
+    return 'contains';
+  });
+  expect(pruned.deleted).toEqual([old]);
+  expect(pruned.warnings).toEqual([expect.stringContaining('cannot delete an old backup')]);
+  expect((await readdir(dir)).sort()).toEqual([basename(stuck), basename(latest)]);
+});

@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -51,6 +51,28 @@ describe('passwords and pasted keys', () => {
     const later = await open({ keychain });
     expect([later.of('r-shop'), later.of('dev')]).toEqual([SHOP, LOCAL]);
     expect(later.state).toMatchObject({ keeping: 'keychain', isLocked: false, areOpen: false });
+  });
+
+  it('stay in the keychain if a switch to a passphrase omits the passphrase', async () => {
+    const secrets = await open({ keychain });
+    await secrets.replace('dev', LOCAL);
+    await expect(secrets.keep(keep('passphrase'))).rejects.toMatchObject({
+      code: 'InvalidArgument',
+    });
+    expect((await open({ keychain })).of('dev')).toEqual(LOCAL);
+  });
+
+  it('keep their storage method if the new one cannot be saved', async () => {
+    const secrets = await open({ keychain });
+    await secrets.replace('dev', LOCAL);
+    // A folder in place of the file makes the write fail, even for root.
+    await rm(secrets.path);
+    await mkdir(secrets.path);
+    await expect(secrets.keep(keep('memory'))).rejects.toMatchObject({ code: 'DataDir' });
+    await rm(secrets.path, { recursive: true });
+    await secrets.replace('r-shop', SHOP);
+    const later = await open({ keychain });
+    expect([later.of('r-shop'), later.of('dev')]).toEqual([SHOP, LOCAL]);
   });
 
   it('survive a crash between writing the new file and deleting the legacy one', async () => {

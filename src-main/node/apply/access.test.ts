@@ -209,7 +209,7 @@ it('notifies listeners of logins and of invalidated tokens', () => {
 });
 
 describe('a rejected change to users or roles', () => {
-  const secondRoot = { name: 'root', password: '', hashedPassword: 'b3RoZXI=' };
+  const secondRoot = { name: 'root', password: '', hashedPassword: 'b3RoZXI=', options: undefined };
   const otherRange = { role: 'editor', key: bytes('a/'), rangeEnd: bytes('b') };
   const accessState = () => {
     const { users } = machine.state;
@@ -226,7 +226,10 @@ describe('a rejected change to users or roles', () => {
     ['RoleNotFound', { $case: 'userGrantRole', value: { user: 'ann', role: 'admin' } }],
     ['RoleNotGranted', { $case: 'userRevokeRole', value: { name: 'ann', role: 'root' } }],
     ['InvalidAuthMgmt', { $case: 'roleDelete', value: { role: 'root' } }],
-    ['PermissionNotGiven', { $case: 'roleGrantPermission', value: { name: 'editor' } }],
+    [
+      'PermissionNotGiven',
+      { $case: 'roleGrantPermission', value: { name: 'editor', perm: undefined } },
+    ],
     ['PermissionNotGranted', { $case: 'roleRevokePermission', value: otherRange }],
   ])('reports %s and changes nothing', (code, request) => {
     machine.do('roleAdd', { name: 'root' });

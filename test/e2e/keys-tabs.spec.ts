@@ -3,7 +3,7 @@ import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.mjs';
 import { expectAccessible, stumbles } from './a11y.ts';
-import { copied, expect, goTo, screenshots, test } from './fixtures.ts';
+import { copied, expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
 
 const row = (page: Page, key: string) => page.getByTestId('key-row').filter({ hasText: key });
 
@@ -108,9 +108,13 @@ test(
     );
     await goTo(page, 'keys');
     await page.getByTestId('key-row').first().click();
-    await page.keyboard.press('ControlOrMeta+A');
-    await page.getByTestId('key-row').first().click({ button: 'right' });
+    // Only loaded rows can be selected.
+    await page.keyboard.press('End');
+    await expect(row(page, '/many/99')).toBeVisible();
+    await page.keyboard.press('ControlOrMeta+a');
+    await row(page, '/many/99').click({ button: 'right' });
     await page.getByRole('menuitem', { name: 'Delete later' }).click();
+    await expect(page.getByTestId('changes-bar')).toContainText('130 unsaved changes');
     await page.getByTestId('changes-review').click();
     await page.getByTestId('changes-save').click();
     await expect(page.getByTestId('changes-limit')).toContainText('--max-txn-ops');
@@ -119,6 +123,8 @@ test(
     await page.getByTestId('changes-split').click();
     await expect(page.getByTestId('toast')).toContainText(/130 changes .* 2 transactions/);
     expect(await client.getAll().count()).toBe(0);
+    await page.keyboard.press('o');
+    await expect(page.getByTestId('history-entry').first()).toContainText('and 129 more');
   },
 );
 
@@ -193,6 +199,22 @@ test(
     await expect(item).not.toContainText(exposed);
     await item.getByRole('button', { name: 'Reveal' }).click();
     await expect(item).toContainText(exposed);
+  },
+);
+
+test(
+  'a cluster that becomes read-only keeps the changes but cannot save them',
+  { tag: [inFull.tag, ownApp.tag] },
+  async ({ page, etcd3: client }) => {
+    for (const key of ['/one', '/two']) await client.put(key).value('old');
+    await goTo(page, 'keys');
+    for (const key of ['/one', '/two']) await edit(page, key, 'new');
+    await page.getByTestId('cluster-menu').click();
+    await page.getByTestId('menu-read-only').click();
+    await page.getByTestId('changes-review').click();
+    await expect(page.getByTestId('changes-dialog')).toContainText('read-only');
+    await expect(page.getByTestId('changes-save')).toBeDisabled();
+    await expect(page.getByTestId('change-item')).toHaveCount(2);
   },
 );
 

@@ -30,6 +30,8 @@ interface Props {
   refusal: string | null;
   /** The latest known mod revision of the key, if it differs from the base revision of the draft. */
   newerRevision: number | null;
+  /** Whether other keys have unsaved changes, which makes saving them all the primary action. */
+  hasOtherChanges: boolean;
   wrap: boolean;
   reviewFirst: boolean;
   onreviewfirst: (value: boolean) => void;
@@ -45,6 +47,7 @@ const {
   reach,
   refusal,
   newerRevision,
+  hasOtherChanges,
   wrap,
   reviewFirst,
   onreviewfirst,
@@ -201,6 +204,8 @@ export function focus(): void {
   <span class="med">
     {#if !draft.isChanged}
       {viewMessages('unchanged')}
+    {:else if draft.change === 'create'}
+      {viewMessages('newKey')}
     {:else if draft.changedLines !== null && draft.changedLines > 0}
       {w('changedLines', { n: draft.changedLines })}
     {:else if bytes.ok}
@@ -237,7 +242,7 @@ export function focus(): void {
     <Button testid="draft-discard" onclick={ondiscard}>{viewMessages('discard')}</Button>
   {/if}
   <Button
-    variant="primary"
+    variant={hasOtherChanges ? 'default' : 'primary'}
     kbd={app.shortcuts.display('mod+s')}
     disabled={!bytes.ok || !draft.isChanged || refusal !== null}
     title={refusal ?? problem ?? ''}

@@ -98,6 +98,7 @@ let mergePane: MergePane | undefined = $state();
 let begun = $state.raw<Draft | null>(null);
 let dialog = $state<'schemas' | 'encryption' | null>(null);
 const editRefusal = $derived(model.editObstacle && decoderText(model.editObstacle));
+const hasOtherChanges = $derived(editor.changed.some((other) => other !== draft));
 const isBinary = $derived(content?.text === null && kind !== 'kubernetes');
 
 const live = untrack(() => new LiveKey(client, clusterId));
@@ -358,7 +359,7 @@ function choose(next: ViewKind | 'auto'): void {
               {draft}
               theirs={merge.theirs}
               base={merge.base}
-              hasOtherChanges={editor.changed.length > 1}
+              {hasOtherChanges}
               theirText={merge.theirText}
               {refusal}
               onsave={async (merged) => afterSave(await editor.saveMerged(draft, merged))}
@@ -379,6 +380,7 @@ function choose(next: ViewKind | 'auto'): void {
             <DraftPane
               bind:this={draftPane}
               {draft}
+              {hasOtherChanges}
               isBegun={draft === begun}
               reach={cluster}
               {refusal}

@@ -63,7 +63,7 @@ const isDeleted = $derived(
     <span class="mono ell" class:struck={isDeleted || change === 'delete'}><ExactText shown={base} /></span>
     {#if folders !== ''}<span class="mono ell xs faint"><ExactText shown={folders} /></span>{/if}
     {#if isDeleted}<span class="xs t-danger">{w('deleted')}</span>{/if}
-    {#if change !== null}<span class="t-warn" role="img" aria-label={w('unsaved')}>●</span>{/if}
+    {#if change !== null}<span class="unsaved xs" role="img" aria-label={w('unsaved')}>●</span>{/if}
   </button>
   <IconButton
     icon="close"
@@ -113,6 +113,9 @@ const isDeleted = $derived(
   }
   .preview .mono {
     font-style: italic;
+  }
+  .unsaved {
+    color: var(--accent);
   }
   .struck {
     text-decoration: line-through;

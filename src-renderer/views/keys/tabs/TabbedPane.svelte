@@ -8,6 +8,7 @@ import { isFocusLost } from '#lib/lost-focus.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import ComparePane from './ComparePane.svelte';
 import { keyTabsMessages } from './messages.ts';
+import { keepOnOpeningDoubleClick } from './opening-double-click.ts';
 import TabItem from './TabItem.svelte';
 import { tabLabel } from './tab-label.ts';
 
@@ -63,6 +64,7 @@ const commands = [
   command('keep', 'k', keep),
   { ...command('menu', 'c', () => {}), run: () => (isMenuOpen = true) },
 ];
+$effect(() => keepOnOpeningDoubleClick(tabs));
 $effect(() => registerAll(app.shortcuts, commands));
 $effect(() => app.offer(() => commands.filter(({ when }) => when())));
 
@@ -154,7 +156,10 @@ function onkeydown(event: KeyboardEvent): void {
     display: flex;
     flex: 1;
     min-width: 0;
-    overflow-x: auto;
+    flex-wrap: wrap;
+    /* Two and a half rows, so that further tabs are noticeable. */
+    max-height: min(75px, 10vh);
+    overflow-y: auto;
     list-style: none;
     scrollbar-width: thin;
   }

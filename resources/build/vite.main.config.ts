@@ -66,10 +66,10 @@ const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string
   },
 };
 
-/** Shortens the syntax, but keeps names and line breaks, so that stack traces are readable without source maps. */
+/** Shortens the code, but keeps function names and line breaks, so that stack traces are readable without source maps. */
 const READABLE_MINIFY = {
   compress: { target: 'node20', keepNames: { function: true, class: true } },
-  mangle: false,
+  mangle: { toplevel: false, keepNames: true },
   codegen: { removeWhitespace: false },
 };
 

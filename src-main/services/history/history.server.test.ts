@@ -2,17 +2,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import type { HistoryEntry, HistoryFilter } from '#contract/history/history.ts';
-import type { StreamInput } from '#contract/streams.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { TestClient as EtcdClient } from '#test/support/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
+import { below, finalItem } from '../testing/history-scene.ts';
 import { PAGE_ENTRIES } from './page.ts';
-
-function below(prefix: string, more: Partial<HistoryFilter> = {}): HistoryFilter {
-  return { prefix: bytes(prefix), isKey: false, onlyDeletions: false, ...more };
-}
 
 function describeEntry({ changes, summary }: HistoryEntry): string {
   const keys = changes.map(({ kind, key }) => `${kind} ${text(key)}`);
@@ -59,20 +55,11 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     return (await etcd.txn({ success })).header?.revision ?? 0;
   }
 
-  type Write = 'history.revert' | 'keys.bulkUndo' | 'keys.bulkRun';
-  async function write<N extends Write>(name: N, input: StreamInput<N>) {
-    const { items, ends } = client.open<Write>(name, input);
-    await until(name, () => ends.length > 0);
-    const last = items.at(-1);
-    if (ends[0] || last === undefined) throw ends[0];
-    return last;
-  }
-
   async function preview(revision: number, filter = below(''), includesLeased = false) {
     const input = { clusterId, filter, revision, includesLeased };
     const check = await client.call('history.revertCheck', input);
     const run = (digest = check.digest) =>
-      write('history.revert', { ...input, checkedAt: check.checkedAt, digest });
+      finalItem(client, 'history.revert', { ...input, checkedAt: check.checkedAt, digest });
     return { ...check, run };
   }
 
@@ -93,7 +80,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     const { id } = await edit.run();
     await (await preview(5)).run();
     expect(await stored('/app/')).toEqual({ '/app/db/host': 'db1', '/app/db/user': 'shop' });
-    await write('keys.bulkUndo', { clusterId, id });
+    await finalItem(client, 'keys.bulkUndo', { clusterId, id });
     expect(await stored('/app/')).toMatchObject({ '/app/db/host': 'typo' });
   });
 
@@ -200,7 +187,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     await putTogether(keys.slice(0, 100), 'kept');
     const before = await putTogether(keys.slice(100), 'kept');
     const scope = { kind: 'prefix', prefix: bytes('/bulk/') } as const;
-    const { id, revision } = await write('keys.bulkRun', {
+    const { id, revision } = await finalItem(client, 'keys.bulkRun', {
       clusterId,
       scope,
       action: { kind: 'delete' },

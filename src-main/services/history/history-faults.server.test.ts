@@ -1,0 +1,66 @@
+/** Checks the history of a real etcd with restricted users, hung members and lost data. etcdctl verifies the writes. */
+import { describe, expect, it } from 'vitest';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { enableAuth } from '#remote/testing/etcdctl.ts';
+import { removeDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { bytes } from '../testing/client.ts';
+import { below, HistoryScene } from '../testing/history-scene.ts';
+
+describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
+  it('lets a restricted user revert their part of a revision, and undo that', async () => {
+    const scene = await HistoryScene.start();
+    scene.ctl('put', '/app/a', '1');
+    scene.ctl('put', '/secret', '1');
+    scene.ctl('del', '/', '--prefix');
+    enableAuth((...args) => scene.ctl(...args));
+    await scene.connect({ user: { name: 'somebody', password: 'word' } });
+    const stored = () => scene.ctl('--user=root:secret', 'get', '/', '--prefix');
+    await expect(scene.page()).rejects.toMatchObject({ code: 'PermissionDenied' });
+    expect((await scene.page(below('/app/'))).entries).toHaveLength(2);
+    const revert = await scene.preview(4, below('/app/'));
+    const { id } = await revert.run();
+    expect(stored()).toBe('/app/a\n1\n');
+    await scene.undo(id);
+    expect(stored()).toBe('');
+  });
+
+  it('lists a save of several keys as one entry, and undoes it after a compaction and a restart', async () => {
+    const scene = await HistoryScene.start();
+    scene.ctl('put', '/a', '1');
+    scene.ctl('put', '/b', '2');
+    const { undoId = '' } = await scene.client.call('keys.changeAll', {
+      clusterId: scene.clusterId,
+      changes: [
+        { key: bytes('/a'), value: bytes('new'), expectModRevision: 2 },
+        { key: bytes('/b'), value: null, expectModRevision: 3 },
+        { key: bytes('/c'), value: bytes(''), expectModRevision: 0 },
+      ],
+    });
+    await scene.whileClosed(() => scene.ctl('compact', '4'));
+    expect(await scene.operation(undoId)).toMatchObject({
+      entry: { counts: { created: 1, changed: 1, deleted: 1 } },
+      spans: [{ after: 3, upTo: 4 }],
+    });
+    await scene.undo(undoId);
+    expect(scene.ctl('get', '/', '--prefix')).toBe('/a\n1\n/b\n2\n');
+  });
+
+  it('rejects a preview and an undo from before the cluster was wiped', async () => {
+    const scene = await HistoryScene.start();
+    const member = scene.etcd.at(0);
+    for (const value of ['1', '2', '3']) scene.ctl('put', '/a', value);
+    const { id } = await (await scene.preview(4)).run();
+    const revert = await scene.preview(3);
+    await scene.whileClosed(async () => {
+      await member.kill();
+      removeDir(member.dataDir);
+      await member.start();
+      for (const value of ['x', 'y', 'z', 'y']) scene.ctl('put', '/a', value);
+    });
+    await expect(revert.run()).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    await expect(scene.undo(id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    expect((await scene.operation(id)).spans).toEqual([]);
+    expect(scene.ctl('get', '/a')).toBe('/a\ny\n');
+  });
+});

@@ -63,4 +63,31 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
     expect((await scene.operation(id)).spans).toEqual([]);
     expect(scene.ctl('get', '/a')).toBe('/a\ny\n');
   });
+
+  it.each(['kept', 'typo'])(
+    'detaches the lease that a reverted put of "%s" attached',
+    async (value) => {
+      const scene = await HistoryScene.start();
+      const lease = scene.ctl('lease', 'grant', '600').split(' ')[1] ?? '';
+      scene.ctl('put', '/a', 'kept');
+      scene.ctl('put', '/a', value, '--lease', lease);
+      expect(await scene.preview(3)).toMatchObject({ same: 0, leased: 1, restores: 0 });
+      await (await scene.preview(3, below(''), true)).run();
+      scene.ctl('lease', 'revoke', lease);
+      expect(scene.ctl('get', '/a')).toBe('/a\nkept\n');
+    },
+  );
+
+  it('attaches the lease that a reverted put removed, unless it has expired', async () => {
+    const scene = await HistoryScene.start();
+    const lease = scene.ctl('lease', 'grant', '600').split(' ')[1] ?? '';
+    scene.ctl('put', '/a', 'old', '--lease', lease);
+    scene.ctl('put', '/a', 'new');
+    const { id } = await (await scene.preview(3, below(''), true)).run();
+    expect(scene.ctl('lease', 'timetolive', lease, '--keys')).toContain('[/a]');
+    await scene.undo(id);
+    scene.ctl('lease', 'revoke', lease);
+    await (await scene.preview(3, below(''), true)).run();
+    expect(scene.ctl('get', '/a')).toBe('/a\nold\n');
+  });
 });

@@ -8,6 +8,7 @@ import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { locate } from '../diff/scan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
+import { LeaseCheck } from '../keys/bulk/undo-check.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { failure } from '../shared/errors.ts';
@@ -21,7 +22,10 @@ const LOOKUP_KEYS = 128;
 type Revert = CallParsed<'history.revertCheck'> & { checkedAt: number };
 
 /** A key before and after the reverted revision, and at the time of the preview. */
-type Versions = Record<'before' | 'after' | 'present', KeyValue | null>;
+interface Versions extends Record<'before' | 'after' | 'present', KeyValue | null> {
+  /** The revision replaced the key's lease, and the previous one can be restored. */
+  restoresLease: boolean;
+}
 
 export async function checkRevert(
   source: HistorySource,
@@ -68,12 +72,14 @@ export async function* revertChanges(
 
 /** Values are compared instead of revisions, so that the changes to a key can be reverted one after the other. */
 function inverseOf(
-  { before, after, present }: Versions,
+  { before, after, present, restoresLease }: Versions,
   checkedAt: number,
 ): BulkChange | 'same' | 'skipped' {
-  if (isSameValue(present, before)) return 'same';
-  if (!isSameValue(present, after)) return 'skipped';
+  const hasPreviousValue = isSameValue(present, before);
+  if (!hasPreviousValue && !isSameValue(present, after)) return 'skipped';
+  if (hasPreviousValue && !restoresLease) return 'same';
   if (before !== null) {
+    if (restoresLease) return copyChange(before, present, checkedAt, { keepsLeases: false });
     const { key, value } = before;
     return copyChange({ key, value }, present, checkedAt, { keepsLeases: true });
   }
@@ -99,6 +105,7 @@ async function* readVersions(
   const { revision, checkedAt } = revert;
   const keys = await changedKeys(source, revert, signal);
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
+  const leases = new LeaseCheck(source.etcd);
   for (let first = 0; first < keys.length; first += LOOKUP_KEYS) {
     const changes = keys.slice(first, first + LOOKUP_KEYS);
     const some = changes.map(({ key }) => key);
@@ -115,7 +122,14 @@ async function* readVersions(
     for (const [i, before] of befores.entries()) {
       const after = afters[i] ?? null;
       requirePrevious(before, after, revision);
-      yield { before, after, present: presents[i] ?? null };
+      const present = presents[i] ?? null;
+      const isReplaced =
+        before !== null &&
+        after !== null &&
+        before.lease !== after.lease &&
+        present?.lease === after.lease;
+      const restoresLease = isReplaced && !(await leases.isExpired(before.lease));
+      yield { before, after, present, restoresLease };
     }
   }
 }

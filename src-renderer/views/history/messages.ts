@@ -94,8 +94,8 @@ const en = {
     other: '{n} keys are skipped, because they have changed again or their leases have expired.',
   },
   same: {
-    one: '{n} key is already as it was before.',
-    other: '{n} keys are already as they were before.',
+    one: '{n} key already has its previous value.',
+    other: '{n} keys already have their previous values.',
   },
   uncertain: {
     one: '{n} more key may have been written, and is checked first.',
@@ -103,7 +103,7 @@ const en = {
   },
   includeLeased: { one: 'Include {n} key with a lease', other: 'Include {n} keys with a lease' },
   leaseHint:
-    'A deleted key is restored without its lease and never expires. An existing key keeps its current lease.',
+    'A deleted key is restored without its lease and never expires. If this revision changed a key’s lease, that is reverted too, unless the previous lease has expired.',
   safety: 'Keys that change after this preview are skipped. You can undo this afterwards.',
   runRestore: { one: 'Restore {n} key', other: 'Restore {n} keys' },
   runDelete: { one: 'Delete {n} key', other: 'Delete {n} keys' },
@@ -195,7 +195,8 @@ const zh: Translation<typeof en> = {
   same: '{n} 个键已是之前的状态。',
   uncertain: '另有 {n} 个键可能已被写入，将先行检查。',
   includeLeased: '包括 {n} 个带租约的键',
-  leaseHint: '已删除的键恢复后没有租约，不会过期。现有的键保留当前租约。',
+  leaseHint:
+    '已删除的键恢复后没有租约，不会过期。如果此修订版本更改了键的租约，也会一并还原，除非原租约已过期。',
   safety: '预览之后发生变更的键将被跳过。完成后可以撤销。',
   runRestore: '恢复 {n} 个键',
   runDelete: '删除 {n} 个键',

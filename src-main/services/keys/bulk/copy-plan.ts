@@ -60,7 +60,7 @@ export function needsStep(
   );
 }
 
-/** Returns the write, on the condition that the destination is as it was at `checkedAt`. Only a move has a `lease`. */
+/** Returns the write, on the condition that the destination is as it was at `checkedAt`. A copy has no `lease`. */
 export function copyChange(
   { key, value, lease = 0n }: { key: Buffer; value: Buffer; lease?: bigint },
   present: Present | null,

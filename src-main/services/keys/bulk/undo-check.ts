@@ -5,6 +5,23 @@ import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { OperationFile } from './operation-file.ts';
 
+/** Checks whether leases have expired, with one request for each lease. */
+export class LeaseCheck {
+  readonly #etcd: PlanEtcd;
+  readonly #expired = new Map<bigint, boolean>([[0n, false]]);
+
+  constructor(etcd: PlanEtcd) {
+    this.#etcd = etcd;
+  }
+
+  async isExpired(lease: bigint): Promise<boolean> {
+    const isExpired =
+      this.#expired.get(lease) ?? (await this.#etcd.leaseTimeToLive(lease, false)).TTL < 0;
+    this.#expired.set(lease, isExpired);
+    return isExpired;
+  }
+}
+
 /** Evaluates the conditions of the steps with reads. */
 export async function checkUndo(
   etcd: PlanEtcd,
@@ -14,13 +31,8 @@ export async function checkUndo(
 ): Promise<UndoCheck> {
   const check: UndoCheck = { restores: 0, deletes: 0, skipped: 0, uncertain, sample: [] };
   const lookup = new KeyLookup(etcd, { keysOnly: true });
-  const expired = new Map<bigint, boolean>();
-  const isExpired = async ({ put }: BulkChange): Promise<boolean> => {
-    const lease = put !== 'stays' && put?.lease;
-    if (!lease) return false;
-    if (!expired.has(lease)) expired.set(lease, (await etcd.leaseTimeToLive(lease, false)).TTL < 0);
-    return expired.get(lease) === true;
-  };
+  const leases = new LeaseCheck(etcd);
+  const isExpired = ({ put }: BulkChange) => put !== 'stays' && leases.isExpired(put?.lease ?? 0n);
   const count = async (batch: BulkStep[] | null): Promise<void> => {
     if (batch === null) return;
     const keys = batch.flatMap(({ changes }) => changes.map(({ key }) => key));

@@ -1,11 +1,12 @@
 /** Checks the history of a real etcd with restricted users, hung members and lost data. etcdctl verifies the writes. */
 import { describe, expect, it } from 'vitest';
+import { MAX_OPERATIONS_KEPT } from '#contract/keys/operations.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
 import { removeDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { bytes } from '../testing/client.ts';
-import { below, HistoryScene } from '../testing/history-scene.ts';
+import { below, finalItem, HistoryScene } from '../testing/history-scene.ts';
 
 describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
   it('lets a restricted user revert their part of a revision, and undo that', async () => {
@@ -89,5 +90,21 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
     scene.ctl('lease', 'revoke', lease);
     await (await scene.preview(3, below(''), true)).run();
     expect(scene.ctl('get', '/a')).toBe('/a\nold\n');
+  });
+
+  it('keeps the journal of a bulk deletion however many reverts are undone', async () => {
+    const scene = await HistoryScene.start();
+    scene.ctl('put', '/bulk/a', 'kept');
+    scene.ctl('put', '/other', '1');
+    const deletion = await finalItem(scene.client, 'keys.bulkRun', {
+      clusterId: scene.clusterId,
+      scope: { kind: 'prefix', prefix: bytes('/bulk/') },
+      action: { kind: 'delete' },
+      revision: 3,
+    });
+    let { id } = await (await scene.preview(3)).run();
+    for (let i = 0; i < MAX_OPERATIONS_KEPT; i++) ({ id } = await scene.undo(id));
+    await scene.undo(deletion.id);
+    expect(scene.ctl('get', '/bulk/a')).toBe('/bulk/a\nkept\n');
   });
 });

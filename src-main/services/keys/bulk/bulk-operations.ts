@@ -25,7 +25,7 @@ import { type RunProgress, runBulk } from './bulk-runner.ts';
 import { checkCreateOnly, checkReading, firstKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import type { ImportChoice } from './key-import.ts';
-import type { OperationFile, Work } from './operation-file.ts';
+import { isRevert, type OperationFile, type Work } from './operation-file.ts';
 import { OperationFolder, type StoredOperation } from './operation-folder.ts';
 import {
   canResume,
@@ -150,6 +150,7 @@ export class BulkOperations implements Disposable {
       const { place, work } = undone.begun;
       const edit = await this.#folder.planEditUndo(this.#startupReader, undone);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
+      if (isRevert(work)) undo.isOfRevert = true;
       return this.#create(undo, place);
     });
   }

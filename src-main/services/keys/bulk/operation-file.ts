@@ -44,7 +44,13 @@ export type Work =
       /** A bitmap of the entries whose keys did not exist at the time of the preview. */
       isNew?: Uint8Array | undefined;
     }
-  | { kind: 'undo'; of: string; writesPerKey: 1 | 2; edit?: EditInfo };
+  | { kind: 'undo'; of: string; writesPerKey: 1 | 2; edit?: EditInfo; isOfRevert?: true };
+
+/** Returns true for the revert of a revision, and for its undos and redos. */
+export function isRevert(work: Work): boolean {
+  if (work.kind === 'undo') return work.isOfRevert === true;
+  return work.kind === 'apply' && work.reverts !== undefined;
+}
 
 /** Returns null for bulk operations and their undos. */
 export function editOf(work: Work): EditInfo | null {

@@ -27,6 +27,7 @@ import {
   type EditInfo,
   editedKeys,
   editOf,
+  isRevert,
   OperationFile,
   type OperationHeader,
 } from './operation-file.ts';
@@ -288,7 +289,7 @@ function beyondLimits(all: readonly StoredOperation[]): StoredOperation[] {
   let [bulks, reverts, edits, bytes] = [0, 0, 0, 0];
   return all.filter(({ begun }) => {
     const edit = editOf(begun.work);
-    if (begun.work.kind === 'apply' && begun.work.reverts) return ++reverts > MAX_OPERATIONS_KEPT;
+    if (isRevert(begun.work)) return ++reverts > MAX_OPERATIONS_KEPT;
     if (edit === null) return ++bulks > MAX_OPERATIONS_KEPT;
     bytes += edit.bytes;
     return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);

@@ -168,9 +168,7 @@ export class Cluster implements Disposable {
       new RevisionTimes(join(operationsDir, 'revision-times.json'), times.wallClockMs),
     );
     this.#disposables.add(
-      monitor.observe((overview) => {
-        if (monitor.isCurrent) this.revisionTimes.observe(overview);
-      }),
+      monitor.observeRevisions((overview) => this.revisionTimes.observe(overview)),
     );
     this.raft = this.#disposables.add(
       new RaftInspector({ endpoints, access, monitor, supervisor, ...times }),

@@ -1,5 +1,6 @@
 /** Checks the history of a real etcd with restricted users, hung members and lost data. etcdctl verifies the writes. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { until } from '#base/testing/wait.ts';
 import { MAX_OPERATIONS_KEPT } from '#contract/keys/operations.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
@@ -106,5 +107,30 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
     for (let i = 0; i < MAX_OPERATIONS_KEPT; i++) ({ id } = await scene.undo(id));
     await scene.undo(deletion.id);
     expect(scene.ctl('get', '/bulk/a')).toBe('/bulk/a\nkept\n');
+  });
+
+  it('records no revision for the time of a sleep, until a member responds again', async () => {
+    const realNow = Date.now;
+    let sleptMs = 0;
+    const wallClock = vi.spyOn(Date, 'now').mockImplementation(() => realNow() + sleptMs);
+    onTestFinished(() => wallClock.mockRestore());
+    const { client, clusterId, etcd } = await HistoryScene.start();
+    const { items } = client.open('cluster.overview', { clusterId });
+    const timeline = () => client.call('storage.timeline', { clusterId });
+    await until('the first sample', async () => (await timeline()).length > 0);
+    etcd.at(0).signal('SIGSTOP');
+    const count = items.length;
+    await until('the last response is published', () => items.length > count);
+    sleptMs = 3_600_000;
+    const asleepAtMs = Date.now() - sleptMs / 2;
+    await client.overviewWhere(
+      clusterId,
+      ({ cluster }) => cluster.health === 'unreachable',
+      'the outage',
+    );
+    expect((await timeline()).filter(({ atMs }) => atMs > asleepAtMs)).toEqual([]);
+    expect(await client.call('history.revisions', { clusterId, timesMs: [asleepAtMs] })).toEqual([
+      null,
+    ]);
   });
 });

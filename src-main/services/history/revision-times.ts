@@ -43,10 +43,8 @@ export class RevisionTimes implements Disposable {
     this.#wallClockMs = wallClockMs;
   }
 
-  /** Ignores a cluster that does not respond, because its overview repeats the last known revision. */
-  observe({ cluster, atMs, revision, clusterIdHex, nodes }: ClusterOverview): void {
-    const isServing = cluster.health === 'healthy' || cluster.health === 'degraded';
-    if (!isServing || revision === null) return;
+  observe({ atMs, revision, clusterIdHex, nodes }: ClusterOverview): void {
+    if (revision === null) return;
     const leader = nodes.find(({ role }) => role === 'leader');
     const [term, index] = [leader?.term ?? null, leader?.commitIndex ?? null];
     this.record({ atMs, revision, clusterId: clusterIdHex, term, index });

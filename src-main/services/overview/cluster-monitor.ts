@@ -34,6 +34,8 @@ const FRESH_TIMEOUT_MS = 3_000;
 const PUBLISH_DELAY_MS = 25;
 /** Batches the revisions of consecutive writes. */
 const WRITES_DELAY_MS = 100;
+/** The revision counts as current for this long after a member's response. */
+const CURRENT_FOR_MS = 1_000;
 
 export interface MonitorOptions extends SamplerOptions {
   id: string;
@@ -61,6 +63,9 @@ export class ClusterMonitor implements Disposable {
     background: new Emitter(),
   };
   readonly #observers = new Emitter<ClusterOverview>();
+  readonly #revisionObservers = new Emitter<ClusterOverview>();
+  /** The latest response of any member. Only the wall clock is certain to advance while the computer sleeps. */
+  #lastResponse = { monotonicMs: 0, wallMs: Number.NEGATIVE_INFINITY };
   #cancelPublish: (() => void) | null = null;
   #disposed = false;
 
@@ -179,9 +184,9 @@ export class ClusterMonitor implements Disposable {
     return this.#observers.on(listener);
   }
 
-  /** False while the overview repeats old responses, because the members are not being polled. */
-  get isCurrent(): boolean {
-    return this.#state.isComplete;
+  /** Like `observe`, but skips overviews that repeat an old revision, as during an outage or after a sleep. */
+  observeRevisions(listener: (overview: ClusterOverview) => void): Disposable {
+    return this.#revisionObservers.on(listener);
   }
 
   /** Publishes and polls immediately. Call it after a process or a trait has changed. */
@@ -299,8 +304,20 @@ export class ClusterMonitor implements Disposable {
     // Polling speeds up as soon as the leader is lost.
     if (hadLeader && leader === null) this.#schedule.reschedule();
     const overview = this.#compose(members, (snapshot) => this.#collector.update(snapshot));
+    this.#publishRevision(overview, members);
     this.#followers.full.emit(overview);
     this.#followers.background.emit(overview);
     this.#observers.emit(overview);
+  }
+
+  #publishRevision(overview: ClusterOverview, members: readonly MemberFacts[]): void {
+    const { atMs, leader, cluster } = overview;
+    const monotonicMs = Math.max(...members.map(({ respondedAtMs }) => respondedAtMs ?? 0));
+    if (monotonicMs > this.#lastResponse.monotonicMs)
+      this.#lastResponse = { monotonicMs, wallMs: atMs };
+    const isServing =
+      leader !== null || cluster.health === 'healthy' || cluster.health === 'degraded';
+    const isRecent = atMs - this.#lastResponse.wallMs <= CURRENT_FOR_MS;
+    if (this.#state.isComplete && isServing && isRecent) this.#revisionObservers.emit(overview);
   }
 }

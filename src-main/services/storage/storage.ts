@@ -58,6 +58,7 @@ export class StorageInspector implements Disposable {
   #inUseLag = new InUseLag();
   readonly usage: UsageInspector;
   readonly #observing: Disposable;
+  readonly #observingRevisions: Disposable;
   #keyCount: number | null = null;
   #nextCountAtMs = Number.NEGATIVE_INFINITY;
   #largestBytes = 0;
@@ -93,9 +94,10 @@ export class StorageInspector implements Disposable {
       user: () => options.access.tokens?.user ?? null,
       isInUseStale: (bounds) => this.#isInUseStale(bounds),
     });
-    this.#observing = options.monitor.observe((overview) => {
-      const { atMs, revision } = overview;
+    this.#observingRevisions = monitor.observeRevisions(({ atMs, revision }) => {
       if (revision !== null) this.#timeline.record(atMs, revision);
+    });
+    this.#observing = monitor.observe((overview) => {
       this.samples.record(overview);
       this.#checkQuota(overview);
     });
@@ -184,6 +186,7 @@ export class StorageInspector implements Disposable {
 
   dispose(): void {
     this.#observing.dispose();
+    this.#observingRevisions.dispose();
     this.#rolling?.dispose();
     this.#poller.dispose();
     this.#monitorInterest?.dispose();

@@ -1,5 +1,6 @@
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { historyBounds } from '../keys/history/history-bounds.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { readValues } from './entry.ts';
 import type { HistorySource } from './events.ts';
@@ -11,20 +12,26 @@ import type { RevisionTimes } from './revision-times.ts';
 interface HistoryCluster extends HistorySource {
   name: string;
   bulk: BulkOperations;
+  monitor: ClusterMonitor;
   revisionTimes: RevisionTimes;
 }
 
 export function historyHandlers(
   cluster: ClusterLookup<HistoryCluster>,
 ): FeatureHandlers<`history.${string}`> {
+  const knownTimes: ClusterLookup<Promise<RevisionTimes>> = (input) =>
+    cluster(input).revisionTimes.ready(cluster(input).monitor);
   return {
     calls: {
       'history.page': async (input, { signal }) => {
         const source = cluster(input);
         const { compactedAt, filter } = input;
         const bounds = await historyBounds(source.etcd, compactedAt, { signal }, filter.prefix);
-        const page = await readPage(source, input, bounds, signal);
-        const times = source.revisionTimes.timesOf(page.entries.map(({ revision }) => revision));
+        const [page, known] = await Promise.all([
+          readPage(source, input, bounds, signal),
+          knownTimes(input),
+        ]);
+        const times = known.timesOf(page.entries.map(({ revision }) => revision));
         for (const [i, entry] of page.entries.entries()) entry.atMs = times[i] ?? null;
         return page;
       },
@@ -39,8 +46,8 @@ export function historyHandlers(
           journaledValues(journal, input, signal),
         );
       },
-      'history.times': (input) => cluster(input).revisionTimes.timesOf(input.revisions),
-      'history.revisions': (input) => cluster(input).revisionTimes.revisionsAt(input.timesMs),
+      'history.times': async (input) => (await knownTimes(input)).timesOf(input.revisions),
+      'history.revisions': async (input) => (await knownTimes(input)).revisionsAt(input.timesMs),
       'history.revertCheck': (input, { signal }) => checkRevert(cluster(input), input, signal),
     },
     streams: {

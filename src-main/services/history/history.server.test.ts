@@ -208,17 +208,16 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
   it('keeps the times that it has observed across a restart', async () => {
     const timeOf = async (revision: number) =>
       (await client.call('history.times', { clusterId, revisions: [revision] }))[0];
-    const before = await put('/timed', 'unobserved');
     const overview = client.open('cluster.overview', { clusterId });
-    await until('the first sample', async () => (await timeOf(before + 1)) !== null);
     const revision = await put('/timed', 'observed');
     await until('the next sample', () => overview.items.at(-1)?.revision === revision);
     await app.close();
     const closedAtMs = Date.now();
     app = await openApp(dataDir);
     client = new TestClient(app);
-    client.open('cluster.overview', { clusterId });
-    await until('the saved time', async () => (await timeOf(revision)) !== null);
+    expect(await client.call('history.revisions', { clusterId, timesMs: [closedAtMs] })).toEqual([
+      revision,
+    ]);
     expect(await timeOf(revision)).toBeLessThanOrEqual(closedAtMs);
     expect(await timeOf(2)).toBeNull();
   });

@@ -4,13 +4,16 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import type { Disposable } from '#base/disposable.ts';
 import { firstIndex } from '#base/first-index.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { RevisionTimeline } from '../storage/revision-timeline.ts';
 
 /** A change between two samples that are further apart than this has no known time. */
 const MAX_GAP_MS = 90_000;
 const SAVE_INTERVAL_MS = 60_000;
+const FIRST_OBSERVATION_TIMEOUT_MS = 5_000;
 
 /** The last observed state. The term and the log index are the leader's, and null without Raft. */
 const position = z.object({
@@ -37,10 +40,22 @@ export class RevisionTimes implements Disposable {
   #last: Position | null = null;
   #savedAtMs = Number.NEGATIVE_INFINITY;
   #hasUnsavedRevisions = false;
+  #firstObservation: Promise<unknown> | null = null;
 
   constructor(file: string, wallClockMs: () => number) {
     this.#file = file;
     this.#wallClockMs = wallClockMs;
+  }
+
+  /** Waits for the first observation, which validates the saved times. After a timeout, it does not wait again. */
+  async ready(monitor: Pick<ClusterMonitor, 'until'>): Promise<this> {
+    if (this.#last !== null) return this;
+    this.#firstObservation ??= monitor.until(
+      ({ cluster }) => this.#last !== null || !can(cluster, 'live'),
+      FIRST_OBSERVATION_TIMEOUT_MS,
+    );
+    await this.#firstObservation;
+    return this;
   }
 
   observe({ atMs, revision, clusterIdHex, nodes }: ClusterOverview): void {

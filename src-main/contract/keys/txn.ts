@@ -48,6 +48,8 @@ export const KEY_TXN_CALLS = {
       compare: z.array(comparison).max(MAX_TXN_ITEMS),
       success: operations,
       failure: operations,
+      /** Records the writes as an operation, unless they are too many or cannot be read back. */
+      undoable: z.boolean().optional(),
     }),
     output: gives<TxnOutcome>(),
     // A transaction can delete keys.

@@ -133,4 +133,38 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
       null,
     ]);
   });
+
+  it('records only the writes of the branch that ran, and undoes them', async () => {
+    const scene = await HistoryScene.start();
+    for (const key of ['/a', '/dir/1', '/dir/2']) scene.ctl('put', key, 'old');
+    const before = scene.ctl('get', '/', '--prefix');
+    const common = { clusterId: scene.clusterId, undoable: true };
+    const missing = { kind: 'delete', key: bytes('/missing') } as const;
+    await scene.client.call('keys.txn', {
+      ...common,
+      compare: [],
+      success: [missing],
+      failure: [],
+    });
+    await scene.client.call('keys.txn', {
+      ...common,
+      compare: [{ key: bytes('/a'), target: 'mod', operator: '=', value: 0 }],
+      success: [{ kind: 'delete', key: bytes('/a') }],
+      failure: [
+        missing,
+        { kind: 'put', key: bytes('/a'), value: bytes('new') },
+        { kind: 'put', key: bytes('/b'), value: bytes('') },
+        { kind: 'delete', key: bytes('/dir/1') },
+        { kind: 'delete', key: bytes('/dir/'), prefix: true },
+      ],
+    });
+    scene.ctl('compact', '5');
+    expect((await scene.operation('b1')).entry.counts).toEqual({
+      created: 1,
+      changed: 1,
+      deleted: 2,
+    });
+    await scene.undo('b1');
+    expect(scene.ctl('get', '/', '--prefix')).toBe(before);
+  });
 });

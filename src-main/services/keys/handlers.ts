@@ -75,7 +75,7 @@ export function keyHandlers(
         historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
       'keys.previews': (input, context) =>
         previewKeys(reader(input), connection(input).values, input, context),
-      'keys.txn': (input, context) => runTxn(etcd(input), input, context),
+      'keys.txn': (input, context) => runTxn(cluster(input), input, context),
       'keys.level': async (input, context) => {
         const source = connection(input);
         const own = 'storeKeys' in source && (await source.storeKeys.level(input, context.signal));

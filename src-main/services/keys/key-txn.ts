@@ -16,9 +16,10 @@ import {
   type RequestOp,
   type ResponseOp,
 } from '#proto/etcd/rpc.ts';
-import type { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
 import { hexToLease } from '../shared/ids.ts';
+import type { EditCluster } from './key-edit.ts';
+import { recordTxn } from './txn-edits.ts';
 
 type Input = CallParsed<'keys.txn'>;
 type Comparison = Input['compare'][number];
@@ -33,7 +34,7 @@ const OPERATORS = {
 
 /** Runs the user's transaction unchanged, and passes on the cluster's errors. */
 export async function runTxn(
-  etcd: Pick<EtcdConnection, 'txn'>,
+  cluster: EditCluster,
   input: Input,
   options: CallOptions,
 ): Promise<TxnOutcome> {
@@ -42,7 +43,13 @@ export async function runTxn(
     success: input.success.map(toRequest),
     failure: input.failure.map(toRequest),
   };
-  const { header, succeeded, responses } = await etcd.txn(request, options);
+  const response = await cluster.etcd.txn(request, options);
+  const { header, succeeded, responses } = response;
+  if (input.undoable) {
+    const branch = succeeded ? request.success : request.failure;
+    // The write has succeeded, so a missing read permission or a full disk only costs the undo.
+    await recordTxn(cluster, branch, response).catch(() => {});
+  }
   return { succeeded, revision: header?.revision ?? 0, results: responses.map(toResult) };
 }
 

@@ -28,7 +28,7 @@ export function journalOf(edits: readonly [AppliedEdit, ...AppliedEdit[]]): Edit
   const [{ etcdId, key, before, after }] = edits;
   const verb = before === null ? 'create' : after === null ? 'delete' : 'save';
   const edit: EditInfo = {
-    verb: total > 1 ? 'save' : verb,
+    verb: total > 1 && edits.some((one) => one.after !== null) ? 'save' : verb,
     bytes: edits.reduce((sum, one) => sum + bytesOf(one), 0),
     isReverted: false,
   };

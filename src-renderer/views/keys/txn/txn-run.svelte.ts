@@ -42,6 +42,7 @@ export class TxnRun {
           compare: [...compare],
           success: [...success],
           failure: [...failure],
+          undoable: true,
         },
         { signal: this.#abort.signal },
       );

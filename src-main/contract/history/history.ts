@@ -59,16 +59,16 @@ export const HISTORY_CALLS = {
     effect: 'app',
     needs: 'history',
   },
-  /** Previews the revert of a revision's changes that pass the filter. Throws Compacted. */
+} as const satisfies Calls;
+
+export const HISTORY_STREAMS = {
+  /** Previews the revert of a revision's changes that pass the filter, with the totals so far. Throws Compacted. */
   'history.revertCheck': {
     input: inCluster(reverted),
     output: gives<RevertCheck>(),
     effect: 'read',
     needs: 'history',
   },
-} as const satisfies Calls;
-
-export const HISTORY_STREAMS = {
   /** Runs a previewed revert as a bulk operation, which skips keys that have changed since the preview. */
   'history.revert': {
     input: inCluster({ ...reverted, checkedAt: changeRevision, digest: z.string().max(64), stays }),
@@ -129,11 +129,15 @@ export interface OperationHistory {
 export type ChangedValues = Record<'before' | 'after', Uint8Array | null>;
 
 export interface RevertCheck extends UndoCheck {
+  /** The number of keys checked so far, out of `total`. */
+  looked: number;
+  total: number;
+  isDone: boolean;
   /** Keys that already have their previous value. */
   same: number;
   /** Keys that have or had a lease. They are reverted only with `includesLeased`. */
   leased: number;
-  /** The revision and the hash of the preview, to pass to `history.revert`. */
+  /** The revision and the hash of the finished preview, to pass to `history.revert`. */
   checkedAt: number;
   digest: string;
 }

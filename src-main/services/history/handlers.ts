@@ -2,6 +2,7 @@ import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { historyBounds } from '../keys/history/history-bounds.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { pausable } from '../session/pausable.ts';
 import { readValues } from './entry.ts';
 import type { HistorySource } from './events.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
@@ -48,9 +49,13 @@ export function historyHandlers(
       },
       'history.times': async (input) => (await knownTimes(input)).timesOf(input.revisions),
       'history.revisions': async (input) => (await knownTimes(input)).revisionsAt(input.timesMs),
-      'history.revertCheck': (input, { signal }) => checkRevert(cluster(input), input, signal),
     },
     streams: {
+      'history.revertCheck': {
+        mode: 'latest',
+        open: (input, sink) =>
+          pausable(sink, (signal) => checkRevert(cluster(input), input, signal)),
+      },
       'history.revert': {
         mode: 'latest',
         open: (input, sink) => {

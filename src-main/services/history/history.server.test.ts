@@ -57,7 +57,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
 
   async function preview(revision: number, filter = below(''), includesLeased = false) {
     const input = { clusterId, filter, revision, includesLeased };
-    const check = await client.call('history.revertCheck', input);
+    const check = await finalItem(client, 'history.revertCheck', input);
     const run = (digest = check.digest) =>
       finalItem(client, 'history.revert', { ...input, checkedAt: check.checkedAt, digest });
     return { ...check, run };
@@ -193,6 +193,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
       action: { kind: 'delete' },
       revision: before,
     });
+    expect(await preview(before + 1)).toMatchObject({ looked: 128, total: 128, isDone: true });
     await etcd.compact(revision);
     expect(
       await client.call('history.operation', { clusterId, id, filter: below('') }),

@@ -1,6 +1,5 @@
 /** Plans the writes that revert one revision. The plan reads fixed revisions, so the run repeats the preview. */
 import { createHash } from 'node:crypto';
-import type { CallParsed } from '#contract/calls.ts';
 import type { KeyChange, RevertCheck } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
@@ -19,7 +18,7 @@ import { type HistorySource, replayChanges } from './events.ts';
 /** Limits the values in memory. */
 const LOOKUP_KEYS = 128;
 
-type Revert = CallParsed<'history.revertCheck'> & { checkedAt: number };
+type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
 
 /** A key before and after the reverted revision, and at the time of the preview. */
 interface Versions extends Record<'before' | 'after' | 'present', KeyValue | null> {
@@ -27,17 +26,23 @@ interface Versions extends Record<'before' | 'after' | 'present', KeyValue | nul
   restoresLease: boolean;
 }
 
-export async function checkRevert(
+export async function* checkRevert(
   source: HistorySource,
-  input: CallParsed<'history.revertCheck'>,
+  input: StreamParsed<'history.revertCheck'>,
   signal: AbortSignal,
-): Promise<RevertCheck> {
+): AsyncGenerator<RevertCheck> {
   const { revision: checkedAt } = await locate(source.etcd, input.filter.prefix, signal);
   if (checkedAt < input.revision) throw previousUnknown(input.revision);
   const counts = { restores: 0, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
   const sample: RevertCheck['sample'] = [];
   const hash = createHash('sha256');
-  for await (const versions of readVersions(source, { ...input, checkedAt }, signal)) {
+  const revert = { ...input, checkedAt };
+  const keys = await changedKeys(source, revert, signal);
+  let looked = 0;
+  const totals = () => ({ ...counts, sample: [...sample], checkedAt, looked, total: keys.length });
+  for await (const versions of readVersions(source, revert, keys, signal)) {
+    if (looked % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
+    looked += 1;
     const change = inverseOf(versions, checkedAt);
     if (typeof change === 'string') {
       counts[change] += 1;
@@ -50,7 +55,7 @@ export async function checkRevert(
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key: Buffer.from(change.key), isDeleted });
     hash.update(encodeRecord(change));
   }
-  return { ...counts, sample, checkedAt, digest: hash.digest('hex') };
+  yield { ...totals(), isDone: true, digest: hash.digest('hex') };
 }
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */
@@ -59,7 +64,7 @@ export async function* revertChanges(
   input: StreamParsed<'history.revert'>,
 ): AsyncGenerator<BulkChange> {
   const hash = createHash('sha256');
-  for await (const versions of readVersions(source, input)) {
+  for await (const versions of readVersions(source, input, await changedKeys(source, input))) {
     const change = inverseOf(versions, input.checkedAt);
     if (typeof change === 'string' || (isLeased(versions) && !input.includesLeased)) continue;
     hash.update(encodeRecord(change));
@@ -99,11 +104,10 @@ function isLeased({ before, present }: Versions): boolean {
 
 async function* readVersions(
   source: HistorySource,
-  revert: Revert,
+  { revision, checkedAt }: Revert,
+  keys: readonly KeyChange[],
   signal?: AbortSignal,
 ): AsyncGenerator<Versions> {
-  const { revision, checkedAt } = revert;
-  const keys = await changedKeys(source, revert, signal);
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
   const leases = new LeaseCheck(source.etcd);
   for (let first = 0; first < keys.length; first += LOOKUP_KEYS) {

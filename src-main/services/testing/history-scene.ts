@@ -83,7 +83,7 @@ export class HistoryScene {
 
   async preview(revision: number, filter = below(''), includesLeased = false) {
     const input = { clusterId: this.clusterId, filter, revision, includesLeased };
-    const check = await this.client.call('history.revertCheck', input);
+    const check = await finalItem(this.client, 'history.revertCheck', input);
     const { checkedAt, digest } = check;
     const run = () => finalItem(this.client, 'history.revert', { ...input, checkedAt, digest });
     return { ...check, run };

@@ -81,6 +81,7 @@ const en = {
   revertFiltered:
     'These keys return to their state before this revision. Any other keys that it changed are not reverted.',
   checkFailed: 'Cannot revert: {error}',
+  checked: 'Keys checked: {looked} of {total}',
   writing: 'Writing…',
   willDelete: 'will be deleted',
   willRestore: 'will be restored',
@@ -187,12 +188,13 @@ const zh: Translation<typeof en> = {
   revertIntro: '这些键将回到此修订版本之前的状态。',
   revertFiltered: '这些键将回到此修订版本之前的状态。该修订版本更改的其他键不会被还原。',
   checkFailed: '无法还原：{error}',
+  checked: '已检查 {looked} 个键，共 {total} 个',
   writing: '正在写入…',
   willDelete: '将被删除',
   willRestore: '将被恢复',
   skipped: '{n} 个键之后又有变更，将被跳过。如需覆盖，请使用“与当前比较”。',
   undoSkipped: '{n} 个键之后又有变更或租约已过期，将被跳过。',
-  same: '{n} 个键已是之前的状态。',
+  same: '{n} 个键已是之前的值。',
   uncertain: '另有 {n} 个键可能已被写入，将先行检查。',
   includeLeased: '包括 {n} 个带租约的键',
   leaseHint:

@@ -10,7 +10,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { historyMessages } from '../messages.ts';
-import { RevertRun, type RevertTarget } from './revert-run.svelte.ts';
+import { RevertRun, type RevertTarget, UndoRun } from './revert-run.svelte.ts';
 
 interface Props {
   client: ContractClient;
@@ -25,7 +25,12 @@ const app = useApp();
 const w = useMessages(historyMessages);
 
 const target = untrack(() => given);
-const run = untrack(() => new RevertRun(client, cluster.id, target));
+const run = untrack(() =>
+  'operation' in target
+    ? new UndoRun(client, cluster.id, target.operation)
+    : new RevertRun(client, cluster.id, target),
+);
+const revert = run instanceof RevertRun ? run : null;
 run.startCheck();
 
 const { check } = $derived(run);
@@ -48,6 +53,10 @@ const runLabel = $derived.by(() => {
     ? w('runDelete', { n: count })
     : w('runBoth', { restores: check.restores, deletes: check.deletes });
 });
+const progressText = $derived.by(() => {
+  if (run.isWriting) return w(run.progress === null ? 'reading' : 'writing');
+  return check === null ? w('reading') : w('checked', { looked: check.looked, total: check.total });
+});
 </script>
 
 <ChangeDialog
@@ -55,7 +64,7 @@ const runLabel = $derived.by(() => {
   name="revert"
   title={'operation' in target ? w(`${undoVerb}Title`) : w('revertTitle', { revision: target.revision })}
   intro={'operation' in target ? target.title : w(isFiltered ? 'revertFiltered' : 'revertIntro')}
-  progressText={w(run.isWriting ? 'writing' : 'reading')}
+  {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
   place={{ cluster, dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null }}
   {places}
@@ -75,11 +84,11 @@ const runLabel = $derived.by(() => {
       </ul>
     {/if}
     {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('operation' in target ? 'undoSkipped' : 'skipped', { n: check.skipped })}</p>{/if}
-    {#if check.same > 0}<p>{w('same', { n: check.same })}</p>{/if}
+    {#if revert?.check?.same}<p>{w('same', { n: revert.check.same })}</p>{/if}
     {#if check.uncertain > 0}<p class="t-warn">{w('uncertain', { n: check.uncertain })}</p>{/if}
-    {#if check.leased > 0}
-      <Checkbox checked={run.includesLeased} testid="revert-leased" onchange={(isOn) => run.includeLeased(isOn)}>
-        {w('includeLeased', { n: check.leased })}
+    {#if revert?.check?.leased}
+      <Checkbox checked={revert.includesLeased} testid="revert-leased" onchange={(isOn) => revert.includeLeased(isOn)}>
+        {w('includeLeased', { n: revert.check.leased })}
       </Checkbox>
       <p class="sm faint">{w('leaseHint')}</p>
     {/if}

@@ -1,27 +1,29 @@
 import type { ContractClient } from '#api/client.ts';
 import { CallCheckedRun } from '#components/operations/call-checked-run.ts';
-import type { Handlers } from '#components/operations/change-run.svelte.ts';
+import {
+  type ChangeCheck,
+  ChangeRun,
+  type Handlers,
+} from '#components/operations/change-run.svelte.ts';
 import type { HistoryFilter, RevertCheck } from '#contract/history/history.ts';
-import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { BulkProgress, UndoCheck } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
-/** A revision is reverted from the server's history, and an operation is undone from its journal. */
-export type RevertTarget =
-  | { revision: number; filter: HistoryFilter }
-  | { operation: KeyOperation; title: string };
+interface RevisionTarget {
+  revision: number;
+  filter: HistoryFilter;
+}
 
-/** Previews and runs the revert of an entry, and can undo it again. */
-export class RevertRun extends CallCheckedRun<RevertCheck> {
+export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: string };
+
+/** Reverts a revision from the server's history. */
+export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   includesLeased = $state(false);
-  readonly #target: RevertTarget;
+  readonly #target: RevisionTarget;
 
-  constructor(client: ContractClient, clusterId: string, target: RevertTarget) {
+  constructor(client: ContractClient, clusterId: string, target: RevisionTarget) {
     super(client, clusterId);
     this.#target = target;
-  }
-
-  override get writesPerKey(): number {
-    return 'operation' in this.#target ? this.#target.operation.writesPerKey : 1;
   }
 
   includeLeased(isOn: boolean): void {
@@ -30,44 +32,55 @@ export class RevertRun extends CallCheckedRun<RevertCheck> {
   }
 
   protected get writes(): number {
-    const { check } = this;
-    return check === null
-      ? 0
-      : (check.restores + check.deletes + check.uncertain) * this.writesPerKey;
+    return keysWritten(this.check);
   }
 
-  protected async readPreview(signal: AbortSignal): Promise<RevertCheck> {
-    const { client, clusterId, includesLeased } = this;
-    const target = this.#target;
-    if ('revision' in target) {
-      return client.call(
-        'history.revertCheck',
-        { clusterId, includesLeased, ...target },
-        { signal },
-      );
-    }
-    const check = await client.call(
-      'keys.undoCheck',
-      { clusterId, id: target.operation.id },
-      { signal },
-    );
-    return { ...check, same: 0, leased: 0, checkedAt: 0, digest: '' };
+  protected openCheck({ onItems, onEnd }: Handlers<ChangeCheck & RevertCheck>): void {
+    this.task.run(this.client, 'history.revertCheck', this.#input, {
+      onItems: (checks) =>
+        onItems(checks.map((check) => ({ ...check, revision: check.checkedAt }))),
+      onEnd,
+    });
+  }
+
+  protected openRun(checkedAt: number, handlers: Handlers<BulkProgress>): void {
+    const input = { ...this.#input, checkedAt, digest: this.check?.digest ?? '', stays: true };
+    this.task.run(this.client, 'history.revert', input, handlers);
+  }
+
+  get #input() {
+    return { ...this.#target, clusterId: this.clusterId, includesLeased: this.includesLeased };
+  }
+}
+
+/** Undoes an operation from its journal. */
+export class UndoRun extends CallCheckedRun<UndoCheck> {
+  readonly #operation: KeyOperation;
+
+  constructor(client: ContractClient, clusterId: string, operation: KeyOperation) {
+    super(client, clusterId);
+    this.#operation = operation;
+  }
+
+  override get writesPerKey(): number {
+    return this.#operation.writesPerKey;
+  }
+
+  protected get writes(): number {
+    return keysWritten(this.check) * this.writesPerKey;
+  }
+
+  protected readPreview(signal: AbortSignal): Promise<UndoCheck> {
+    const input = { clusterId: this.clusterId, id: this.#operation.id };
+    return this.client.call('keys.undoCheck', input, { signal });
   }
 
   protected openRun(_revision: number, handlers: Handlers<BulkProgress>): void {
-    const { client, clusterId, includesLeased, check } = this;
-    const target = this.#target;
-    if ('operation' in target) {
-      this.task.run(
-        client,
-        'keys.bulkUndo',
-        { clusterId, id: target.operation.id, stays: true },
-        handlers,
-      );
-    } else if (check !== null) {
-      const { checkedAt, digest } = check;
-      const input = { clusterId, includesLeased, ...target, checkedAt, digest, stays: true };
-      this.task.run(client, 'history.revert', input, handlers);
-    }
+    const input = { clusterId: this.clusterId, id: this.#operation.id, stays: true };
+    this.task.run(this.client, 'keys.bulkUndo', input, handlers);
   }
+}
+
+function keysWritten(check: UndoCheck | null): number {
+  return check === null ? 0 : check.restores + check.deletes + check.uncertain;
 }

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import type { RevertCheck } from '#contract/history/history.ts';
+import { FakeClient } from '#testing/fake-client.ts';
+import { filterOf, queryOf } from '../query.ts';
+import { RevertRun } from './revert-run.svelte.ts';
+
+function previewUpTo(looked: number) {
+  const fake = new FakeClient();
+  const run = new RevertRun(fake.client, 'c1', { revision: 2, filter: filterOf(queryOf({})) });
+  const counts = { restores: looked, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
+  const progress = { looked, total: 400, isDone: looked === 400 };
+  const check: RevertCheck = { ...counts, ...progress, sample: [], checkedAt: 3, digest: '' };
+  run.startCheck();
+  const preview = fake.lastStream('history.revertCheck');
+  preview.push(check);
+  return { fake, run, preview };
+}
+
+it('reports the progress of a preview, and never runs an unfinished one', () => {
+  const { run, preview } = previewUpTo(100);
+  expect(run.share).toBe(0.25);
+  preview.end(null);
+  expect(run.canRun).toBe(false);
+});

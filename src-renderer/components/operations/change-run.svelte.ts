@@ -49,6 +49,8 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   protected readonly task = new Task();
   /** The ID of the operation being undone. An undo may take several attempts. */
   #undoId: string | null = null;
+  /** The user has cancelled an operation that has not reported its ID yet. */
+  #isCancelPending = false;
 
   constructor(client: ContractClient, clusterId: string) {
     this.client = client;
@@ -139,6 +141,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
    * Cancels the preview, or stops the change after its current transaction. The final progress shows how far it got.
    */
   cancel(): void {
+    this.#isCancelPending = this.isWriting && this.progress === null;
     if (!this.isWriting) this.edited();
     else if (this.progress !== null) {
       const input = { clusterId: this.clusterId, id: this.progress.id };
@@ -168,11 +171,13 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     this.progress = null;
     this.error = null;
     this.isRefused = false;
+    this.#isCancelPending = false;
     this.phase = during;
     open({
       onItems: (items) => {
         this.progress = items.at(-1) ?? this.progress;
         if ((this.progress?.changed ?? 0) > 0) this.hasWritten = true;
+        if (this.#isCancelPending) this.cancel();
       },
       onEnd: (error) => {
         this.error = error;

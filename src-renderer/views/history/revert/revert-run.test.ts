@@ -22,3 +22,21 @@ it('reports the progress of a preview, and never runs an unfinished one', () => 
   preview.end(null);
   expect(run.canRun).toBe(false);
 });
+
+it('sends an early cancellation as soon as the operation has an ID', () => {
+  const { fake, run, preview } = previewUpTo(400);
+  preview.end(null);
+  run.run();
+  run.cancel();
+  const counts = { changed: 0, conflicts: 0, transactions: 0, uncertain: 0, leaseEnded: 0 };
+  const started = {
+    ...counts,
+    id: 'b1',
+    revision: 0,
+    conflictSample: [],
+    ended: null,
+    canUndo: false,
+  };
+  fake.lastStream('history.revert').push(started);
+  expect(fake.lastCall('keys.bulkCancel').input).toMatchObject({ id: 'b1' });
+});

@@ -7,6 +7,7 @@ import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.t
 import type { HistoryBounds } from '../keys/past.ts';
 
 const MAX_TIMES = 1_000;
+export const MAX_CHANGES_NAMED = 50;
 
 /** With `isKey`, the prefix is a full key. */
 const filter = z
@@ -16,7 +17,13 @@ export type HistoryFilter = z.output<typeof filter>;
 
 /** Revision 1 is the empty store, so the first change has revision 2. */
 const changeRevision = revision.refine((r) => r > 1, 'expected a revision above 1');
-const reverted = { filter, revision: changeRevision, includesLeased: z.boolean() };
+const reverted = {
+  filter,
+  revision: changeRevision,
+  includesLeased: z.boolean(),
+  /** The keys that pass the filter, if all are known. They save a replay, which also sends up to 1,000 later revisions. */
+  keys: z.array(nonEmptyKey).min(1).max(MAX_CHANGES_NAMED).optional(),
+};
 
 export const HISTORY_CALLS = {
   /** Returns the newest entries after revision `after` and up to `upTo`, which defaults to the current revision. */

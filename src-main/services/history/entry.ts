@@ -2,19 +2,18 @@
 
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import type {
-  ChangedValues,
-  HistoryEntry,
-  KeyChange,
-  ValueSummary,
+import {
+  type ChangedValues,
+  type HistoryEntry,
+  type KeyChange,
+  MAX_CHANGES_NAMED,
+  type ValueSummary,
 } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type Decoder, MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from '../diff/summary.ts';
 import { failure } from '../shared/errors.ts';
-
-const MAX_CHANGES_NAMED = 50;
 
 export function emptyEntry(): HistoryEntry {
   const counts = { created: 0, changed: 0, deleted: 0 };

@@ -167,4 +167,33 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
     await scene.undo('b1');
     expect(scene.ctl('get', '/', '--prefix')).toBe(before);
   });
+
+  it('reverts named keys without replaying the history, if that revision changed them', async () => {
+    const scene = await HistoryScene.start();
+    scene.ctl('put', '/a', 'old');
+    scene.ctl('put', '/b', 'other');
+    scene.ctl('put', '/a', 'typo');
+    const preview = (key: string) => scene.preview(4, below(''), false, [key]);
+    await expect(preview('/b')).rejects.toMatchObject({ code: 'Compacted' });
+    await (await preview('/a')).run();
+    expect(scene.ctl('get', '/a')).toBe('/a\nold\n');
+    const metrics = await (await fetch(`${scene.etcd.at(0).clientUrl}/metrics`)).text();
+    expect(metrics).toMatch(/^etcd_debugging_mvcc_events_total 0$/m);
+  });
+
+  it('restores only the deleted key of a rename under the deletions filter', async () => {
+    const scene = await HistoryScene.start();
+    scene.ctl('put', '/old', 'v');
+    await scene.client.call('keys.txn', {
+      clusterId: scene.clusterId,
+      compare: [],
+      success: [
+        { kind: 'delete', key: bytes('/old') },
+        { kind: 'put', key: bytes('/new'), value: bytes('v') },
+      ],
+      failure: [],
+    });
+    await (await scene.preview(3, below('', { onlyDeletions: true }))).run();
+    expect(scene.ctl('get', '/', '--prefix')).toBe('/new\nv\n/old\nv\n');
+  });
 });

@@ -19,6 +19,7 @@ import { type HistorySource, replayChanges } from './events.ts';
 const LOOKUP_KEYS = 128;
 
 type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
+type ChangedKey = Pick<KeyChange, 'key'> & Partial<KeyChange>;
 
 /** A key before and after the reverted revision, and at the time of the preview. */
 interface Versions extends Record<'before' | 'after' | 'present', KeyValue | null> {
@@ -105,7 +106,7 @@ function isLeased({ before, present }: Versions): boolean {
 async function* readVersions(
   source: HistorySource,
   { revision, checkedAt }: Revert,
-  keys: readonly KeyChange[],
+  keys: readonly ChangedKey[],
   signal?: AbortSignal,
 ): AsyncGenerator<Versions> {
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
@@ -126,6 +127,8 @@ async function* readVersions(
     for (const [i, before] of befores.entries()) {
       const after = afters[i] ?? null;
       requirePrevious(before, after, revision);
+      // The caller's keys may come from the history of a cluster that has been replaced since.
+      if (after !== null && after.modRevision !== revision) throw previousUnknown(revision);
       const present = presents[i] ?? null;
       const isReplaced =
         before !== null &&
@@ -140,11 +143,12 @@ async function* readVersions(
 
 async function changedKeys(
   source: HistorySource,
-  { filter, revision }: Revert,
+  { filter, revision, keys: known }: Revert,
   signal?: AbortSignal,
-): Promise<KeyChange[]> {
+): Promise<ChangedKey[]> {
   // A nested transaction can change a key twice.
-  const keys = new Map<string, KeyChange>();
+  const keys = new Map<string, ChangedKey>(known?.map((key) => [nameOf(key), { key }]));
+  if (known !== undefined) return [...keys.values()];
   const end = await replayChanges(
     source,
     { filter, after: revision - 1, upTo: revision },

@@ -81,8 +81,9 @@ export class HistoryScene {
     return this.client.call('history.operation', { clusterId, id, filter: below('') });
   }
 
-  async preview(revision: number, filter = below(''), includesLeased = false) {
-    const input = { clusterId: this.clusterId, filter, revision, includesLeased };
+  async preview(revision: number, filter = below(''), includesLeased = false, names?: string[]) {
+    const keys = names?.map(bytes);
+    const input = { clusterId: this.clusterId, filter, revision, includesLeased, keys };
     const check = await finalItem(this.client, 'history.revertCheck', input);
     const { checkedAt, digest } = check;
     const run = () => finalItem(this.client, 'history.revert', { ...input, checkedAt, digest });

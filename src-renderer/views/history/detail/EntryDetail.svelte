@@ -76,9 +76,14 @@ function pick(at: number): void {
   picked.index = at;
 }
 
+function revert(): void {
+  const keys = count > changes.length ? undefined : changes.map(({ key }) => new Uint8Array(key));
+  onrevert({ revision, filter: model.filter, keys });
+}
+
 function revertKey({ key, revision }: KeyChange): void {
   const filter = { prefix: new Uint8Array(key), isKey: true, onlyDeletions: false };
-  onrevert({ revision, filter });
+  onrevert({ revision, filter, keys: [filter.prefix] });
 }
 
 function browse(): void {
@@ -106,7 +111,7 @@ function compare(to?: number): void {
           {w(outcomeVerb(operation) === 'undo' ? 'redo' : 'undo')}
         </Button>
       {:else if operation === null && can(cluster, 'write')}
-        <Button size="sm" disabled={refusal !== null} title={refusal ?? undefined} testid="history-revert" onclick={() => onrevert({ revision, filter: model.filter })}>
+        <Button size="sm" disabled={refusal !== null} title={refusal ?? undefined} testid="history-revert" onclick={revert}>
           {w(entry?.counts.deleted === count ? 'restore' : 'revert')}
         </Button>
       {/if}

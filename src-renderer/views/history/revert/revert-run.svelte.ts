@@ -12,6 +12,8 @@ import type { KeyOperation } from '#contract/keys/operations.ts';
 interface RevisionTarget {
   revision: number;
   filter: HistoryFilter;
+  /** Set if the entry names all its keys. */
+  keys?: HistoryFilter['prefix'][] | undefined;
 }
 
 export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: string };

@@ -1,5 +1,5 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { ContractClient } from '#api/client.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import type { HistoryFilter, OperationHistory, RevisionSpan } from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
@@ -114,9 +114,11 @@ export class HistoryModel {
             if (this.#requested.get(id) === state) this.#histories.set(id, history);
           },
           (error: unknown) => {
-            // Under the other filters, the server's events take the place of the operation.
+            // Another user's operation is of no concern in a list of the keys that this user can read.
+            const isForeign =
+              this.query.only !== 'own' && asCallError(error).code === 'PermissionDenied';
             const isListed = this.operations.all?.some((one) => one.id === id);
-            if (isListed && this.query.only === 'own') this.#error = error;
+            if (isListed && !isForeign) this.#error = error;
           },
         );
     }

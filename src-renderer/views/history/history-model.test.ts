@@ -1,0 +1,36 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
+import { FakeClient } from '#testing/fake-client.ts';
+import { HistoryModel } from './history-model.svelte.ts';
+import { queryOf } from './query.ts';
+
+/** Opens the history of a cluster that was compacted at its newest revision, 9. */
+async function open() {
+  const fake = new FakeClient();
+  const page = { newest: 9, compactedAt: 9, after: 9, upTo: 9, entries: [], isConfirmed: true };
+  fake.answer('history.page', () => page);
+  const operations = new OperationsModel(fake.client, 'c1', () => {}, true);
+  onTestFinished(() => operations.dispose());
+  const model = new HistoryModel(operations, queryOf({}));
+  await model.start({ nowMs: 0, visit: null, span: null, selected: 0 });
+  return { fake, model };
+}
+
+it('makes no request until the revision changes', async () => {
+  const { fake, model } = await open();
+  await model.poll(9, 60_000);
+  expect(fake.calls).toHaveLength(1);
+  await model.poll(10, 61_000);
+  expect(fake.calls).toHaveLength(2);
+});
+
+it('reports an operation that it could not describe', async () => {
+  const { fake, model } = await open();
+  fake
+    .lastStream('keys.operations')
+    .push([{ id: 'b1', kind: 'delete', progress: { transactions: 1 } }]);
+  model.describe(model.operations.all ?? []);
+  const timeout = new Error('the member is not responding');
+  fake.lastCall('history.operation').reject(timeout);
+  await vi.waitFor(() => expect(model.error).toBe(timeout));
+});

@@ -26,7 +26,12 @@ export async function runBackup({
   }
   const file = backupRecordFile(dataDir, clusterId);
   const before = await readBackupRecord(file);
-  const flags = [`--cluster=${clusterId}`, `--to=${folder}`, `--data-dir=${dataDir}`];
+  const flags = [
+    `--cluster=${clusterId}`,
+    `--to=${folder}`,
+    `--data-dir=${dataDir}`,
+    '--check-history',
+  ];
   const errors = await runCommand([join(root, 'bin', 'raftdeck'), 'backup', ...flags]);
   const after = await readBackupRecord(file);
   if (JSON.stringify(after) === JSON.stringify(before)) {

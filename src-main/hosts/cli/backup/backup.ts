@@ -25,6 +25,7 @@ export interface BackupFlags extends ClusterFlags {
   every?: number;
   /** In seconds. */
   timeout: number;
+  checkHistory?: true;
   acceptNewHistory?: true;
   json?: true;
 }
@@ -111,10 +112,12 @@ async function backUp(
   if (!result.isGood) return result;
   try {
     if (flags.acceptNewHistory) await folder.accept(backup.file);
-    if (keep === undefined) return result;
-    const { needsAcceptance, ...pruned } = await prune(folder, backup.file, keep, compare);
+    if (keep === undefined && !flags.checkHistory) return result;
+    const kept = keep ?? Number.POSITIVE_INFINITY;
+    const { needsAcceptance, ...pruned } = await prune(folder, backup.file, kept, compare);
     if (!needsAcceptance) return { ...result, ...pruned };
-    const acceptCommand = `raftdeck backup${again} --to ${shellQuote(to)} --keep ${keep} --accept-new-history`;
+    const keepFlag = keep === undefined ? '' : ` --keep ${keep}`;
+    const acceptCommand = `raftdeck backup${again} --to ${shellQuote(to)}${keepFlag} --accept-new-history`;
     return { ...result, ...pruned, acceptCommand, isGood: false };
   } catch (error) {
     return { ...result, warnings: [`cannot delete old backups: ${errorMessage(error)}`] };

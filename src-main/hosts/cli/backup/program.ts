@@ -29,6 +29,7 @@ export function addBackup(program: Command, output: Output, report: (code: numbe
       "do nothing until the saved cluster's last backup is this old",
       integer(1, 8_760),
     )
+    .option('--check-history', 'warn of a wipe or a restore even without --keep')
     .option('--accept-new-history', 'after a deliberate restore or wipe, let older backups expire');
   addSelection(command)
     .option(

@@ -202,21 +202,19 @@ test(
   },
 );
 
-test(
-  'a cluster that becomes read-only keeps the changes but cannot save them',
-  { tag: [inFull.tag, ownApp.tag] },
-  async ({ page, etcd3: client }) => {
-    for (const key of ['/one', '/two']) await client.put(key).value('old');
-    await goTo(page, 'keys');
-    for (const key of ['/one', '/two']) await edit(page, key, 'new');
-    await page.getByTestId('cluster-menu').click();
-    await page.getByTestId('menu-read-only').click();
-    await page.getByTestId('changes-review').click();
-    await expect(page.getByTestId('changes-dialog')).toContainText('read-only');
-    await expect(page.getByTestId('changes-save')).toBeDisabled();
-    await expect(page.getByTestId('change-item')).toHaveCount(2);
-  },
-);
+test('a cluster that becomes read-only keeps the changes but cannot save them', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, etcd3: client }) => {
+  for (const key of ['/one', '/two']) await client.put(key).value('old');
+  await goTo(page, 'keys');
+  for (const key of ['/one', '/two']) await edit(page, key, 'new');
+  await page.getByTestId('cluster-menu').click();
+  await page.getByTestId('menu-read-only').click();
+  await page.getByTestId('changes-review').click();
+  await expect(page.getByTestId('changes-dialog')).toContainText('read-only');
+  await expect(page.getByTestId('changes-save')).toBeDisabled();
+  await expect(page.getByTestId('change-item')).toHaveCount(2);
+});
 
 test(
   'a transaction starts from the open key and survives another view, and its version has a time',

@@ -233,7 +233,11 @@ function openMenu(event: MouseEvent | KeyboardEvent, index: number): void {
 function onkeydown(event: KeyboardEvent): void {
   // Controls inside a row handle their own keys.
   if (event.target !== scroller || event.altKey) return;
-  if ((event.ctrlKey || event.metaKey) && event.key === 'a' && onmarkrange !== undefined) {
+  if (
+    (event.ctrlKey || event.metaKey) &&
+    event.key.toLowerCase() === 'a' &&
+    onmarkrange !== undefined
+  ) {
     event.preventDefault();
     onmarkrange(0, count - 1, true);
   }

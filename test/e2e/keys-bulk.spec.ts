@@ -104,7 +104,7 @@ test.describe('bulk operations', () => {
     // Deselecting one key leaves its folder partly selected.
     await line('a/').click();
     await page.getByRole('checkbox', { name: '/tree/a/1' }).uncheck();
-    await expect(line('a/').getByRole('checkbox')).toBeChecked({ indeterminate: true });
+    await expect(line('a/').first().getByRole('checkbox')).toBeChecked({ indeterminate: true });
     await expect(page.getByTestId('keys-marked')).toContainText('2 folders, 1 excluded, 1 key');
     await screenshots(page, 'keys-marked-folders');
     await page.getByTestId('keys-tree').press('Delete');

@@ -72,8 +72,7 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
   await expect(async () => {
     await page.keyboard.press('End');
     await expect(row('plain')).toBeVisible({ timeout: 300 });
-    const last = page.getByTestId('tree-row').filter({ hasText: 'svc/' });
-    await expect(last).toBeVisible({ timeout: 300 });
+    await expect(row('svc/')).toBeVisible({ timeout: 300 });
   }).toPass();
 
   // A range has no folders.

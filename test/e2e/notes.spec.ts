@@ -157,6 +157,9 @@ test(
     await openTable(page);
     await row(page, 'limits-value').click();
     await expect(page.getByTestId('own-note')).toHaveValue('1 MiB is enough');
+    // The filter has survived the reload, and would hide a row without a note.
+    await expect(page.getByTestId('notes-show')).toHaveValue('own');
+    await page.getByTestId('notes-clear').click();
     await page.getByTestId('own-note').fill('');
     await expect(page.getByTestId('own-state')).toHaveText('');
 

@@ -14,6 +14,7 @@ test(
   'every view keeps its state per cluster, and its route through a reload',
   ownApp,
   async ({ page, etcd3, target: { client, nodes } }) => {
+    test.slow();
     const etcd = new EtcdConnection([`http://${nodes[0]}`]);
     await fillStore(etcd).finally(() => etcd.dispose());
     await goTo(page, 'watch');

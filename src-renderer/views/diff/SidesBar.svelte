@@ -15,19 +15,21 @@ import { diffMessages } from './messages.ts';
 import { type DiffRequest, revisionText, type SideForm } from './request.ts';
 
 interface Props {
+  /** Identifies the route. Unlike the request, it stays the same when the default second cluster changes. */
+  route: string;
   request: DiffRequest;
   clusters: readonly ClusterSummary[];
   onchoose: (left: SideForm, right: SideForm) => void;
 }
 
-const { request, clusters, onchoose }: Props = $props();
+const { route, request, clusters, onchoose }: Props = $props();
 const app = useApp();
 const w = useMessages(diffMessages);
 
-/** The edited sides, which apply only to the request that they started from. */
+/** The edited sides, which apply only to the route that they started from. */
 const draft = useKeptState('sides', { of: '', form: null as Record<SideName, SideForm> | null });
 const requested = $derived({ left: request.left, right: request.right });
-const form = $derived((draft.of === JSON.stringify(requested) && draft.form) || requested);
+const form = $derived((draft.of === route && draft.form) || requested);
 const options = $derived(
   clusters.map((cluster) => {
     const name = displayText(cluster.name);
@@ -53,7 +55,7 @@ function edit(side: SideName, change: Partial<SideForm>): void {
     side === 'left' && prefix !== undefined && form.left.prefix === form.right.prefix;
   const right = isLinked ? { ...form.right, prefix } : form.right;
   draft.form = { ...form, right, [side]: { ...form[side], ...change } };
-  draft.of = JSON.stringify(requested);
+  draft.of = route;
 }
 
 function submit(first: SideForm, second: SideForm): void {

@@ -156,7 +156,7 @@ function closeCopy(hasWritten: boolean): void {
       />
     </div>
   </header>
-  <SidesBar {request} clusters={clusters ?? [cluster]} onchoose={compare} />
+  <SidesBar {route} {request} clusters={clusters ?? [cluster]} onchoose={compare} />
   {#if model.isKept}
     <Notice testid="diff-kept">
       {w('kept')}

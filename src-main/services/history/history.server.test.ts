@@ -209,9 +209,15 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
   it('keeps the times that it has observed across a restart', async () => {
     const timeOf = async (revision: number) =>
       (await client.call('history.times', { clusterId, revisions: [revision] }))[0];
-    const overview = client.open('cluster.overview', { clusterId });
+    const sampled = (revision: number) =>
+      until('a sample', async () => {
+        const [now] = await client.call('history.revisions', { clusterId, timesMs: [Date.now()] });
+        return now === revision;
+      });
+    client.open('cluster.overview', { clusterId });
+    await sampled(await put('/timed', 'unobserved'));
     const revision = await put('/timed', 'observed');
-    await until('the next sample', () => overview.items.at(-1)?.revision === revision);
+    await sampled(revision);
     await app.close();
     const closedAtMs = Date.now();
     app = await openApp(dataDir);

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { HistoryModel } from './history-model.svelte.ts';
@@ -32,5 +32,5 @@ it('reports an operation that it could not describe', async () => {
   model.describe(model.operations.all ?? []);
   const timeout = new Error('the member is not responding');
   fake.lastCall('history.operation').reject(timeout);
-  await vi.waitFor(() => expect(model.error).toBe(timeout));
+  await expect.poll(() => model.error).toBe(timeout);
 });

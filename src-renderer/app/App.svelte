@@ -3,7 +3,7 @@ import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import EmptyState from '#components/EmptyState.svelte';
-import ToastHost from '#components/ToastHost.svelte';
+import ToastHost from '#components/overlays/ToastHost.svelte';
 import type { AppCommand } from '#contract/app/app.ts';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import { can } from '#contract/clusters/capabilities.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { useT } from '#lib/context.ts';
 import { formatDuration } from '#lib/format.ts';

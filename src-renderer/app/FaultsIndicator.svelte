@@ -2,7 +2,7 @@
 // Shows in the title bar that faults are injected, so that nobody leaves them on by mistake.
 
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages, useT } from '#lib/context.ts';

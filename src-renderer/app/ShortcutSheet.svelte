@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import { useT } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
-import Menu from '#components/Menu.svelte';
+import Menu from '#components/overlays/Menu.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { displayText } from '#lib/bytes.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { type Component, onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';

@@ -6,7 +6,7 @@ import {
   type MarkedLine,
   type MarkLimits,
   markLine,
-} from '#lib/line-diff.ts';
+} from '#lib/text/line-diff.ts';
 
 interface Props {
   rows: readonly (DiffRow | DiffGap)[];

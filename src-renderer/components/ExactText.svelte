@@ -1,5 +1,5 @@
 <script lang="ts">
-import { exactLines, exactParts } from '#lib/exact-parts.ts';
+import { exactLines, exactParts } from '#lib/text/exact-parts.ts';
 
 interface Props {
   /** A single line, as returned by `displayBytes`. */

@@ -4,7 +4,7 @@ import type { UserTable } from '#contract/users/users.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useT } from '#lib/context.ts';
 import { readableBy } from '#lib/permissions.ts';
-import Button from './Button.svelte';
+import Button from './controls/Button.svelte';
 
 interface Props {
   users: () => Promise<UserTable>;

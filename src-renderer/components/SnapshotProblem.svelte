@@ -3,7 +3,7 @@
 import { ContractCallError, errorText } from '#api/client.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useT } from '#lib/context.ts';
-import Button from './Button.svelte';
+import Button from './controls/Button.svelte';
 import Notice from './Notice.svelte';
 
 interface Props {

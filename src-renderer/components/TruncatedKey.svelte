@@ -1,5 +1,5 @@
 <script lang="ts">
-import { type KeyContext, layoutKey, runsOf, type Span } from '#lib/key-parts.ts';
+import { type KeyContext, layoutKey, runsOf, type Span } from '#lib/text/key-parts.ts';
 import ExactText from './ExactText.svelte';
 
 interface Props extends KeyContext {

@@ -1,11 +1,11 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { asSentence } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
-import Segments from '#components/Segments.svelte';
-import TextArea from '#components/TextArea.svelte';
-import TextField from '#components/TextField.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import TextArea from '#components/controls/TextArea.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { inShell } from '#lib/code/command.ts';
 import { useMessages, useT } from '#lib/context.ts';

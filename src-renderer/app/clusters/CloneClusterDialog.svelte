@@ -1,6 +1,6 @@
 <script lang="ts">
-import Checkbox from '#components/Checkbox.svelte';
-import TextField from '#components/TextField.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';

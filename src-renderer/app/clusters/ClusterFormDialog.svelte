@@ -1,9 +1,9 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useT } from '#lib/context.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
+import IconButton from '#components/controls/IconButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
-import IconButton from '#components/IconButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import CodeLine from '#components/CodeLine.svelte';
-import CommandLine from '#components/CommandLine.svelte';
-import Dialog from '#components/Dialog.svelte';
-import Select from '#components/Select.svelte';
-import Tabs from '#components/Tabs.svelte';
+import CodeLine from '#components/commands/CodeLine.svelte';
+import CommandLine from '#components/commands/CommandLine.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import Select from '#components/controls/Select.svelte';
+import Tabs from '#components/controls/Tabs.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { reachAs } from '#contract/clusters/reach.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';

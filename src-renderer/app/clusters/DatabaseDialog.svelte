@@ -1,5 +1,5 @@
 <script lang="ts">
-import TextField from '#components/TextField.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';

@@ -1,7 +1,7 @@
 <!-- Shown above every view of a cluster that has been replaced, or that has an address of another cluster. -->
 <script lang="ts">
 import { ContractCallError, errorText } from '#api/errors.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';

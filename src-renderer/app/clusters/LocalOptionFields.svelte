@@ -1,10 +1,10 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import FormRow from '#components/FormRow.svelte';
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import FormRow from '#components/controls/FormRow.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
 import { databaseProblem } from './database-problem.ts';
 import { localClusterMessages } from './local-messages.ts';

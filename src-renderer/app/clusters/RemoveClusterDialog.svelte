@@ -1,8 +1,8 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';

@@ -1,5 +1,5 @@
 import { asCallError, errorText } from '#api/client.ts';
-import type { MenuItem } from '#components/Menu.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import type { CallInput, CallName } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';

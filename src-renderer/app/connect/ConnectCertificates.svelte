@@ -1,6 +1,6 @@
 <script lang="ts">
-import Checkbox from '#components/Checkbox.svelte';
-import TextField from '#components/TextField.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
 import { connectMessages } from './messages.ts';
 import PemInput from './PemInput.svelte';

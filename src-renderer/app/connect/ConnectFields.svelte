@@ -1,8 +1,8 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { readSecretFile } from '#contract/clusters/secret-file.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import ConnectCertificates from './ConnectCertificates.svelte';

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import TextArea from '#components/controls/TextArea.svelte';
 import Notice from '#components/Notice.svelte';
-import TextArea from '#components/TextArea.svelte';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';

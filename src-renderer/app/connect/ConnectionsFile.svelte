@@ -1,6 +1,6 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { useMessages } from '#lib/context.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
 import type { AppState } from '../app-state.svelte.ts';

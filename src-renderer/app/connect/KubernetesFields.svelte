@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { asSentence } from '#api/errors.ts';
-import Button from '#components/Button.svelte';
-import CodeLine from '#components/CodeLine.svelte';
-import CommandLine from '#components/CommandLine.svelte';
-import Select from '#components/Select.svelte';
-import TextArea from '#components/TextArea.svelte';
-import TextField from '#components/TextField.svelte';
+import CodeLine from '#components/commands/CodeLine.svelte';
+import CommandLine from '#components/commands/CommandLine.svelte';
+import Button from '#components/controls/Button.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextArea from '#components/controls/TextArea.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { KubeEtcd } from '#contract/clusters/kubernetes.ts';
 import { inShell } from '#lib/code/command.ts';
 import { useMessages } from '#lib/context.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import TextArea from '#components/TextArea.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextArea from '#components/controls/TextArea.svelte';
 import { useMessages } from '#lib/context.ts';
 import { connectMessages } from './messages.ts';
 import type { PemField } from './tls-fields.svelte.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
-import Button from '#components/Button.svelte';
-import CodeLine from '#components/CodeLine.svelte';
-import Dialog from '#components/Dialog.svelte';
+import CodeLine from '#components/commands/CodeLine.svelte';
+import Button from '#components/controls/Button.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { PluginOutput } from '#contract/clusters/kubernetes.ts';
 import { useMessages } from '#lib/context.ts';
 import { kubeMessages } from './kube-messages.ts';

@@ -2,7 +2,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { errorText } from '#api/errors.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';

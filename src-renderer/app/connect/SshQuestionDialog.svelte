@@ -1,8 +1,8 @@
 <script lang="ts">
 import { Task } from '#api/task.svelte.ts';
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextField from '#components/controls/TextField.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { SshQuestion } from '#contract/clusters/ssh.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';

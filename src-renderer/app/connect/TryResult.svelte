@@ -1,6 +1,6 @@
 <script lang="ts">
 import { asSentence, localize } from '#api/errors.ts';
-import CommandLine from '#components/CommandLine.svelte';
+import CommandLine from '#components/commands/CommandLine.svelte';
 import Icon from '#components/Icon.svelte';
 import UnverifiedTls from '#components/UnverifiedTls.svelte';
 import type { EndpointTest } from '#contract/clusters/profiles.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Dialog from '#components/Dialog.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useMessages } from '#lib/context.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
-import Button from '#components/Button.svelte';
-import Segments from '#components/Segments.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { Keeping, SecretsState } from '#contract/clusters/secrets.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';

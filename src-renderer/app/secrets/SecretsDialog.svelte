@@ -1,7 +1,7 @@
 <script lang="ts">
 import { Task } from '#api/task.svelte.ts';
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { SecretsState } from '#contract/clusters/secrets.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';

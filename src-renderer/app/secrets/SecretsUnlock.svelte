@@ -1,7 +1,7 @@
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { secretsMessages } from './messages.ts';

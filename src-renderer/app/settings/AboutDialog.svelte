@@ -1,9 +1,9 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import Notice from '#components/Notice.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { About } from '#contract/app/app.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useMessages, useT } from '#lib/context.ts';

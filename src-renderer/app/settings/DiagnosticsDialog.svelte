@@ -1,8 +1,8 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { Diagnostics } from '#contract/app/app.ts';

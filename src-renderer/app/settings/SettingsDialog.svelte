@@ -1,11 +1,11 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import CopyButton from '#components/CopyButton.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
+import Segments from '#components/controls/Segments.svelte';
 import Notice from '#components/Notice.svelte';
-import Segments from '#components/Segments.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { Settings } from '#contract/app/app.ts';
 import { SHELLS } from '#contract/shell/command.ts';
 import { SHELL_NAMES } from '#lib/code/command.ts';

@@ -1,7 +1,7 @@
 <!-- Reports the snapshots of the last run that could not be reopened. -->
 <script lang="ts">
 import { ContractCallError, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';

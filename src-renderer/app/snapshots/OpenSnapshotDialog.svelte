@@ -1,10 +1,10 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import SnapshotProblem from '#components/SnapshotProblem.svelte';
-import TextField from '#components/TextField.svelte';
 import { MAX_UNPACKED_GIB } from '#contract/snapshots/info.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages, useT } from '#lib/context.ts';

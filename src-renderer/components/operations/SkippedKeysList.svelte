@@ -4,10 +4,10 @@ import { type ContractClient, errorText } from '#api/client.ts';
 import type { LeftKey } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import CopyButton from '../CopyButton.svelte';
+import CopyButton from '../controls/CopyButton.svelte';
+import VirtualList from '../lists/VirtualList.svelte';
 import Notice from '../Notice.svelte';
 import TruncatedKey from '../TruncatedKey.svelte';
-import VirtualList from '../VirtualList.svelte';
 import { keysBulkMessages } from './bulk-messages.ts';
 import { SkippedKeys } from './skipped-keys.svelte.ts';
 

@@ -3,7 +3,7 @@
 import type { Snippet } from 'svelte';
 import type { HTMLAttributes } from 'svelte/elements';
 import { formatInteger } from '#lib/format.ts';
-import ColumnHead from '../ColumnHead.svelte';
+import ColumnHead from '../lists/ColumnHead.svelte';
 import type { Column, Columns } from './column.ts';
 
 interface Props {

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { useMessages } from '#lib/context.ts';
-import Button from '../Button.svelte';
+import Button from '../controls/Button.svelte';
 import { valueMessages } from './messages.ts';
 
 interface Props {

@@ -3,8 +3,8 @@ import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/
 import { wholeCharacters } from '#contract/values/preview.ts';
 import { exposesSecrets } from '#contract/values/sensitive.ts';
 import { equalBytes, isPlainText, utf8Decode } from '#lib/bytes.ts';
-import { toHexText } from '#lib/hex.ts';
-import { formatJson } from '#lib/json-text.ts';
+import { toHexText } from '#lib/text/hex.ts';
+import { formatJson } from '#lib/text/json-text.ts';
 import {
   compareLines,
   countChanged,
@@ -12,7 +12,7 @@ import {
   type DiffRow,
   diffRows,
   splitLines,
-} from '#lib/line-diff.ts';
+} from '#lib/text/line-diff.ts';
 import type { DecoderClient } from './decoder-client.svelte.ts';
 
 /** Longer values are cut, because formatting and comparing them would block the UI. */

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Checkbox from '#components/Checkbox.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import type { ClientView } from '#contract/clients/rows.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';

@@ -1,11 +1,11 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
-import Drawer from '#components/Drawer.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
 import FactStrip from '#components/FactStrip.svelte';
 import Notice from '#components/Notice.svelte';
+import Drawer from '#components/overlays/Drawer.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
 import { hasSecret } from '#contract/clients/fields.ts';

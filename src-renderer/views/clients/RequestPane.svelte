@@ -1,15 +1,15 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import ColumnHead from '#components/ColumnHead.svelte';
-import CommandButton from '#components/CommandButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
+import ColumnHead from '#components/lists/ColumnHead.svelte';
+import StreamFoot from '#components/lists/StreamFoot.svelte';
+import StreamList from '#components/lists/StreamList.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
-import StreamFoot from '#components/StreamFoot.svelte';
-import StreamList from '#components/StreamList.svelte';
-import TextField from '#components/TextField.svelte';
 import type { ClientList } from '#contract/clients/rows.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';

@@ -2,7 +2,7 @@
 import { untrack } from 'svelte';
 import { ContractCallError, errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import { formatRate } from '#components/plots/samples.ts';
 import RoleMark from '#components/RoleMark.svelte';
-import { formatRate } from '#components/samples.ts';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { DatabaseNodeView, DatabaseView } from '#contract/database/database.ts';

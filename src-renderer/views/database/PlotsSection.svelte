@@ -1,6 +1,6 @@
 <script lang="ts">
-import SamplePlot from '#components/SamplePlot.svelte';
-import { formatRate, type Metric } from '#components/samples.ts';
+import SamplePlot from '#components/plots/SamplePlot.svelte';
+import { formatRate, type Metric } from '#components/plots/samples.ts';
 import type { DatabaseSample } from '#contract/database/database.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatLatency } from '#lib/format.ts';

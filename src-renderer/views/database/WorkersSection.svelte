@@ -1,5 +1,5 @@
 <script lang="ts">
-import CodeLine from '#components/CodeLine.svelte';
+import CodeLine from '#components/commands/CodeLine.svelte';
 import Meter from '#components/Meter.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Select from '#components/controls/Select.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
+import { formatRate } from '#components/plots/samples.ts';
 import Skeleton from '#components/Skeleton.svelte';
-import { formatRate } from '#components/samples.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { isServed } from '#contract/overview/served.ts';
 import { useMessages, useT } from '#lib/context.ts';

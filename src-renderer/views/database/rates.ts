@@ -1,6 +1,6 @@
 /** Computes commit rates and latencies from database samples, for one node or for all nodes. */
 
-import type { Metric } from '#components/samples.ts';
+import type { Metric } from '#components/plots/samples.ts';
 import type { DatabaseSample, DatabaseWork } from '#contract/database/database.ts';
 
 /** The window for current rates. A shorter window makes the numbers jump. */

@@ -1,11 +1,11 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import { displayBytes, displayShort, displayText } from '#lib/bytes.ts';
 import { useMessages, useT } from '#lib/context.ts';

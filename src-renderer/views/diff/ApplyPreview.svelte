@@ -1,6 +1,6 @@
 <script lang="ts">
-import Checkbox from '#components/Checkbox.svelte';
 import Sign from '#components/changes/Sign.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { SideName } from '#contract/diff/diff.ts';
 import type { DiffKind } from '#contract/diff/kinds.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { DIFF_KINDS } from '#contract/diff/kinds.ts';

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
 import Sign from '#components/changes/Sign.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import ExactText from '#components/ExactText.svelte';
-import IconButton from '#components/IconButton.svelte';
-import ManifestsButton from '#components/ManifestsButton.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import Notice from '#components/Notice.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import type { DiffEntry, SideName } from '#contract/diff/diff.ts';

@@ -1,11 +1,11 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Sign from '#components/changes/Sign.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import VirtualList from '#components/VirtualList.svelte';
 import type { DiffEntry, DiffFolder } from '#contract/diff/diff.ts';
 import { folderOf } from '#contract/diff/kinds.ts';
 import { displayBytes } from '#lib/bytes.ts';

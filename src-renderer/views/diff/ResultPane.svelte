@@ -1,10 +1,10 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Tabs from '#components/controls/Tabs.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import Tabs from '#components/Tabs.svelte';
-import TextField from '#components/TextField.svelte';
 import type { DiffEntry } from '#contract/diff/diff.ts';
 import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 // Shows a comparison that has no result: it is running, has failed or was cancelled.
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Meter from '#components/Meter.svelte';
 import { useMessages, useT } from '#lib/context.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import ManifestsButton from '#components/ManifestsButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import { DIFF_KINDS } from '#contract/diff/kinds.ts';
 import { useMessages } from '#lib/context.ts';
 import type { DiffResult } from './diff-result.svelte.ts';

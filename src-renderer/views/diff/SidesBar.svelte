@@ -1,9 +1,9 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
 import Sign from '#components/changes/Sign.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { Task } from '#api/task.svelte.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import IconButton from '#components/IconButton.svelte';
 import Notice from '#components/Notice.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { StoreProduct } from '#contract/clusters/store-address.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';

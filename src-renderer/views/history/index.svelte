@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';

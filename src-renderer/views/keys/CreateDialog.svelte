@@ -1,11 +1,11 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import TextField from '#components/TextField.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
-import { writeMessages } from '#components/write-messages.ts';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import { writeMessages } from '#components/overlays/write-messages.ts';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { hasTypedBytes } from '#lib/bytes.ts';
@@ -13,7 +13,7 @@ import { putIf } from '#lib/code/actions.ts';
 import { useMessages } from '#lib/context.ts';
 import type { CreateForm } from './create-form.svelte.ts';
 import CopyAs from './detail/CopyAs.svelte';
-import { type Editor, MAX_DRAFTS } from './detail/editor.svelte.ts';
+import { type Editor, MAX_DRAFTS } from './detail/drafts/editor.svelte.ts';
 import LeaseField from './LeaseField.svelte';
 import { keysMessages } from './messages.ts';
 import ValueInput from './ValueInput.svelte';

@@ -1,11 +1,11 @@
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { deleteIf } from '#lib/code/actions.ts';

@@ -10,7 +10,7 @@ import ReviewDialog from './changes/ReviewDialog.svelte';
 import type { CreateForm } from './create-form.svelte.ts';
 import DeleteDialog from './DeleteDialog.svelte';
 import type { DeletePlan } from './delete-plan.svelte.ts';
-import { MAX_DRAFTS } from './detail/editor.svelte.ts';
+import { MAX_DRAFTS } from './detail/drafts/editor.svelte.ts';
 import type { KeysDialog, KeysModel } from './keys-model.svelte.ts';
 import { keysMessages } from './messages.ts';
 import { keysPastMessages } from './past/messages.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,11 +1,11 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
 import { asCallError, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Divider from '#components/Divider.svelte';
 import Notice from '#components/Notice.svelte';
-import type { Anchor } from '#components/Popover.svelte';
-import { writeMessages } from '#components/write-messages.ts';
+import type { Anchor } from '#components/overlays/Popover.svelte';
+import { writeMessages } from '#components/overlays/write-messages.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';

@@ -3,8 +3,8 @@ import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { typedBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_KEY_BYTES } from '#lib/limits.ts';
-import { Draft } from './detail/draft.svelte.ts';
-import type { Editor } from './detail/editor.svelte.ts';
+import { Draft } from './detail/drafts/draft.svelte.ts';
+import type { Editor } from './detail/drafts/editor.svelte.ts';
 
 export type CreateProblem =
   | { field: 'key'; kind: 'empty' }

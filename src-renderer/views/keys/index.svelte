@@ -1,9 +1,9 @@
 <script lang="ts">
 import { onDestroy, tick, untrack } from 'svelte';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import OperationsNotice from '#components/operations/OperationsNotice.svelte';
-import { writeMessages } from '#components/write-messages.ts';
+import { writeMessages } from '#components/overlays/write-messages.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useAccess } from '#lib/access.svelte.ts';

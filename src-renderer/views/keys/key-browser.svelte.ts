@@ -4,7 +4,7 @@ import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder } from '#contract/keys/search.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { equalBytes, toHex } from '#lib/bytes.ts';
-import { Editor } from './detail/editor.svelte.ts';
+import { Editor } from './detail/drafts/editor.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';
 import type { KeyPages } from './key-pages.svelte.ts';
 import { DEFAULT_SEPARATOR } from './list/list-mode.svelte.ts';

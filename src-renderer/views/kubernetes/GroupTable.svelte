@@ -1,8 +1,8 @@
 <!-- The totals of each kind or namespace. A row opens its breakdown, and a row of the breakdown opens its keys. -->
 <script lang="ts">
 import Badge from '#components/Badge.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import IconButton from '#components/IconButton.svelte';
 import Meter from '#components/Meter.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';

@@ -1,8 +1,8 @@
 <!-- The largest or most rewritten objects, or those that cannot be decoded. A row opens its key. -->
 <script lang="ts">
 import Badge from '#components/Badge.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import IconButton from '#components/IconButton.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';

@@ -2,9 +2,9 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import ManifestsDialog from '#components/ManifestsDialog.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
+import ManifestsDialog from '#components/kubernetes/ManifestsDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { Inventory } from '#contract/kubernetes/inventory.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';

@@ -1,15 +1,15 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Select from '#components/controls/Select.svelte';
+import Tabs from '#components/controls/Tabs.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import ManifestsDialog from '#components/ManifestsDialog.svelte';
+import ManifestsDialog from '#components/kubernetes/ManifestsDialog.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import Tabs from '#components/Tabs.svelte';
-import TextField from '#components/TextField.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { InventoryObject } from '#contract/kubernetes/inventory.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';

@@ -1,13 +1,13 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
-import CopyButton from '#components/CopyButton.svelte';
-import Drawer from '#components/Drawer.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
+import Drawer from '#components/overlays/Drawer.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import VirtualList from '#components/VirtualList.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import Checkbox from '#components/Checkbox.svelte';
-import ColumnHead from '#components/ColumnHead.svelte';
-import VirtualList from '#components/VirtualList.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import ColumnHead from '#components/lists/ColumnHead.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
 import Badge from '#components/Badge.svelte';
-import Checkbox from '#components/Checkbox.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
 import Meter from '#components/Meter.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';

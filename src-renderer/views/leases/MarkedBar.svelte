@@ -1,7 +1,7 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
 import { leasesMessages } from './messages.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Meter from '#components/Meter.svelte';
 import { useMessages } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';

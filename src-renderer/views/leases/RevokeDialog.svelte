@@ -1,14 +1,14 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
-import CommandButton from '#components/CommandButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
 import Notice from '#components/Notice.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { linesOf } from '#lib/code/command.ts';

@@ -1,4 +1,4 @@
-import { parseInteger } from '#lib/whole-number.ts';
+import { parseInteger } from '#lib/text/whole-number.ts';
 
 /** The largest TTL that the contract accepts. */
 export const MAX_TTL_SECONDS = 9_000_000_000;

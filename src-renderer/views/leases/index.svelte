@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import Button from '#components/Button.svelte';
-import Segments from '#components/Segments.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { isLockKey } from '#contract/leases/lock-keys.ts';
 import { useAccess } from '#lib/access.svelte.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import CopyButton from '#components/CopyButton.svelte';
-import Drawer from '#components/Drawer.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import ExactText from '#components/ExactText.svelte';
+import Drawer from '#components/overlays/Drawer.svelte';
 import type { LogLine } from '#contract/logs/logs.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClockMs, formatDateTime } from '#lib/format.ts';

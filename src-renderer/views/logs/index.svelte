@@ -1,18 +1,18 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import ColumnHead from '#components/ColumnHead.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ExactText from '#components/ExactText.svelte';
-import IconButton from '#components/IconButton.svelte';
+import ColumnHead from '#components/lists/ColumnHead.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import Notice from '#components/Notice.svelte';
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import TextField from '#components/TextField.svelte';
-import VirtualList from '#components/VirtualList.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { displayText } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Select from '#components/controls/Select.svelte';
 import Icon from '#components/Icon.svelte';
-import Select from '#components/Select.svelte';
 import type { NoteExperiment } from '#contract/notes/notes.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { tick } from 'svelte';
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import { useMessages } from '#lib/context.ts';
 import {
   type Answers,

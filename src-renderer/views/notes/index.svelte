@@ -1,11 +1,11 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import TextField from '#components/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';

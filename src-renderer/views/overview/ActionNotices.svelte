@@ -1,7 +1,7 @@
 <script lang="ts">
 // The confirmation that an action on a node or the cluster is waiting for, and the last failure.
 
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import type { RoleStretch } from '#components/RoleLane.svelte';
-import RoleLanes from '#components/RoleLanes.svelte';
+import Button from '#components/controls/Button.svelte';
+import type { RoleStretch } from '#components/plots/RoleLane.svelte';
+import RoleLanes from '#components/plots/RoleLanes.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type FirstSteps, useApp, useMessages } from '#lib/context.ts';

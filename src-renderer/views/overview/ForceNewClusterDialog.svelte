@@ -2,10 +2,10 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
-import Select from '#components/Select.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import Select from '#components/controls/Select.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { survivors } from '#contract/members/survivors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';

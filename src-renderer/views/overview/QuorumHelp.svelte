@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import CodeLine from '#components/CodeLine.svelte';
+import CodeLine from '#components/commands/CodeLine.svelte';
+import Button from '#components/controls/Button.svelte';
 import Icon from '#components/Icon.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';

@@ -1,7 +1,7 @@
 /** The actions available for a node. */
 
 import type { IconName } from '#components/icons.ts';
-import type { MenuItem } from '#components/Menu.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { AppContext } from '#lib/context.ts';
 import { overviewMessages } from './messages.ts';

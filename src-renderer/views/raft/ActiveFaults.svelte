@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import type { RaftView } from '#contract/raft/raft.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { type ActiveFault, activeFaults } from './fault-plan.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
 import { FAILURES, type Failure, takesPrefix } from '#contract/raft/failures.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { clientMessages } from './client-messages.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Drawer from '#components/Drawer.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
+import Tabs from '#components/controls/Tabs.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
-import Tabs from '#components/Tabs.svelte';
-import TextField from '#components/TextField.svelte';
+import Drawer from '#components/overlays/Drawer.svelte';
 import type { RaftView } from '#contract/raft/raft.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import ActiveFaults from './ActiveFaults.svelte';

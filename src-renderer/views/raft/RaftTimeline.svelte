@@ -1,7 +1,7 @@
 <script lang="ts">
-import RoleLanes from '#components/RoleLanes.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import RoleLanes from '#components/plots/RoleLanes.svelte';
 import RoleMark from '#components/RoleMark.svelte';
-import Segments from '#components/Segments.svelte';
 import type { RaftView } from '#contract/raft/raft.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClockMs } from '#lib/format.ts';

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { errorText, localize } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
-import TextField from '#components/TextField.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { ConsistencyView } from '#contract/raft/reads.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { errorText, localize } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,8 +1,8 @@
 <!-- The overview of an opened snapshot. -->
 <script lang="ts">
 import { ContractCallError, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
 import { displayText } from '#lib/bytes.ts';

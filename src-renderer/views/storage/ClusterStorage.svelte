@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -14,12 +14,12 @@ import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, formatClock, formatPercent } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { keepFields, useScroll } from '#lib/workspace/view-state.svelte.ts';
-import AutoCompactionDialog from './AutoCompactionDialog.svelte';
 import BackupsSection from './backups/BackupsSection.svelte';
-import CompactDialog from './CompactDialog.svelte';
 import CorruptNotice from './CorruptNotice.svelte';
+import AutoCompactionDialog from './compaction/AutoCompactionDialog.svelte';
+import CompactDialog from './compaction/CompactDialog.svelte';
 import DatabaseSize from './DatabaseSize.svelte';
-import DefragDialog from './DefragDialog.svelte';
+import DefragDialog from './defrag/DefragDialog.svelte';
 import ForecastLine from './ForecastLine.svelte';
 import GrowthSection from './GrowthSection.svelte';
 import HistorySection from './HistorySection.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { useMessages } from '#lib/context.ts';
 import { storageMessages } from './messages.ts';
 import type { StepState } from './recovery.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import SamplePlot from '#components/SamplePlot.svelte';
-import { formatRate, rateNow, revisionsPerSecond } from '#components/samples.ts';
+import SamplePlot from '#components/plots/SamplePlot.svelte';
+import { formatRate, rateNow, revisionsPerSecond } from '#components/plots/samples.ts';
 import type { ClusterSample, StorageView } from '#contract/storage/view.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import type { StorageView } from '#contract/storage/view.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import { readableRevisions } from './compact-plan.ts';
+import { readableRevisions } from './compaction/compact-plan.ts';
 import { storageMessages } from './messages.ts';
 import { storageToolMessages } from './tool-messages.ts';
 

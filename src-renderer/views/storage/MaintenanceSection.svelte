@@ -1,7 +1,7 @@
 <script lang="ts">
 import { errorText, localize } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
 import Meter from '#components/Meter.svelte';
 import RoleMark from '#components/RoleMark.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';

@@ -1,14 +1,14 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import TextField from '#components/TextField.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import { parseInteger } from '#lib/whole-number.ts';
+import { parseInteger } from '#lib/text/whole-number.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import RoleMark from '#components/RoleMark.svelte';
 import type { StorageView } from '#contract/storage/view.ts';
 import { useMessages } from '#lib/context.ts';

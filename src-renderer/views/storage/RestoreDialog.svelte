@@ -1,15 +1,15 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import CommandButton from '#components/CommandButton.svelte';
-import Dialog from '#components/Dialog.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import Segments from '#components/Segments.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import SnapshotProblem from '#components/SnapshotProblem.svelte';
-import TextField from '#components/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';
 import { inShell } from '#lib/code/command.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import Icon from '#components/Icon.svelte';
 import Notice from '#components/Notice.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';

@@ -2,7 +2,7 @@ import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { AutoCompaction, CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
-import { DefragRun } from './defrag-run.svelte.ts';
+import { DefragRun } from './defrag/defrag-run.svelte.ts';
 import { noSpaceAlarms, type RecoveryFacts, recoverySteps } from './recovery.ts';
 import { outlookOf } from './usage/outlook.ts';
 import { UsageModel } from './usage/usage-model.svelte.ts';

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import { forecast } from '#contract/storage/forecast.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { CompactForm } from './compact-form.svelte.ts';
-import { parseTime, revisionAt } from './compact-time.ts';
+import { CompactForm } from './compaction/compact-form.svelte.ts';
+import { parseTime, revisionAt } from './compaction/compact-time.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
 import { SnapshotRun } from './snapshot-run.svelte.ts';
 

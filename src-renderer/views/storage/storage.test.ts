@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { points, revisionsPerSecond } from '#components/samples.ts';
+import { points, revisionsPerSecond } from '#components/plots/samples.ts';
 import type { MemberHash } from '#contract/storage/storage.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
-import { CompactForm, type StoreRange } from './compact-form.svelte.ts';
-import { planCompaction, readableRevisions } from './compact-plan.ts';
+import { CompactForm, type StoreRange } from './compaction/compact-form.svelte.ts';
+import { planCompaction, readableRevisions } from './compaction/compact-plan.ts';
 import { isQuotaVisible } from './growth.ts';
 import { outliers } from './outliers.ts';
 import { forecastLimitBytes, fullest, gauges, levelOf } from './quota.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import TextField from '#components/TextField.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { ROOT } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { useMessages } from '#lib/context.ts';

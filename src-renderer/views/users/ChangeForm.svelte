@@ -1,9 +1,9 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
 import { asCallError, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { useMessages, useT } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';
 

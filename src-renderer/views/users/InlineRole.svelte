@@ -1,8 +1,8 @@
 <script lang="ts">
 // The fields of a role that is created together with a user: one prefix, named after the user.
 
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { Right } from '#contract/users/rights.ts';
 import { useMessages } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
+import TextField from '#components/controls/TextField.svelte';
 import ExactText from '#components/ExactText.svelte';
-import TextField from '#components/TextField.svelte';
 import type { UserTable } from '#contract/users/users.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';

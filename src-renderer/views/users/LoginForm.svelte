@@ -1,8 +1,8 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { useMessages, useT } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';

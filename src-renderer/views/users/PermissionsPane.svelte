@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Menu, { type MenuItem } from '#components/Menu.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import type { UserTable } from '#contract/users/users.ts';
 import { useMessages } from '#lib/context.ts';
 import { grantedTo, isRoot, ROOT } from '#lib/permissions.ts';

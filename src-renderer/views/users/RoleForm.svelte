@@ -1,9 +1,9 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { RIGHTS, type Right } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { compareBytes, displayBytes, typedBytes } from '#lib/bytes.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import TextField from '#components/TextField.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { Right } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { typedBytes } from '#lib/bytes.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import TextField from '#components/TextField.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';

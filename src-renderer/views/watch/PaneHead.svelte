@@ -1,12 +1,12 @@
 <script lang="ts">
 import Badge from '#components/Badge.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import ExactText from '#components/ExactText.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Menu, { type MenuItem } from '#components/Menu.svelte';
-import Segments from '#components/Segments.svelte';
-import TextField from '#components/TextField.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import { useMessages } from '#lib/context.ts';
-import type { ShownType } from './event-filter.ts';
+import type { ShownType } from './events/event-filter.ts';
 import { watchMessages } from './messages.ts';
 import { describe, statusOf } from './status.ts';
 import type { WatchSession } from './watch-session.svelte.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { useMessages } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Plot from '#components/Plot.svelte';
+import Plot from '#components/plots/Plot.svelte';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import { watchMessages } from './messages.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { useMessages, useT } from '#lib/context.ts';
 import { watchMessages } from './messages.ts';
 import type { From, Kinds, WatchForm } from './watch-form.svelte.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
+import IconButton from '#components/controls/IconButton.svelte';
 import ExactText from '#components/ExactText.svelte';
-import IconButton from '#components/IconButton.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatDuration, formatInteger } from '#lib/format.ts';
 import { watchMessages } from './messages.ts';

@@ -5,8 +5,8 @@ import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { valueHandlers } from '#services/values/handlers.ts';
 import { secret } from '#services/values/testing/secrets.ts';
 import { ValueDecoder } from '#services/values/value-decoder.ts';
-import { exportJsonLines } from './event-export.ts';
-import { EventList } from './event-list.svelte.ts';
+import { exportJsonLines } from './events/event-export.ts';
+import { EventList } from './events/event-list.svelte.ts';
 import { batchOf, event, utf8 } from './testing/bench.ts';
 
 /** Returns a client of the real decoder, and the number of values in each of its calls. */

@@ -1,5 +1,5 @@
 import type { EventBatch } from '#contract/watch/batch.ts';
-import { isGapAt } from './gap.ts';
+import { isGapAt } from './events/gap.ts';
 
 /** The buffer is full when it reaches either limit. */
 export const MAX_HELD_EVENTS = 10_000;

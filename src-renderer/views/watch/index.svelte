@@ -1,12 +1,12 @@
 <script lang="ts">
 import { tick, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import IconButton from '#components/IconButton.svelte';
-import type { MenuItem } from '#components/Menu.svelte';
 import Notice from '#components/Notice.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import ReadableRanges from '#components/ReadableRanges.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { typedBytes } from '#lib/bytes.ts';
@@ -19,9 +19,9 @@ import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { useKept, useKeptState, usePlace } from '#lib/workspace/view-state.svelte.ts';
-import { saveEvents } from './event-export.ts';
+import { saveEvents } from './events/event-export.ts';
 import { watchMessages } from './messages.ts';
-import RulesDialog from './RulesDialog.svelte';
+import RulesDialog from './notifications/RulesDialog.svelte';
 import WatchFormBar from './WatchFormBar.svelte';
 import WatchList from './WatchList.svelte';
 import WatchPane from './WatchPane.svelte';

@@ -5,7 +5,7 @@ import {
   MAX_THRESHOLD,
   MAX_WINDOW_SECONDS,
   type NoticeRule,
-} from './notice-rules.svelte.ts';
+} from './notifications/notice-rules.svelte.ts';
 import { sameTarget, type WatchTarget } from './watch-target.ts';
 
 export interface SavedWatch extends WatchTarget {

@@ -2,7 +2,7 @@ import type { ContractClient } from '#api/client.ts';
 import type { Schedule } from './frame-schedule.ts';
 import type { Arrival } from './hold.svelte.ts';
 import { ObservedRevisions } from './lag.svelte.ts';
-import { NoticeRules, type Notifier } from './notice-rules.svelte.ts';
+import { NoticeRules, type Notifier } from './notifications/notice-rules.svelte.ts';
 import type { SavedWatches } from './saved-watches.ts';
 import { WatchSession } from './watch-session.svelte.ts';
 import { covers, sameTarget, type WatchTarget } from './watch-target.ts';

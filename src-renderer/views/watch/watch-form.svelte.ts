@@ -1,5 +1,5 @@
 import { compareBytes, displayBytes, typedBytes } from '#lib/bytes.ts';
-import { parseInteger } from '#lib/whole-number.ts';
+import { parseInteger } from '#lib/text/whole-number.ts';
 import type { Scope, WatchTarget } from './watch-target.ts';
 
 export type From = 'now' | 'revision';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { TextStorage } from '#lib/text-storage.ts';
-import { RuleForm } from './rule-form.svelte.ts';
+import { RuleForm } from './notifications/rule-form.svelte.ts';
 import {
   loadRules,
   loadWatches,

@@ -2,10 +2,10 @@ import type { ContractClient } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { AppContext, RetainedState } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import { DesktopNotifier } from './desktop-notifier.ts';
 import { frameSchedule } from './frame-schedule.ts';
 import { watchMessages } from './messages.ts';
-import type { Notice } from './notice-rules.svelte.ts';
+import { DesktopNotifier } from './notifications/desktop-notifier.ts';
+import type { Notice } from './notifications/notice-rules.svelte.ts';
 import {
   loadRules,
   loadWatchList,

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { StreamInput } from '#contract/streams.ts';
-import { jsonLine } from './event-export.ts';
-import type { EventList } from './event-list.svelte.ts';
-import { EventLog, type LogEvent } from './event-log.ts';
-import { gapOf } from './gap.ts';
+import { jsonLine } from './events/event-export.ts';
+import type { EventList } from './events/event-list.svelte.ts';
+import { EventLog, type LogEvent } from './events/event-log.ts';
+import { gapOf } from './events/gap.ts';
 import { MAX_HELD_EVENTS } from './hold.svelte.ts';
 import { Bench, batch, event, events, opened, target, utf8 } from './testing/bench.ts';
 import { MAX_SESSIONS } from './watch-board.svelte.ts';

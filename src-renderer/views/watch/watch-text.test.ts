@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exportJsonLines, exportName, jsonLine } from './event-export.ts';
+import { exportJsonLines, exportName, jsonLine } from './events/event-export.ts';
 import { barPath, gapPath, RATE_SECONDS, RateHistory } from './rate-history.svelte.ts';
 import { event, target, utf8 } from './testing/bench.ts';
 import { covers, isEveryKey, targetEnd, targetText } from './watch-target.ts';

@@ -2,10 +2,10 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
-import ManifestsButton from '#components/ManifestsButton.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import Notice from '#components/Notice.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import { can } from '#contract/clusters/capabilities.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
 import Sign from '#components/changes/Sign.svelte';
-import IconButton from '#components/IconButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle, outcomeVerb } from '#components/operations/operation-title.ts';
+import { writeMessages } from '#components/overlays/write-messages.ts';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import VirtualList from '#components/VirtualList.svelte';
-import { writeMessages } from '#components/write-messages.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyChange } from '#contract/history/history.ts';

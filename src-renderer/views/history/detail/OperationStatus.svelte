@@ -1,9 +1,9 @@
 <!-- The progress and outcome of an operation, with the actions to cancel, resume or remove it. -->
 <script lang="ts">
 import { asSentence, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
-import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
+import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
 import BulkOutcome from '#components/operations/BulkOutcome.svelte';

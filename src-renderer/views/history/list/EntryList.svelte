@@ -1,7 +1,7 @@
 <!-- The list of entries. It holds back new ones while the user has selected, scrolled or is pointing. -->
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import VirtualList from '#components/VirtualList.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';

@@ -1,6 +1,6 @@
 <!-- States how far back the list reaches. -->
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
 import { historyMessages } from '../messages.ts';

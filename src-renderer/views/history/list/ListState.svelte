@@ -1,7 +1,7 @@
 <!-- Explains why the list is empty, or why it may be incomplete or outdated. -->
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import ReadableRanges from '#components/ReadableRanges.svelte';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { outcomeVerb } from '#components/operations/operation-title.ts';
 import TruncatedKey from '#components/TruncatedKey.svelte';

@@ -1,10 +1,10 @@
 <script lang="ts">
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
-import TextField from '#components/TextField.svelte';
 import { displayShort } from '#lib/bytes.ts';
 import { type CommandPlace, changeCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';

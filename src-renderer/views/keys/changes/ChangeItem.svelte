@@ -1,7 +1,7 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import Badge from '#components/Badge.svelte';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import DiffView from '#components/DiffView.svelte';
 import ExactText from '#components/ExactText.svelte';
 import { valueMessages } from '#components/values/messages.ts';
@@ -9,8 +9,8 @@ import RevealButton from '#components/values/RevealButton.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
-import { diffLines, diffRows, splitLines } from '#lib/line-diff.ts';
-import type { Draft } from '../detail/draft.svelte.ts';
+import { diffLines, diffRows, splitLines } from '#lib/text/line-diff.ts';
+import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import { kindLabel } from '../detail/kind-label.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
 import { TextIssue } from '../detail/text-issue.svelte.ts';

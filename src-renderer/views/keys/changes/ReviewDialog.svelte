@@ -1,10 +1,10 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
 import Notice from '#components/Notice.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SaveResult } from '#contract/keys/save.ts';
 import { storePrefixOf } from '#contract/kubernetes/store.ts';
@@ -12,7 +12,7 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { undoAction } from '#lib/undo-edit.ts';
-import type { Draft } from '../detail/draft.svelte.ts';
+import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import ChangeItem from './ChangeItem.svelte';

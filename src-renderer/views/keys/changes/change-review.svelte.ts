@@ -1,8 +1,8 @@
 import { asCallError, ContractCallError, type ContractClient } from '#api/client.ts';
 import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
 import { MAX_FRAME_BYTES } from '#contract/wire.ts';
-import type { Draft } from '../detail/draft.svelte.ts';
-import type { Editor, Encoded } from '../detail/editor.svelte.ts';
+import type { Draft } from '../detail/drafts/draft.svelte.ts';
+import type { Editor, Encoded } from '../detail/drafts/editor.svelte.ts';
 
 /** The limit on the old and new values of one save, which travel to the main process in one frame. */
 export const MAX_SAVE_BYTES = MAX_FRAME_BYTES / 2;

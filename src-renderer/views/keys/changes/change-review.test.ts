@@ -3,7 +3,7 @@ import { ContractCallError } from '#api/client.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Encode as bytes } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { Editor } from '../detail/editor.svelte.ts';
+import { Editor } from '../detail/drafts/editor.svelte.ts';
 import { ChangeReview } from './change-review.svelte.ts';
 
 const detailOf = (key: string) =>

@@ -1,8 +1,12 @@
 import { toHex } from '#lib/bytes.ts';
-import { BrowserDraftClaims } from '../detail/draft-claims.ts';
-import { DraftJournal } from '../detail/draft-journal.ts';
-import { BrowserDraftStore, DraftPersister, type DraftStore } from '../detail/draft-store.ts';
-import type { Editor } from '../detail/editor.svelte.ts';
+import { BrowserDraftClaims } from '../detail/drafts/draft-claims.ts';
+import { DraftJournal } from '../detail/drafts/draft-journal.ts';
+import {
+  BrowserDraftStore,
+  DraftPersister,
+  type DraftStore,
+} from '../detail/drafts/draft-store.ts';
+import type { Editor } from '../detail/drafts/editor.svelte.ts';
 import { browserStorage } from '../detail/preferences.svelte.ts';
 
 /** Stores the drafts of one cluster in the browser, so that they survive a reload. */

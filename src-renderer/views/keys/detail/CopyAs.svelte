@@ -1,6 +1,6 @@
 <script lang="ts">
-import IconButton from '#components/IconButton.svelte';
-import Menu, { type MenuItem } from '#components/Menu.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { copyText } from '#lib/clipboard.ts';
 import type { KeyAction } from '#lib/code/actions.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import { asSentence } from '#api/errors.ts';
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -12,7 +12,7 @@ import RevealButton from '#components/values/RevealButton.svelte';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
-import CodeEditor from './CodeEditor.svelte';
+import CodeEditor from './code-editor/CodeEditor.svelte';
 import { isDecodedKind, type ViewKind } from './content.ts';
 import type { Decoding } from './decoding.svelte.ts';
 import { decoderMessages } from './schemas/messages.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import VirtualList from '#components/VirtualList.svelte';
-import { hexRow, hexRowCount } from '#lib/hex.ts';
+import VirtualList from '#components/lists/VirtualList.svelte';
+import { hexRow, hexRowCount } from '#lib/text/hex.ts';
 
 interface Props {
   value: Uint8Array;

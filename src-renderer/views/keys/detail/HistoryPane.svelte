@@ -1,14 +1,14 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
 import { asCallError, type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import IconButton from '#components/IconButton.svelte';
-import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
-import ManifestsButton from '#components/ManifestsButton.svelte';
+import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import VirtualList from '#components/VirtualList.svelte';
 import DiffBody from '#components/values/DiffBody.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import RevealButton from '#components/values/RevealButton.svelte';

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import ExactText from '#components/ExactText.svelte';
-import ManifestsButton from '#components/ManifestsButton.svelte';
+import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { Reach } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { keysMessages } from '../messages.ts';
-import CodeEditor from './CodeEditor.svelte';
+import CodeEditor from './code-editor/CodeEditor.svelte';
 import type { ViewKind } from './content.ts';
 import HexView from './HexView.svelte';
 import { kindLabel } from './kind-label.ts';

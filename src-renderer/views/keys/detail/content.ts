@@ -1,9 +1,9 @@
 import { type Packing, packingOf } from '#contract/values/packing.ts';
 import { fromBase64, isPlainText, utf8Decode } from '#lib/bytes.ts';
-import { checkJson } from '#lib/json-text.ts';
-import { type LegacyEncoding, legacyEncodingOf } from './legacy-text.ts';
-import { messagePackText } from './message-pack.ts';
-import { looksLikeMessage } from './wire.ts';
+import { checkJson } from '#lib/text/json-text.ts';
+import { type LegacyEncoding, legacyEncodingOf } from './formats/legacy-text.ts';
+import { messagePackText } from './formats/message-pack.ts';
+import { looksLikeMessage } from './formats/wire.ts';
 
 /** The formats that the main process decodes: a Kubernetes object, or a protobuf message with a schema. */
 type DecodedKind = 'kubernetes' | 'message';

@@ -3,8 +3,8 @@ import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { type Content, inspectContent, type ViewKind } from './content.ts';
 import { Decoding } from './decoding.svelte.ts';
-import type { Draft } from './draft.svelte.ts';
-import type { SaveOutcome } from './editor.svelte.ts';
+import type { Draft } from './drafts/draft.svelte.ts';
+import type { SaveOutcome } from './drafts/editor.svelte.ts';
 import { Preferences } from './preferences.svelte.ts';
 import { type TextStore, ViewerMemory } from './viewer-memory.ts';
 

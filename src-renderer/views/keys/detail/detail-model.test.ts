@@ -4,7 +4,7 @@ import { FakeClient } from '#testing/fake-client.ts';
 import { StoredDrafts } from '../changes/stored-drafts.svelte.ts';
 import { KeyBrowser } from '../key-browser.svelte.ts';
 import { DetailModel } from './detail-model.svelte.ts';
-import type { DraftStore } from './draft-store.ts';
+import type { DraftStore } from './drafts/draft-store.ts';
 
 /** A cluster in which every key holds a JSON object. */
 function setup(kept: DraftStore['load'] = async () => [], stored = '{"a":1}') {

@@ -5,13 +5,13 @@ import type { CallInput } from '#contract/calls.ts';
 import type { KeyDetail, KeyHistoryPage } from '#contract/keys/rows.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import type { DraftRecord } from './draft.svelte.ts';
-import { DraftJournal, MAX_JOURNAL_CHARS } from './draft-journal.ts';
-import { DraftPersister, type DraftStore, MAX_STORED_BYTES } from './draft-store.ts';
+import { check, format } from './code-editor/languages.ts';
+import { MergeModel } from './conflicts/merge.svelte.ts';
+import type { DraftRecord } from './drafts/draft.svelte.ts';
+import { DraftJournal, MAX_JOURNAL_CHARS } from './drafts/draft-journal.ts';
+import { DraftPersister, type DraftStore, MAX_STORED_BYTES } from './drafts/draft-store.ts';
 import { KeyHistory } from './key-history.svelte.ts';
-import { check, format } from './languages.ts';
 import { LeaseClock } from './lease-clock.svelte.ts';
-import { MergeModel } from './merge.svelte.ts';
 import { linesOf, render } from './render.ts';
 
 const bytes = utf8Encode;

@@ -2,14 +2,14 @@
 
 import { MAX_UNPACKED_BYTES } from '#contract/values/packing.ts';
 import { fromBase64, toBase64, utf8Decode } from '#lib/bytes.ts';
-import { toHexText } from '#lib/hex.ts';
-import { checkJson, formatJson } from '#lib/json-text.ts';
+import { toHexText } from '#lib/text/hex.ts';
+import { checkJson, formatJson } from '#lib/text/json-text.ts';
+import { format, type Language } from './code-editor/languages.ts';
 import { inspectContent, type ViewKind } from './content.ts';
-import { format, type Language } from './languages.ts';
-import { decodeLegacy } from './legacy-text.ts';
-import { messagePackText } from './message-pack.ts';
-import { unpack } from './unpack.ts';
-import { decodeWire, printWire } from './wire.ts';
+import { decodeLegacy } from './formats/legacy-text.ts';
+import { messagePackText } from './formats/message-pack.ts';
+import { unpack } from './formats/unpack.ts';
+import { decodeWire, printWire } from './formats/wire.ts';
 
 export type Shown =
   | { kind: 'text'; text: string; language: Language; facts: Fact[] }

@@ -1,7 +1,7 @@
 import { useApp } from '#lib/context.ts';
+import { check, type Language } from './code-editor/languages.ts';
+import { parserErrorInChinese } from './formats/parser-errors.ts';
 import type { Issue } from './issue.ts';
-import { check, type Language } from './languages.ts';
-import { parserErrorInChinese } from './parser-errors.ts';
 
 /** The debounce delay before the text is validated. */
 const CHECK_DELAY_MS = 200;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { hexRow, hexRowCount, parseHexText, toHexText } from '#lib/hex.ts';
-import { checkJson, formatJson, minifyJson } from '#lib/json-text.ts';
+import { hexRow, hexRowCount, parseHexText, toHexText } from '#lib/text/hex.ts';
+import { checkJson, formatJson, minifyJson } from '#lib/text/json-text.ts';
 
 describe('JSON', () => {
   test('formatting changes only whitespace', () => {

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { packingOf } from '#contract/values/packing.ts';
 import { fromHex, utf8Encode } from '#lib/bytes.ts';
 import { inspectContent, looksLikeYaml } from './content.ts';
+import { unpack } from './formats/unpack.ts';
+import { decodeWire, guessOf, printWire } from './formats/wire.ts';
 import { renderNow } from './render.ts';
-import { unpack } from './unpack.ts';
 import { folderOf, MAX_REMEMBERED, type TextStore, ViewerMemory } from './viewer-memory.ts';
-import { decodeWire, guessOf, printWire } from './wire.ts';
 
 const hex = (text: string) => fromHex(text) ?? new Uint8Array();
 const best = (value: Uint8Array | string) =>

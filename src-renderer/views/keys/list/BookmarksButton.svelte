@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Popover from '#components/Popover.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Popover from '#components/overlays/Popover.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import VirtualList from '#components/VirtualList.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
-import type { Span } from '#lib/key-parts.ts';
+import type { Span } from '#lib/text/key-parts.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { matchSpans, wordSpans } from '../search/query.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { ComponentProps } from 'svelte';
-import Checkbox from '#components/Checkbox.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { KeyRow } from '#contract/keys/rows.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';

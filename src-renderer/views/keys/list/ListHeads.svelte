@@ -1,5 +1,5 @@
 <script lang="ts">
-import ColumnHead from '#components/ColumnHead.svelte';
+import ColumnHead from '#components/lists/ColumnHead.svelte';
 import type { KeyOrder } from '#contract/keys/search.ts';
 import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';

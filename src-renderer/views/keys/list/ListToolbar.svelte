@@ -1,8 +1,8 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import type { MenuItem } from '#components/Menu.svelte';
-import Segments from '#components/Segments.svelte';
-import TextField from '#components/TextField.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import TextField from '#components/controls/TextField.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';

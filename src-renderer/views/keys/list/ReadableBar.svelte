@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { useT } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { listedText } from './listed.ts';

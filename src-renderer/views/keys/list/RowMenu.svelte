@@ -1,6 +1,6 @@
 <script lang="ts">
-import Menu, { type MenuItem } from '#components/Menu.svelte';
-import type { Anchor } from '#components/Popover.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
+import type { Anchor } from '#components/overlays/Popover.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';

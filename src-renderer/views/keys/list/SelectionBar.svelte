@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
-import IconButton from '#components/IconButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { readsInShell } from '#lib/code/reads.ts';

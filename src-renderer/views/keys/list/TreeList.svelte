@@ -1,11 +1,11 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import VirtualList from '#components/VirtualList.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';

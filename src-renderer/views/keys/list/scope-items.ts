@@ -1,12 +1,12 @@
-import type { MenuItem } from '#components/Menu.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { scopeParams } from '#lib/scope-param.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
-import { MAX_DRAFTS } from '../detail/editor.svelte.ts';
+import { MAX_DRAFTS } from '../detail/drafts/editor.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysTransferMessages } from '../transfer/messages.ts';

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { onDestroy, onMount, untrack } from 'svelte';
 import { asCallError } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Select from '#components/controls/Select.svelte';
 import Icon from '#components/Icon.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatDateTime, formatDuration, formatInteger } from '#lib/format.ts';

@@ -1,13 +1,13 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
 import Notice from '#components/Notice.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { isSensitive } from '#contract/values/sensitive.ts';

@@ -1,7 +1,7 @@
 /** Interprets the text of the search box. */
 import type { TextMatch } from '#contract/keys/search.ts';
 import { typedBytes } from '#lib/bytes.ts';
-import type { Span } from '#lib/key-parts.ts';
+import type { Span } from '#lib/text/key-parts.ts';
 import { type Listed, parseListed } from '../list/listed.ts';
 
 export interface QueryOptions {

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ExactText from '#components/ExactText.svelte';
-import IconButton from '#components/IconButton.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import { displayBytes } from '#lib/bytes.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
+import IconButton from '#components/controls/IconButton.svelte';
 import ExactText from '#components/ExactText.svelte';
-import IconButton from '#components/IconButton.svelte';
 import { useMessages } from '#lib/context.ts';
 import ChangeHighlight from '../detail/ChangeHighlight.svelte';
 import type { KeysModel } from '../keys-model.svelte.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { type Snippet, tick } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import IconButton from '#components/IconButton.svelte';
-import Menu, { type MenuItem } from '#components/Menu.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { utf8Encode as bytes } from '#lib/bytes.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
-import { Draft } from '../detail/draft.svelte.ts';
+import { Draft } from '../detail/drafts/draft.svelte.ts';
 import { KeysModel } from '../keys-model.svelte.ts';
 import { MAX_TABS } from './key-tabs.svelte.ts';
 import { tabLabel } from './tab-label.ts';

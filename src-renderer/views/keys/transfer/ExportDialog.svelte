@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onDestroy } from 'svelte';
 import { errorText } from '#api/client.ts';
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
-import Dialog from '#components/Dialog.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
-import Segments from '#components/Segments.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { type ExportFormat, extensionOf } from '#contract/keys/file-formats.ts';

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import Checkbox from '#components/Checkbox.svelte';
-import FormRow from '#components/FormRow.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import FormRow from '#components/controls/FormRow.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
 import {
   IMPORT_ENCODINGS,
   IMPORT_FORMATS,

@@ -1,6 +1,6 @@
 <script lang="ts">
-import ActionCode from '#components/ActionCode.svelte';
-import Button from '#components/Button.svelte';
+import ActionCode from '#components/commands/ActionCode.svelte';
+import Button from '#components/controls/Button.svelte';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { typedBytes } from '#lib/bytes.ts';
 import { type CommandPlace, importCommand } from '#lib/code/raftdeck.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import Checkbox from '#components/Checkbox.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import Segments from '#components/controls/Segments.svelte';
 import Notice from '#components/Notice.svelte';
-import Segments from '#components/Segments.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
-import IconButton from '#components/IconButton.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
 import { keysTxnMessages } from './messages.ts';
 import type { Operator, Target, TxnDraft } from './txn-draft.svelte.ts';

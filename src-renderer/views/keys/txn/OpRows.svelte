@@ -1,8 +1,8 @@
 <script lang="ts">
-import Checkbox from '#components/Checkbox.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
 import ValueInput from '../ValueInput.svelte';
 import { keysTxnMessages } from './messages.ts';

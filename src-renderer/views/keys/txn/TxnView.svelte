@@ -1,8 +1,8 @@
 <script lang="ts">
 import { onDestroy, onMount, tick } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import KubernetesWriteWarning from '#components/KubernetesWriteWarning.svelte';
+import Button from '#components/controls/Button.svelte';
+import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import type { Contender } from '#contract/leases/locks.ts';
 import { useAccess } from '#lib/access.svelte.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-import ColumnHead from '#components/ColumnHead.svelte';
 import Icon from '#components/Icon.svelte';
+import ColumnHead from '#components/lists/ColumnHead.svelte';
+import VirtualList from '#components/lists/VirtualList.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import VirtualList from '#components/VirtualList.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatTtl } from '#lib/format.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { findingsMessages } from './messages.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
 import Icon from '#components/Icon.svelte';
 import { linesOf } from '#lib/code/command.ts';
 import { useMessages } from '#lib/context.ts';

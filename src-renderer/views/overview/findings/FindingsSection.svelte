@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import type { Diagnosis } from '#contract/diagnosis/findings.ts';
 import { useMessages } from '#lib/context.ts';

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import CommandButton from '#components/CommandButton.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import TextField from '#components/TextField.svelte';
-import WriteDialog from '#components/WriteDialog.svelte';
+import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 import { type QuorumRisk, quorumEffect } from '#contract/members/quorum.ts';

@@ -2,7 +2,7 @@
 // The columns of the members table. MembersTable adds the buttons and their menu.
 
 import type { Snippet } from 'svelte';
-import CopyButton from '#components/CopyButton.svelte';
+import CopyButton from '#components/controls/CopyButton.svelte';
 import RoleMark from '#components/RoleMark.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';

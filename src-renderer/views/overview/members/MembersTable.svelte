@@ -1,7 +1,7 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import IconButton from '#components/IconButton.svelte';
-import Menu, { type MenuItem } from '#components/Menu.svelte';
+import Button from '#components/controls/Button.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { overviewMessages } from '../messages.ts';

@@ -1,4 +1,4 @@
-import type { MenuItem } from '#components/Menu.svelte';
+import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { I18n } from '#lib/i18n/i18n.svelte.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 // One metric, with a line for each member.
 
-import Plot from '#components/Plot.svelte';
-import { points } from '#components/samples.ts';
+import Plot from '#components/plots/Plot.svelte';
+import { points } from '#components/plots/samples.ts';
 import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';

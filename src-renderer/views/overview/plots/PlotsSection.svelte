@@ -1,6 +1,6 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useMessages, useT } from '#lib/context.ts';

@@ -2,8 +2,8 @@
 // The plots that need only the members' status, for a cluster without metrics.
 import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
-import SamplePlot from '#components/SamplePlot.svelte';
-import { formatRate, type Metric, revisionsPerSecond } from '#components/samples.ts';
+import SamplePlot from '#components/plots/SamplePlot.svelte';
+import { formatRate, type Metric, revisionsPerSecond } from '#components/plots/samples.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes, formatLatency } from '#lib/format.ts';

@@ -1,6 +1,6 @@
 /** The metrics that are plotted per member. */
 
-import { formatRate } from '#components/samples.ts';
+import { formatRate } from '#components/plots/samples.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { MemberSeries, MetricsPoint } from '#contract/diagnosis/diagnosis.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import CommandButton from '#components/CommandButton.svelte';
-import Segments from '#components/Segments.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Segments from '#components/controls/Segments.svelte';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import Checkbox from '#components/Checkbox.svelte';
-import CommandLine from '#components/CommandLine.svelte';
-import TextField from '#components/TextField.svelte';
+import CommandLine from '#components/commands/CommandLine.svelte';
+import Button from '#components/controls/Button.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import { inShell } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { useKeptState } from '#lib/workspace/view-state.svelte.ts';

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CommandButton from '#components/CommandButton.svelte';
-import TextField from '#components/TextField.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { isWindowsShell } from '#contract/shell/command.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';

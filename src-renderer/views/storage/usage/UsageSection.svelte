@@ -1,9 +1,9 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import Select from '#components/controls/Select.svelte';
 import ExactText from '#components/ExactText.svelte';
-import Segments from '#components/Segments.svelte';
-import Select from '#components/Select.svelte';
 import type { UsageEntry, UsageOrder } from '#contract/storage/usage.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
-import Button from '#components/Button.svelte';
-import { formatRate } from '#components/samples.ts';
+import Button from '#components/controls/Button.svelte';
+import { formatRate } from '#components/plots/samples.ts';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Column, type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
-import Dialog from '#components/Dialog.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import TextArea from '#components/controls/TextArea.svelte';
 import Notice from '#components/Notice.svelte';
-import TextArea from '#components/TextArea.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { MAX_ENCRYPTION_CONFIG_CHARS } from '#contract/values/decoded.ts';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,13 +1,13 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
-import Button from '#components/Button.svelte';
-import CancelButton from '#components/CancelButton.svelte';
-import Dialog from '#components/Dialog.svelte';
-import IconButton from '#components/IconButton.svelte';
+import Button from '#components/controls/Button.svelte';
+import CancelButton from '#components/controls/CancelButton.svelte';
+import IconButton from '#components/controls/IconButton.svelte';
+import Select from '#components/controls/Select.svelte';
+import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import Select from '#components/Select.svelte';
-import TextField from '#components/TextField.svelte';
+import Dialog from '#components/overlays/Dialog.svelte';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { MAX_ASSIGNMENTS, MAX_SCHEMA_BYTES } from '#contract/values/decoded.ts';
 import { useApp, useMessages } from '#lib/context.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { errorText } from '#api/client.ts';
 import Badge from '#components/Badge.svelte';
-import Button from '#components/Button.svelte';
+import Button from '#components/controls/Button.svelte';
 import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../../messages.ts';
 import { keysListMessages } from '../messages.ts';

@@ -1,0 +1,165 @@
+<!-- Exports Kubernetes objects as YAML for kubectl apply, and shows what the export changes. -->
+<script lang="ts">
+import { type Snippet, untrack } from 'svelte';
+import type { ContractClient } from '#api/client.ts';
+import { errorText } from '#api/errors.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
+import { applyCommand, type ManifestNote } from '#contract/kubernetes/manifests.ts';
+import { displayBytes } from '#lib/bytes.ts';
+import { inShell } from '#lib/code/command.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { fileName, saveBlob } from '#lib/save-file.ts';
+import CommandLine from '../commands/CommandLine.svelte';
+import Button from '../controls/Button.svelte';
+import Checkbox from '../controls/Checkbox.svelte';
+import CopyButton from '../controls/CopyButton.svelte';
+import ExactText from '../ExactText.svelte';
+import Dialog from '../overlays/Dialog.svelte';
+import { kubernetesMessages } from './kubernetes-messages.ts';
+import ManifestNotes from './ManifestNotes.svelte';
+import { ManifestsRun } from './manifests-run.svelte.ts';
+
+interface Props {
+  client: ContractClient;
+  cluster: ClusterSummary;
+  /** Null while the fields in `children` are invalid. */
+  scope: ManifestScope | null;
+  /** By default, objects are exported as they are now, or as they were before their deletion. */
+  revision?: number | undefined;
+  /** Fields that change the scope. */
+  children?: Snippet | undefined;
+  /** Called when the user chooses the revision before a deletion. */
+  onrevision?: ((revision: number) => void) | undefined;
+  onclose: () => void;
+}
+
+const { client, cluster, scope, revision, children, onrevision, onclose }: Props = $props();
+const app = useApp();
+const w = useMessages(kubernetesMessages);
+
+const run = new ManifestsRun();
+let secrets = $state(false);
+let generated = $state(false);
+let deleted = $state(false);
+let definitions = $state(false);
+let keepAssigned = $state(false);
+let savedName = $state('');
+const clusterId = $derived(cluster.id);
+const notes = $derived(run.report?.notes ?? []);
+const canSave = $derived((run.report?.objects ?? 0) > 0);
+const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
+
+$effect(() => {
+  savedName = '';
+  if (scope === null) return;
+  const input = {
+    clusterId,
+    scope,
+    revision,
+    secrets,
+    generated,
+    deleted,
+    definitions,
+    keepAssigned,
+  };
+  untrack(() => run.start(client, input));
+  return () => run.reset();
+});
+
+function subject(): string[] {
+  if (scope?.kind === 'objects') return [scope.namespace ?? '', scope.resource ?? ''];
+  const only = scope?.kind === 'keys' && scope.keys.length === 1 ? scope.keys[0] : undefined;
+  return only === undefined ? [cluster.name] : displayBytes(only.key).split('/').slice(-2);
+}
+
+function save(): void {
+  const words = [...subject(), has('clearSecret') ? 'with-secrets' : 'manifests'];
+  savedName = fileName(words, 'yaml', app.nowMs);
+  saveBlob(savedName, run.file);
+}
+</script>
+
+<Dialog open title={w('title')} intro={w('intro')} width="720px" testid="manifests-dialog" {onclose}>
+  <div class="stack">
+    {@render children?.()}
+    <p class={run.error === null ? 'med' : 't-danger'} role="status" data-testid="manifests-result">
+      {#if run.error !== null}
+        {errorText(run.error)}
+      {:else if run.report !== null}
+        {w(run.report.isBeforeDeletion ? 'resultBefore' : 'result', { n: run.report.objects, revision: run.report.revision })}
+        {#if !run.report.isComplete}<span class="t-warn">· {w('incomplete')}</span>{/if}
+      {:else if scope !== null}
+        {w('reading', { n: run.objects })}
+      {/if}
+    </p>
+    {#if onrevision !== undefined && run.report?.earlierRevision !== undefined}
+      {@const earlier = run.report.earlierRevision}
+      <div>
+        <Button size="sm" testid="manifests-earlier" onclick={() => onrevision(earlier)}>{w('earlier', { revision: earlier })}</Button>
+      </div>
+    {/if}
+    {#if notes.length > 0}<ManifestNotes {notes} />{/if}
+    <div class="options">
+      {#if secrets || has('skippedSecret')}
+        <Checkbox bind:checked={secrets} testid="manifests-secrets">{w('secrets')}</Checkbox>
+      {/if}
+      {#if generated || has('skippedOwned', 'skippedGenerated', 'skippedFinished')}
+        <Checkbox bind:checked={generated} testid="manifests-generated">{w('generated')}</Checkbox>
+      {/if}
+      {#if deleted || has('skippedDeleted')}
+        <Checkbox bind:checked={deleted} testid="manifests-deleted">{w('deleted')}</Checkbox>
+      {/if}
+      {#if definitions || has('needsDefinition', 'needsNamespace')}
+        <Checkbox bind:checked={definitions} testid="manifests-definitions">{w('definitions')}</Checkbox>
+      {/if}
+      {#if keepAssigned || has('removedClusterIp', 'removedNodePorts', 'removedScheduling')}
+        <Checkbox bind:checked={keepAssigned} testid="manifests-assigned">{w('keepAssigned')}</Checkbox>
+      {/if}
+    </div>
+    {#if secrets && app.info?.host === 'browser'}<p class="sm dim">{w('secretsInBrowser')}</p>{/if}
+    {#if savedName !== ''}
+      <div>
+        <span class="field-label">{w('apply')}</span>
+        <CommandLine
+          command={inShell({ words: applyCommand(notes, savedName) })}
+          testid="manifests-apply"
+        />
+      </div>
+    {:else if canSave}
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+      <pre class="mono" role="region" tabindex="0" aria-label={w('preview')} data-testid="manifests-preview"><ExactText
+          lines={run.preview(w('previewSecret')) + (run.isCut ? `\n${w('previewCut')}` : '')}
+        /></pre>
+    {/if}
+  </div>
+  {#snippet footer()}
+    <Button onclick={onclose} kbd="Esc">{w('close')}</Button>
+    {#if canSave && !run.isCut}
+      <CopyButton text={() => run.text} label={w('copy')} withLabel variant="default" size="md" />
+    {/if}
+    <Button variant="primary" disabled={!canSave} testid="manifests-save" onclick={save}>{w('save')}</Button>
+  {/snippet}
+</Dialog>
+
+<style>
+  .stack {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s-2);
+    white-space: normal;
+  }
+  .options {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s-1) var(--s-4);
+  }
+  pre {
+    max-height: min(240px, 28vh);
+    padding: var(--s-2) var(--s-3);
+    overflow: auto;
+    border: 1px solid var(--line-1);
+    border-radius: var(--r-1);
+    background: var(--bg-1);
+  }
+</style>

@@ -1,0 +1,62 @@
+<script lang="ts">
+import Icon from '../Icon.svelte';
+
+interface Props {
+  label: string;
+  hint?: string | undefined;
+  /** Aligns the heading to the right. */
+  numeric?: boolean | undefined;
+  /** Null if the table is sorted by another column. Absent if the column is not sortable. */
+  sorted?: 'ascending' | 'descending' | null | undefined;
+  onsort?: (() => void) | undefined;
+}
+
+const { label, hint, numeric = false, sorted, onsort }: Props = $props();
+</script>
+
+<span
+  class="head"
+  class:num={numeric}
+  title={hint}
+  role="columnheader"
+  aria-sort={sorted === undefined ? undefined : (sorted ?? 'none')}
+>
+  {#if onsort}
+    <button type="button" onclick={onsort}>
+      {label}
+      {#if sorted}<Icon name={sorted === 'ascending' ? 'up' : 'down'} size={11} />{/if}
+    </button>
+  {:else}{label}{/if}
+</span>
+
+<style>
+  .head {
+    min-width: 0;
+    overflow: hidden;
+    color: var(--fg-3);
+    font-size: var(--text-xs);
+    line-height: var(--lh-xs);
+    white-space: nowrap;
+    text-overflow: ellipsis;
+  }
+  button {
+    display: inline-flex;
+    align-items: center;
+    gap: 2px;
+    max-width: 100%;
+    padding: 2px 0;
+    border: 0;
+    border-radius: var(--r-1);
+    background: none;
+    color: inherit;
+    cursor: default;
+  }
+  button:hover,
+  .head[aria-sort='ascending'] button,
+  .head[aria-sort='descending'] button {
+    color: var(--fg-1);
+  }
+  button:focus-visible {
+    outline-offset: -2px;
+  }
+</style>

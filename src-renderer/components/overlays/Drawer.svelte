@@ -1,0 +1,72 @@
+<script lang="ts">
+import type { Snippet } from 'svelte';
+import { useT } from '#lib/context.ts';
+import IconButton from '../controls/IconButton.svelte';
+
+interface Props {
+  /** Accessible name. */
+  label: string;
+  /** A CSS length. Put the drawer next to the list in a flex row; it narrows the list. */
+  width?: string | undefined;
+  testid?: string | undefined;
+  onclose: () => void;
+  header: Snippet;
+  children: Snippet;
+  footer?: Snippet | undefined;
+}
+
+const { label, width = '372px', testid, onclose, header, children, footer }: Props = $props();
+const t = useT();
+
+function onkeydown(event: KeyboardEvent): void {
+  if (event.key !== 'Escape' || event.defaultPrevented) return;
+  event.preventDefault();
+  onclose();
+}
+</script>
+
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions (Esc from any control inside closes it) -->
+<aside class="drawer" aria-label={label} style:width data-testid={testid} {onkeydown}>
+  <header>
+    <div class="title">{@render header()}</div>
+    <IconButton icon="close" label={t('common.close')} onclick={onclose} />
+  </header>
+  <div class="body">{@render children()}</div>
+  {#if footer}<footer>{@render footer()}</footer>{/if}
+</aside>
+
+<style>
+  .drawer {
+    display: flex;
+    flex-direction: column;
+    flex: none;
+    min-width: 0;
+    min-height: 0;
+    border-left: 1px solid var(--line-1);
+    background: var(--bg-0);
+  }
+  header {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+    flex: none;
+    min-height: var(--h-view);
+    padding: 0 var(--s-3) 0 var(--gutter);
+  }
+  .title {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+    flex: 1;
+    min-width: 0;
+  }
+  .body {
+    flex: 1;
+    min-height: 0;
+    overflow: auto;
+  }
+  footer {
+    flex: none;
+    padding: var(--s-3) var(--gutter);
+  }
+</style>

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { displayBytes, utf8Encode } from '../bytes.ts';
+import { exactLines, exactParts } from './exact-parts.ts';
+
+/** Renders the parts as text, with marks in brackets. */
+const looks = (parts: ReturnType<typeof exactParts>) =>
+  parts.map(({ text, mark }) => (mark === null ? text : `[${mark}]`)).join('');
+const copied = (parts: ReturnType<typeof exactParts>) => parts.map(({ text }) => text).join('');
+
+it.each([
+  ['/config/a b', '/config/a b'],
+  ['C:\\new', 'C:\\new'],
+  [' a  b ', '[·]a[··]b[·]'],
+  ['a\nb\x1b[1m', 'a[\\n]b[\\x1b][1m'],
+  ['a\u202eb\\x1b', 'a[\\xe2\\x80\\xae]b\\x1b'],
+  ['', ''],
+])('%j is shown with its invisible characters marked, and copied unchanged', (text, look) => {
+  const parts = exactParts(displayBytes(utf8Encode(text)));
+  expect(looks(parts)).toBe(look);
+  expect(copied(parts)).toBe(text);
+});
+
+it('invalid UTF-8 is copied as the displayed escape', () => {
+  expect(copied(exactParts(displayBytes(Uint8Array.of(0x61, 0xff))))).toBe('a\\xff');
+});
+
+it('slicing does not split an escape, or mark an inner space as trailing', () => {
+  const shown = displayBytes(utf8Encode('my key\nx'));
+  expect(looks(exactParts(shown, 0, 3))).toBe('my ');
+  expect(looks(exactParts(shown, 3))).toBe('key[\\n]x');
+  expect(looks(exactParts(shown, 0, 7))).toBe('my key[\\n]');
+  expect(looks(exactParts(shown, 7))).toBe('x');
+});
+
+it('multi-line text keeps its indentation and line breaks', () => {
+  const text = '{\n  "a":  "\u200b\\n",\t1 \n}';
+  expect(looks(exactLines(text))).toBe('{\n  "a":  "[\\xe2\\x80\\x8b]\\n",\t1[·]\n}');
+  expect(copied(exactLines(text))).toBe(text);
+});

@@ -1,0 +1,91 @@
+<script lang="ts">
+import Button from '#components/controls/Button.svelte';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { useMessages } from '#lib/context.ts';
+import { keysMessages } from '../../messages.ts';
+import { inspectContent } from '../content.ts';
+import type { Draft } from '../drafts/draft.svelte.ts';
+import ValuePane from '../ValuePane.svelte';
+import ConflictHead from './ConflictHead.svelte';
+
+interface Props {
+  draft: Draft;
+  /** What is stored now; null if the key is gone. */
+  theirs: KeyDetail | null;
+  onoverwrite: () => void;
+  ondiscard: () => void;
+  onkeep: () => void;
+}
+
+const { draft, theirs, onoverwrite, ondiscard, onkeep }: Props = $props();
+const viewMessages = useMessages(keysMessages);
+
+const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
+</script>
+
+{#snippet side(title: string, value: Uint8Array, testid: string)}
+  <section data-testid={testid}>
+    <h4>{title}</h4>
+    <ValuePane {value} kind={inspectContent(value).best} wrap onhex={() => {}} />
+  </section>
+{/snippet}
+
+<div class="conflict" data-testid="key-conflict">
+  <ConflictHead
+    title={theirs === null ? viewMessages('conflictGoneTitle') : viewMessages('conflictTitle')}
+    text={theirs === null
+      ? viewMessages('conflictGoneText', { base: draft.baseModRevision })
+      : viewMessages('conflictText', { base: draft.baseModRevision, theirs: theirs.modRevision })}
+  />
+  <div class="sides" class:one={theirs === null}>
+    {#if theirs !== null}
+      {@render side(viewMessages('theirs', { revision: theirs.modRevision }), theirs.value, 'conflict-theirs')}
+    {/if}
+    {@render side(viewMessages('yours'), mine, 'conflict-yours')}
+  </div>
+  <div class="foot-bar">
+    <span class="grow"></span>
+    <Button onclick={onkeep}>{viewMessages('keepEditing')}</Button>
+    <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
+    <Button variant="dangerFill" onclick={onoverwrite} testid="conflict-overwrite">
+      {theirs === null
+        ? viewMessages('createAgain')
+        : viewMessages('overwrite', { revision: theirs.modRevision })}
+    </Button>
+  </div>
+</div>
+
+<style>
+  .conflict {
+    display: flex;
+    flex-direction: column;
+    flex: 1;
+    min-height: 0;
+  }
+  .sides {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
+    flex: 1;
+    min-height: 0;
+  }
+  .sides.one {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  section {
+    display: flex;
+    flex-direction: column;
+    min-width: 0;
+    min-height: 0;
+  }
+  section + section {
+    border-left: 1px solid var(--line-1);
+  }
+  h4 {
+    flex: none;
+    margin: 0;
+    padding: var(--s-2) var(--gutter) 0;
+    font-size: var(--text-xs);
+    font-weight: var(--weight-regular);
+    color: var(--fg-3);
+  }
+</style>

@@ -1,0 +1,327 @@
+<script lang="ts">
+import { untrack } from 'svelte';
+import Button from '#components/controls/Button.svelte';
+import Segments from '#components/controls/Segments.svelte';
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { useApp, useMessages } from '#lib/context.ts';
+import { reveal } from '#lib/reveal.ts';
+import { keysMessages } from '../../messages.ts';
+import CodeEditor from '../code-editor/CodeEditor.svelte';
+import type { Draft } from '../drafts/draft.svelte.ts';
+import { kindLabel } from '../kind-label.ts';
+import { keyDetailMessages } from '../messages.ts';
+import { TextIssue } from '../text-issue.svelte.ts';
+import ConflictHead from './ConflictHead.svelte';
+import { type Choice, type Decision, MergeModel } from './merge.svelte.ts';
+
+interface Props {
+  draft: Draft;
+  theirs: KeyDetail;
+  base: string;
+  theirText: string;
+  /** The reason that saving is disabled, or null. */
+  refusal: string | null;
+  onsave: (text: string) => void;
+  ondiscard: () => void;
+  onkeep: () => void;
+  /** Whether other keys have unsaved changes, with which the merged text can be saved. */
+  hasOtherChanges: boolean;
+}
+
+const {
+  draft,
+  theirs,
+  base,
+  theirText,
+  refusal,
+  onsave,
+  ondiscard,
+  onkeep,
+  hasOtherChanges,
+}: Props = $props();
+const app = useApp();
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keyDetailMessages);
+
+/** The maximum number of differences shown as blocks. The rest appear only in the result. */
+const MAX_BLOCKS = 200;
+/** The maximum number of lines shown for each side of a block. */
+const MAX_LINES = 60;
+
+const model = untrack(() => new MergeModel(base, theirText, draft.text));
+const checked = new TextIssue(() => ({ language: draft.checkedAs, text: model.text }));
+let list: HTMLElement | undefined = $state();
+let editor: CodeEditor | undefined = $state();
+
+const numbers = $derived.by(() => {
+  let count = 0;
+  return model.decisions.map((decision) => (decision.chunk.kind === 'conflict' ? ++count : 0));
+});
+const marks = $derived(
+  model.decisions.map((decision) => ({
+    from: decision.from,
+    to: decision.to,
+    tone: decision.choice === null ? ('conflict' as const) : ('mine' as const),
+  })),
+);
+const verdict = $derived.by(() => {
+  if (model.conflicts === 0) return w('mergeNone');
+  return model.open > 0 ? w('mergeOpen', { n: model.open }) : w('mergeDecided');
+});
+
+export function save(): void {
+  if (model.open === 0 && refusal === null) onsave(model.text);
+  else if (model.open > 0) nextConflict();
+}
+
+function title(decision: Decision, index: number): string {
+  const { kind } = decision.chunk;
+  if (kind === 'conflict') {
+    return w('mergeConflict', { index: numbers[index] ?? 0, count: model.conflicts });
+  }
+  if (kind === 'theirs') return w('mergeOnlyTheirs');
+  return kind === 'mine' ? w('mergeOnlyMine') : w('mergeBoth');
+}
+
+function nextConflict(): void {
+  const index = model.decisions.findIndex((decision) => decision.choice === null);
+  const block = list?.querySelector<HTMLElement>(`[data-index="${index}"]`);
+  block?.querySelector<HTMLElement>('[role=radio]')?.focus();
+  if (block) reveal(block);
+}
+
+/**
+ * Scrolls a block into view on keyboard focus. A click does not scroll, because the button would move under the
+ * pointer.
+ */
+function showBlock({ currentTarget, target }: FocusEvent & { currentTarget: HTMLElement }): void {
+  if (target instanceof Element && target.matches(':focus-visible')) reveal(currentTarget);
+}
+
+function choose(index: number, choice: Choice): void {
+  model.choose(index, choice);
+  editor?.reveal(model.decisions[index]?.from ?? 0);
+}
+</script>
+
+{#snippet side(name: string, lines: readonly string[], tone: string)}
+  <div class={['side', tone]}>
+    <span class="who">{name}</span>
+    <div class="lines mono">
+      {#if lines.length === 0}<span class="faint none">{w('sideNothing')}</span>{/if}
+      {#each lines.slice(0, MAX_LINES) as line, i (i)}<div>{line}</div>{/each}
+      {#if lines.length > MAX_LINES}<div class="faint">⋯ {lines.length - MAX_LINES}</div>{/if}
+    </div>
+  </div>
+{/snippet}
+
+<div class="merge" data-testid="key-conflict">
+  <ConflictHead
+    title={w('mergeTitle')}
+    text={w('mergeText', { base: draft.baseModRevision, theirs: theirs.modRevision })}
+  />
+  <div class="section">
+    <h4>{w('mergeChunks')}</h4>
+    <span class={model.open > 0 ? 't-warn med' : 'dim'} role="status" data-testid="merge-verdict">
+      {verdict}
+    </span>
+    <span class="grow"></span>
+    {#if model.open > 0}
+      <Button size="sm" variant="quiet" icon="down" testid="merge-next" onclick={nextConflict}>
+        {w('nextConflict')}
+      </Button>
+    {/if}
+  </div>
+  <div class="blocks" bind:this={list}>
+    {#each model.decisions.slice(0, MAX_BLOCKS) as decision, index (index)}
+      {@const { chunk, choice } = decision}
+      <section
+        class="block"
+        class:open={choice === null}
+        data-index={index}
+        data-testid="merge-block"
+        data-kind={chunk.kind}
+        aria-label={title(decision, index)}
+        onfocusin={showBlock}
+      >
+        <header>
+          <span class={chunk.kind === 'conflict' && choice === null ? 't-warn med' : 'med'}>
+            {title(decision, index)}
+          </span>
+          <span class="faint">{w('mergeLine', { line: chunk.mineFrom + 1 })}</span>
+          {#if choice === 'edited'}<span class="faint">{w('mergeEdited')}</span>{/if}
+          <span class="grow"></span>
+          <Segments
+            value={(choice ?? '') as Choice}
+            label={w('mergeTake')}
+            size="sm"
+            options={[
+              { value: 'theirs' as Choice, label: w('takeTheirs') },
+              { value: 'mine' as Choice, label: w('takeMine') },
+              { value: 'both' as Choice, label: w('takeBoth') },
+              { value: 'base' as Choice, label: w('takeBase') },
+            ]}
+            testid="merge-take"
+            onchange={(next) => choose(index, next)}
+          />
+        </header>
+        {@render side(w('sideBase'), chunk.base, 'base')}
+        {#if chunk.kind !== 'mine'}{@render side(w('sideTheirs'), chunk.theirs, 'theirs')}{/if}
+        {#if chunk.kind !== 'theirs'}{@render side(w('sideMine'), chunk.mine, 'mine')}{/if}
+      </section>
+    {/each}
+    {#if model.decisions.length > MAX_BLOCKS}
+      <p class="cut dim sm">
+        {w('mergeMore', { shown: MAX_BLOCKS, count: model.decisions.length })}
+      </p>
+    {/if}
+  </div>
+  <div class="section result-head"><h4>{w('mergeResult')}</h4></div>
+  <div class="result">
+    <CodeEditor
+      bind:this={editor}
+      text={model.text}
+      language={draft.language}
+      label={w('mergeResult')}
+      testid="merge-result"
+      {marks}
+      issue={checked.found}
+      tabLeaves
+      onedit={(text, edits) => model.edit(text, edits)}
+      onescape={nextConflict}
+    />
+  </div>
+  {#if checked.found !== null}
+    <p class="cut med t-warn" role="status" data-testid="merge-issue">
+      {w('issueLine', { language: kindLabel(w, draft.checkedAs), line: checked.found.line, message: checked.found.message })}
+    </p>
+  {/if}
+  <div class="foot-bar">
+    <span class="faint grow ell">{w('mergeGuard', { revision: theirs.modRevision })}</span>
+    <Button onclick={onkeep} testid="merge-keep">{viewMessages('keepEditing')}</Button>
+    <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
+    {#if hasOtherChanges}
+      <Button disabled={model.open > 0} testid="merge-later" onclick={() => draft.rebase(model.text)}>
+        {viewMessages('saveLater')}
+      </Button>
+    {/if}
+    <Button
+      variant="primary"
+      kbd={app.shortcuts.display('mod+s')}
+      disabled={model.open > 0 || refusal !== null}
+      title={refusal ?? (model.open > 0 ? w('mergeSaveRefused') : '')}
+      testid="merge-save"
+      onclick={save}
+    >{w('mergeSave')}</Button>
+  </div>
+</div>
+
+<style>
+  .merge {
+    display: flex;
+    flex-direction: column;
+    flex: 1;
+    min-height: 0;
+    /* In a short window, scroll instead of collapsing the texts to zero height. */
+    overflow-y: auto;
+  }
+  .foot-bar {
+    flex-wrap: wrap;
+    justify-content: flex-end;
+    padding-block: var(--s-1);
+  }
+  .foot-bar .ell {
+    flex: 1 1 auto;
+  }
+  .section {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+    flex: none;
+    height: 32px;
+    padding: 0 var(--s-3) 0 var(--gutter);
+    border-bottom: 1px solid var(--line-1);
+    font-size: var(--text-sm);
+  }
+  .result-head {
+    border-top: 1px solid var(--line-2);
+  }
+  h4 {
+    margin: 0;
+    font-size: var(--text-sm);
+    font-weight: var(--weight-medium);
+  }
+  .blocks {
+    flex: 1.1 1 0;
+    min-height: 132px;
+    overflow: auto;
+  }
+  .block {
+    border-bottom: 1px solid var(--line-1);
+    padding-bottom: var(--s-2);
+  }
+  .block.open {
+    box-shadow: inset 2px 0 0 var(--warn);
+  }
+  @container key (max-width: 420px) {
+    .section:not(.result-head) > h4 {
+      display: none;
+    }
+  }
+  .section > span {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  header {
+    position: sticky;
+    top: 0;
+    background: var(--bg-0);
+    box-shadow: inherit;
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0 var(--s-2);
+    padding: var(--s-2) var(--s-3) var(--s-1) var(--gutter);
+    font-size: var(--text-sm);
+  }
+  .side {
+    display: grid;
+    grid-template-columns: 68px minmax(0, 1fr);
+    line-height: 20px;
+  }
+  .who {
+    padding-left: var(--gutter);
+    font-size: var(--text-xs);
+    color: var(--fg-3);
+  }
+  .lines {
+    padding: 0 var(--s-3) 0 var(--s-2);
+    overflow-wrap: anywhere;
+    tab-size: 2;
+    color: var(--fg-2);
+  }
+  .lines > div {
+    min-height: 20px;
+    white-space: pre-wrap;
+  }
+  .theirs .lines,
+  .mine .lines {
+    background: var(--put-soft);
+    color: var(--fg-1);
+  }
+  .mine .lines {
+    border-top: 1px solid var(--bg-0);
+  }
+  .lines .none {
+    font-family: var(--font-ui);
+  }
+  .cut {
+    padding: var(--s-2) var(--gutter);
+  }
+  .result {
+    display: flex;
+    flex: 1 1 0;
+    min-height: 96px;
+  }
+</style>

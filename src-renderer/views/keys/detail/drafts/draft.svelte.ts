@@ -1,0 +1,312 @@
+import type { KeyDetail } from '#contract/keys/rows.ts';
+import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
+import { isSensitive } from '#contract/values/sensitive.ts';
+import { equalBytes, fromBase64, toBase64, utf8Encode } from '#lib/bytes.ts';
+import { parseHexText, toHexText } from '#lib/text/hex.ts';
+import { checkJson, formatJson, minifyJson } from '#lib/text/json-text.ts';
+import { countChanged, diffLines, splitLines } from '#lib/text/line-diff.ts';
+import { format, type Language } from '../code-editor/languages.ts';
+import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
+
+/** The notations in which a value can be edited. */
+export type DraftMode = Language | 'hex' | 'base64';
+
+export type DraftProblem =
+  | { kind: 'hexDigit'; found: string; at: number }
+  | { kind: 'hexOdd'; line: number }
+  | { kind: 'base64' }
+  | { kind: 'tooLarge'; bytes: number; maxBytes: number };
+
+export type SaveState =
+  | { kind: 'idle' }
+  | { kind: 'saving' }
+  /**
+   * Another client wrote first. `theirs` is the current value, or null if the key was deleted.
+   * For a message it holds the JSON, and `stored` the bytes.
+   */
+  | { kind: 'conflict'; theirs: KeyDetail | null; stored?: Uint8Array | undefined }
+  /** The JSON does not fit the message type, so nothing was sent. */
+  | { kind: 'invalid'; error: unknown }
+  | { kind: 'failed'; error: unknown };
+
+export type DraftBytes = { ok: true; bytes: Uint8Array } | { ok: false; problem: DraftProblem };
+
+/** The protobuf message behind a draft. The draft's own values, such as `baseValue`, are the message's JSON. */
+export interface DraftMessage {
+  type: string;
+  /** The stored bytes of the base value. A save copies their unknown fields. */
+  stored: Uint8Array;
+}
+
+/** The stored form of a draft. */
+export interface DraftRecord {
+  key: Uint8Array;
+  baseValue: Uint8Array;
+  baseModRevision: number;
+  mode: DraftMode;
+  text: string;
+  oneLine: boolean;
+  message?: DraftMessage;
+  lease?: string | undefined;
+  deleteAt?: number | undefined;
+}
+
+/** Shorter single-line JSON is edited without indenting it. */
+const MIN_ONE_LINE_CHARS = 60;
+/** Longer JSON is too slow to minify on every keystroke. */
+const MAX_ONE_LINE_CHARS = 256 * 1024;
+
+const MAX_COUNTED_LINES = 5_000;
+
+export type ChangeKind = 'edit' | 'create' | 'delete';
+
+/** An unsaved change to a key, with the value and revision that it is based on. */
+export class Draft {
+  readonly key: Uint8Array;
+  /** The editor uses LF only, so CRLF is restored on save. Values with mixed line endings are edited as hex. */
+  readonly lineEnding: LineEnding;
+  readonly #wasJson: boolean;
+  /** The value that the draft is based on. */
+  baseValue = $state.raw<Uint8Array>(new Uint8Array());
+  /** The mod revision that a save expects. 0 means that the key does not exist and the save creates it. */
+  baseModRevision = $state(0);
+  save = $state.raw<SaveState>({ kind: 'idle' });
+  /** Null unless a protobuf message is edited as JSON. */
+  message = $state.raw<DraftMessage | null>(null);
+  mode = $state<DraftMode>('text');
+  text = $state('');
+  /** Whether JSON is indented for editing and minified again on save. */
+  oneLine = $state(false);
+  /** Whether the `oneLine` option is offered. */
+  canBeOneLine = $state(false);
+  /** Whether the editor or the diff is shown. */
+  stage = $state<'edit' | 'review'>('edit');
+  /** The last action that failed. Typing clears it. */
+  note = $state<'cannotShow' | 'formatRefused' | null>(null);
+  /** Whether the draft is too large to survive a reload. */
+  isTooLargeToStore = $state(false);
+  /** If set, the key is to be deleted provided that it has this mod revision. An edited text stays in the draft. */
+  deleteAt = $state<number | undefined>();
+  /** The lease of a new key, in hex. An existing key keeps its own. */
+  lease: string | undefined;
+  /** The draft was part of a transaction whose outcome is unknown. */
+  mayBeSaved = $state(false);
+
+  constructor(detail: Pick<KeyDetail, 'key' | 'value' | 'modRevision'>, view?: ViewKind) {
+    const content = inspectContent(detail.value);
+    this.key = detail.key;
+    this.baseValue = detail.value;
+    this.baseModRevision = detail.modRevision;
+    this.lineEnding = content.lineEnding;
+    this.#wasJson = content.best === 'json';
+    this.mode = editMode(content.text, content.lineEnding, view ?? content.best, content.best);
+    const stored = decode(detail.value, this.mode, false) ?? '';
+    this.oneLine = this.mode === 'json' && isOneLine(stored);
+    this.canBeOneLine = this.oneLine;
+    this.text = this.oneLine ? formatJson(stored) : stored;
+  }
+
+  /** Starts a draft of a protobuf message, given as JSON. */
+  static ofMessage(detail: KeyDetail, type: string, json: string): Draft {
+    const draft = new Draft({ ...detail, value: utf8Encode(json) }, 'json');
+    draft.message = { type, stored: detail.value };
+    draft.oneLine = false;
+    draft.canBeOneLine = false;
+    draft.text = json;
+    return draft;
+  }
+
+  static ofNewKey(key: Uint8Array, value: Uint8Array, lease: string | undefined): Draft {
+    const draft = new Draft({ key, value, modRevision: 0 });
+    draft.baseValue = new Uint8Array();
+    draft.lease = lease;
+    return draft;
+  }
+
+  static restore(record: DraftRecord): Draft {
+    const draft = new Draft({
+      key: record.key,
+      value: record.baseValue,
+      modRevision: record.baseModRevision,
+    });
+    draft.message = record.message ?? null;
+    draft.lease = record.lease;
+    draft.deleteAt = record.deleteAt;
+    draft.mode = record.mode;
+    draft.oneLine = record.oneLine;
+    draft.canBeOneLine ||= record.oneLine;
+    draft.text = record.text;
+    return draft;
+  }
+
+  readonly bytes: DraftBytes = $derived.by(() =>
+    encode(this.text, this.mode, this.lineEnding, this.oneLine),
+  );
+  /** What a save does to the key, or null if there is nothing to save. */
+  readonly change: ChangeKind | null = $derived.by(() => {
+    if (this.deleteAt !== undefined) return 'delete';
+    if (this.baseModRevision === 0) return 'create';
+    return this.bytes.ok && equalBytes(this.bytes.bytes, this.baseValue) ? null : 'edit';
+  });
+  readonly isChanged: boolean = $derived(this.change !== null);
+  /** Whether the draft exposes a Kubernetes Secret or a Helm release. Such a draft is never stored. */
+  readonly hasSecrets: boolean = $derived.by(() => {
+    const { key, baseValue, bytes, save } = this;
+    const theirs = save.kind === 'conflict' ? save.theirs?.value : undefined;
+    const values = [baseValue, bytes.ok ? bytes.bytes : undefined, theirs];
+    return values.some((value) => value !== undefined && isSensitive(key, value));
+  });
+  /** The language used for validation, highlighting and formatting. */
+  readonly language: Language = $derived(
+    this.mode === 'hex' || this.mode === 'base64' ? 'text' : this.mode,
+  );
+  /** A value that was JSON is still validated as JSON when it is edited as text. */
+  readonly checkedAs: Language = $derived.by(() =>
+    this.mode === 'text' && this.#wasJson ? 'json' : this.language,
+  );
+  /** The base value in the draft's notation, or null if that notation cannot represent it. */
+  readonly baseText: string | null = $derived.by(() => this.shownAs(this.baseValue));
+
+  /** The number of changed lines, or null if the text is too long to compare on every keystroke. */
+  readonly changedLines: number | null = $derived.by(() => {
+    if (this.baseText === null) return null;
+    const from = splitLines(this.baseText);
+    const to = splitLines(this.text);
+    if (Math.max(from.length, to.length) > MAX_COUNTED_LINES) return null;
+    const { added, removed } = countChanged(diffLines(from, to));
+    return Math.max(added, removed);
+  });
+
+  /** Returns bytes in the draft's notation, or null if that notation cannot represent them. */
+  shownAs(bytes: Uint8Array): string | null {
+    return decode(bytes, this.mode, this.oneLine);
+  }
+
+  record(): DraftRecord {
+    const { key, baseValue, baseModRevision, mode, text, oneLine, message, lease, deleteAt } = this;
+    const record = { key, baseValue, baseModRevision, mode, text, oneLine, lease, deleteAt };
+    return message === null ? record : { ...record, message };
+  }
+
+  /** Resolves a conflict without saving: the next save replaces the version that the conflict showed. */
+  rebase(text = this.text): void {
+    if (this.save.kind !== 'conflict') return;
+    const { theirs, stored = new Uint8Array() } = this.save;
+    this.save = { kind: 'idle' };
+    if (this.deleteAt !== undefined) {
+      this.deleteAt = theirs?.modRevision ?? 0;
+      return;
+    }
+    this.text = text;
+    this.message &&= { ...this.message, stored };
+    this.baseValue = theirs?.value ?? new Uint8Array();
+    this.baseModRevision = theirs?.modRevision ?? 0;
+  }
+
+  type(text: string): void {
+    this.text = text;
+    this.note = null;
+    if (this.save.kind === 'invalid') this.save = { kind: 'idle' };
+  }
+
+  /** Formats the text, unless formatting would change its meaning. */
+  async reformat(): Promise<void> {
+    const { language, text } = this;
+    if (language === 'text') return;
+    const formatted = await format(language, text);
+    if (this.text !== text) return;
+    this.note = formatted === null ? 'formatRefused' : null;
+    if (formatted !== null) this.text = formatted;
+  }
+
+  /** Switches to another notation. Returns false if that notation cannot represent the current bytes. */
+  setMode(mode: DraftMode): boolean {
+    const done = this.#setMode(mode);
+    this.note = done ? null : 'cannotShow';
+    return done;
+  }
+
+  #setMode(mode: DraftMode): boolean {
+    if (mode === this.mode) return true;
+    const current = this.bytes;
+    if (isLanguage(mode) && isLanguage(this.mode)) {
+      // Keep the text even if it is invalid, but apply and drop the single-line option.
+      if (this.oneLine && current.ok) this.text = decode(current.bytes, 'text', false) ?? this.text;
+      this.oneLine = false;
+      this.canBeOneLine = false;
+      this.mode = mode;
+      return true;
+    }
+    if (!current.ok) return false;
+    const text = decode(current.bytes, mode, false);
+    if (text === null) return false;
+    const back = encode(text, mode, this.lineEnding, false);
+    if (!back.ok || !equalBytes(back.bytes, current.bytes)) return false;
+    this.text = text;
+    this.oneLine = false;
+    this.canBeOneLine = false;
+    this.mode = mode;
+    return true;
+  }
+}
+
+function isLanguage(mode: DraftMode): mode is Language {
+  return mode !== 'hex' && mode !== 'base64';
+}
+
+/** Returns the initial notation of a draft: the current viewer's, if that is editable. */
+function editMode(
+  text: string | null,
+  lineEnding: LineEnding,
+  view: ViewKind,
+  best: ViewKind,
+): DraftMode {
+  if (view === 'hex' || view === 'base64') return view;
+  if (text === null || lineEnding === 'mixed') return 'hex';
+  const wanted = view === 'decoded' || view === 'kubernetes' ? best : view;
+  return wanted === 'json' || wanted === 'yaml' || wanted === 'xml' ? wanted : 'text';
+}
+
+function isOneLine(text: string): boolean {
+  const { length } = text;
+  if (length < MIN_ONE_LINE_CHARS || length > MAX_ONE_LINE_CHARS) return false;
+  return minifyJson(text) === text && checkJson(text).ok;
+}
+
+/** Converts bytes to editor text with LF line endings, or returns null if a text mode gets binary data. */
+function decode(bytes: Uint8Array, mode: DraftMode, oneLine: boolean): string | null {
+  if (mode === 'hex') return toHexText(bytes);
+  if (mode === 'base64') return toBase64(bytes);
+  const { text } = inspectContent(bytes);
+  if (text === null) return null;
+  const lines = text.replaceAll('\r\n', '\n');
+  return oneLine ? formatJson(lines) : lines;
+}
+
+function encode(
+  text: string,
+  mode: DraftMode,
+  lineEnding: LineEnding,
+  oneLine: boolean,
+): DraftBytes {
+  let bytes: Uint8Array;
+  if (mode === 'hex') {
+    const parsed = parseHexText(text);
+    if (!parsed.ok) {
+      if (parsed.reason === 'odd')
+        return { ok: false, problem: { kind: 'hexOdd', line: parsed.line } };
+      return { ok: false, problem: { kind: 'hexDigit', found: parsed.found, at: parsed.at } };
+    }
+    bytes = parsed.bytes;
+  } else if (mode === 'base64') {
+    const parsed = fromBase64(text.replace(/\s+/g, ''));
+    if (parsed === null) return { ok: false, problem: { kind: 'base64' } };
+    bytes = parsed;
+  } else {
+    const lines = oneLine && checkJson(text).ok ? minifyJson(text) : text;
+    bytes = utf8Encode(lineEnding === 'crlf' ? lines.replaceAll('\n', '\r\n') : lines);
+  }
+  if (bytes.length <= MAX_PUT_BYTES) return { ok: true, bytes };
+  const problem = { kind: 'tooLarge', bytes: bytes.length, maxBytes: MAX_PUT_BYTES } as const;
+  return { ok: false, problem };
+}

@@ -1,0 +1,177 @@
+import type { Schedule } from '../frame-schedule.ts';
+import type { Arrival } from '../hold.svelte.ts';
+import { EventFilter, type FilterDecoder, type ShownType } from './event-filter.ts';
+import { EventLog, type LogEvent } from './event-log.ts';
+import { gapOf, isGapAt } from './gap.ts';
+
+/** The time budget of a search per frame. */
+const SEARCH_SLICE_MS = 8;
+
+/** A reactive, filtered view of a watch's event log. */
+export class EventList {
+  shownType = $state<ShownType>('all');
+  searchText = $state('');
+  /** True until the search has scanned all events. */
+  isSearching = $state(false);
+  /** Incremented on every change of the fields below, which are not reactive themselves. */
+  #version = $state(0);
+
+  readonly #log: EventLog;
+  readonly #schedule: Schedule;
+  readonly #decoder: FilterDecoder | undefined;
+  /** The filter that is waiting for the main process, if any. */
+  #decoding: EventFilter | null = null;
+  #filter = new EventFilter('all', '');
+  /** The number of events that were discarded before this log was created. */
+  #droppedBefore: number;
+  #cleared = 0;
+  /** The sequence numbers of the gaps since the last `clear`. Gaps are rows but do not count as events. */
+  #gaps: number[] = [];
+  #cancelSearch: (() => void) | null = null;
+
+  constructor(
+    schedule: Schedule,
+    log = new EventLog(),
+    droppedBefore = 0,
+    decoder?: FilterDecoder,
+  ) {
+    this.#decoder = decoder;
+    this.#schedule = schedule;
+    this.#log = log;
+    this.#droppedBefore = droppedBefore;
+  }
+
+  /** The number of rows: the retained events that match the filter, plus all gaps. */
+  get length(): number {
+    void this.#version;
+    return this.#filter.isOff ? this.#log.length : this.#filter.length;
+  }
+
+  /** The number of events that match the filter. */
+  get matching(): number {
+    return this.length - this.#gapsKept;
+  }
+
+  /** The number of retained events, regardless of the filter. */
+  get kept(): number {
+    void this.#version;
+    return this.#log.length - this.#gapsKept;
+  }
+
+  get #gapsKept(): number {
+    return this.#gaps.filter((seq) => seq >= this.#log.firstSeq).length;
+  }
+
+  get bytes(): number {
+    void this.#version;
+    return this.#log.bytes;
+  }
+
+  /** The number of older events that were evicted to stay within the limits. */
+  get dropped(): number {
+    void this.#version;
+    const gaps = this.#gaps.length - this.#gapsKept;
+    return this.#droppedBefore + Math.max(0, this.#log.firstSeq - 1 - this.#cleared - gaps);
+  }
+
+  get isFiltered(): boolean {
+    return this.shownType !== 'all' || this.searchText !== '';
+  }
+
+  /** Returns the event of a row. Row 0 is the oldest. */
+  at(index: number): LogEvent | undefined {
+    void this.#version;
+    if (this.#filter.isOff) return this.#log.at(index);
+    return this.#log.bySeq(this.#filter.seqAt(index));
+  }
+
+  bySeq(seq: number): LogEvent | undefined {
+    void this.#version;
+    return this.#log.bySeq(seq);
+  }
+
+  /** Returns the row of an event, or -1 if it was evicted or does not match. */
+  indexOfSeq(seq: number): number {
+    void this.#version;
+    if (!this.#filter.isOff) return this.#filter.indexOf(seq);
+    return seq > this.#log.lastSeq ? -1 : Math.max(-1, seq - this.#log.firstSeq);
+  }
+
+  /**
+   * Returns the start revision that replays the latest `count` events, ignoring the filter, and the number of events
+   * that would not be replayed. The replay never starts within a revision. Returns null if the log is empty.
+   */
+  tail(count: number): { revision: number; dropped: number } | null {
+    let index = Math.max(0, this.#log.length - count);
+    const oldest = this.#log.at(index);
+    if (oldest === undefined) return null;
+    while (index > 0 && this.#log.at(index - 1)?.modRevision === oldest.modRevision) index--;
+    const gaps = this.#gaps.filter((seq) => seq >= this.#log.firstSeq && seq < oldest.seq).length;
+    return {
+      revision: gapOf(oldest) === null ? oldest.modRevision : oldest.modRevision + 1,
+      dropped: this.dropped + index - gaps,
+    };
+  }
+
+  /** Iterates over a snapshot of the current rows, which later events do not affect. */
+  async *rows(): AsyncGenerator<LogEvent> {
+    const log = this.#log.copy();
+    const filter = new EventFilter(this.shownType, this.searchText, this.#decoder);
+    while (!filter.follow(log, () => true)) await filter.decodeNext(log);
+    for (let index = 0; index < filter.length; index++) {
+      const event = log.read(filter.seqAt(index));
+      if (event !== undefined) yield event;
+    }
+  }
+
+  /** Filters by event type and by text in the key or value. */
+  narrow(shownType: ShownType, searchText: string): void {
+    this.shownType = shownType;
+    this.searchText = searchText;
+    this.#filter = new EventFilter(shownType, searchText, this.#decoder);
+    this.#search();
+  }
+
+  push(arrivals: readonly Arrival[]): void {
+    for (const { batch, from, pastTo } of arrivals) {
+      this.#log.push(batch, from, pastTo);
+      if (isGapAt(batch, from)) this.#gaps.push(this.#log.lastSeq);
+    }
+    this.#search();
+  }
+
+  clear(): void {
+    this.#log.clear();
+    this.#cleared = this.#log.lastSeq;
+    this.#droppedBefore = 0;
+    this.#gaps = [];
+    this.#search();
+  }
+
+  dispose(): void {
+    this.#cancelSearch?.();
+    this.#cancelSearch = null;
+    this.#decoding = null;
+  }
+
+  /** Scans new events. A long search continues in the next frame. */
+  #search(): void {
+    this.#cancelSearch?.();
+    this.#cancelSearch = null;
+    const untilMs = performance.now() + SEARCH_SLICE_MS;
+    this.isSearching =
+      !this.#filter.isOff && !this.#filter.follow(this.#log, () => performance.now() < untilMs);
+    this.#version++;
+    if (this.#filter.isWaiting) void this.#decodeNext(this.#filter);
+    else if (this.isSearching) this.#cancelSearch = this.#schedule(() => this.#search());
+  }
+
+  async #decodeNext(filter: EventFilter): Promise<void> {
+    if (this.#decoding === filter) return;
+    this.#decoding = filter;
+    await filter.decodeNext(this.#log);
+    if (this.#decoding !== filter) return;
+    this.#decoding = null;
+    this.#search();
+  }
+}

@@ -1,0 +1,40 @@
+import { expect, test, vi } from 'vitest';
+import { batchOf, event } from '../testing/bench.ts';
+import { EventList } from './event-list.svelte.ts';
+
+/** Creates a list whose animation frames the test runs. */
+function makeList() {
+  const frames: (() => void)[] = [];
+  const list = new EventList((run) => {
+    frames.push(run);
+    return () => frames.splice(frames.indexOf(run), 1);
+  });
+  return { list, frames };
+}
+
+test('a long search is time-sliced across frames, and includes events that arrive meanwhile', () => {
+  const { list, frames } = makeList();
+  const names = Array.from({ length: 300 }, (_, i) => event(i + 1, { name: i % 3 ? 'x' : 'find' }));
+  list.push([{ batch: batchOf(...names), from: 0 }]);
+  expect(frames).toHaveLength(0);
+  let nowMs = 0;
+  // Every clock reading exceeds the time slice.
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 10));
+  try {
+    list.narrow('all', 'FIND');
+    expect(list.isSearching).toBe(true);
+    expect(list.length).toBeLessThan(100);
+    list.push([{ batch: batchOf(event(301, { name: 'find' })), from: 0 }]);
+    for (let frame = 0; list.isSearching && frame < 20; frame++) {
+      expect(frames).toHaveLength(1);
+      frames.shift()?.();
+    }
+    expect([list.isSearching, list.length, list.kept]).toEqual([false, 101, 301]);
+    expect(list.at(100)?.modRevision).toBe(301);
+    list.narrow('all', 'x');
+    list.dispose();
+    expect(frames).toHaveLength(0);
+  } finally {
+    clock.mockRestore();
+  }
+});

@@ -1,0 +1,87 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { removeDir, TestCluster, tempDir } from '../../support/cluster.ts';
+import { inFull } from '../../support/full.ts';
+import { stumbles } from '../a11y.ts';
+import { addRemote, expect, goTo, inShell, screenshots, test } from '../fixtures.ts';
+
+test(
+  'the cron line creates a backup, and the restore commands restore it',
+  inFull,
+  async ({ page }) => {
+    test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
+    const dir = tempDir();
+    const etcd = await TestCluster.start({ engine: 'etcd', count: 2, fastElections: true });
+    try {
+      await etcd.at(0).client.put('/kept', 'yes');
+      await addRemote(page, etcd.endpoints.join(','));
+      await goTo(page, 'storage');
+      const state = page.getByTestId('backup-state');
+      await expect(state).toContainText('No backup');
+      await page.getByTestId('backup-folder').fill(join(dir, 'my backups'));
+      await page.getByTestId('backup-schedule-show').click();
+      const line = await page.getByTestId('backup-schedule').locator('code').innerText();
+      await page.keyboard.press('Escape');
+      // cron provides almost no environment.
+      execFileSync('/bin/sh', ['-c', line.replace('0 * * * * ', '')], { env: {} });
+      await expect(state).toContainText('The last good backup is');
+      await page.getByTestId('backup-now').scrollIntoViewIfNeeded();
+      await screenshots(page, 'backups');
+
+      await etcd.at(0).client.put('/kept', 'changed after the backup');
+      await etcd.kill();
+      await page.getByTestId('storage-backups').getByRole('radio', { name: 'Restore' }).click();
+      const commands = page.getByTestId('backup-restore').locator('code');
+      await expect(commands).toHaveCount(2);
+      expect(await stumbles(page, '[data-testid=storage-backups]')).toEqual([]);
+      await screenshots(page, 'backups-restore');
+      const lines = await commands.allInnerTexts();
+      for (const command of lines) inShell(command, dir);
+      rmSync(join(dir, 'my backups'), { recursive: true });
+      await expect(state).toContainText('no longer in its folder');
+
+      for (const [i, member] of etcd.members.entries()) {
+        member.setFlag('data-dir', join(dir, `m${i}.restored`));
+      }
+      await etcd.start();
+      await expect(async () => {
+        expect(`${(await etcd.at(1).client.get('/kept')).kvs[0]?.value}`).toBe('yes');
+      }).toPass();
+    } finally {
+      await etcd.dispose();
+      removeDir(dir);
+    }
+  },
+);
+
+test(
+  '"Back up now" reports a failure, saves a backup, and deletes no older one',
+  inFull,
+  async ({ page, target }, info) => {
+    await target.client.put('/kept', 'yes');
+    await goTo(page, 'storage');
+    const state = page.getByTestId('backup-state');
+    const [file, folder] = [info.outputPath('file'), info.outputPath('my backups')];
+    writeFileSync(file, '');
+    await page.getByTestId('backup-folder').fill(file);
+    await page.getByTestId('backup-now').click();
+    await expect(state).toContainText('cannot write to');
+
+    await page.getByTestId('backup-folder').fill(folder);
+    await page.getByTestId('backup-keep').fill('1');
+    await page.getByTestId('backup-now').click();
+    await expect(state).toContainText('The last good backup is');
+    await expect(state).not.toContainText('failed');
+
+    await goTo(page, 'overview');
+    await goTo(page, 'storage');
+    await expect(page.getByTestId('backup-keep')).toHaveValue('1');
+    await expect(page.getByTestId('backup-now')).toBeInViewport();
+    const first = await state.locator('.mono').innerText();
+    await page.getByTestId('backup-now').click();
+    await expect(state).not.toContainText(first);
+    expect(readdirSync(folder).filter((name) => name.endsWith('.db'))).toHaveLength(2);
+  },
+);

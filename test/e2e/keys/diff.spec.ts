@@ -1,0 +1,140 @@
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { TestClient } from '../../support/client.ts';
+import { etcdctl, removeDir, startMember, tempDir } from '../../support/cluster.ts';
+import { inFull } from '../../support/full.ts';
+import { expectAccessible } from '../a11y.ts';
+import { addRemote, expect, goTo, screenshots, test } from '../fixtures.ts';
+
+const DEPLOYMENTS = '/registry/deployments/payments-production-eu-west/';
+
+async function applyAndClose(page: Page, outcome: string): Promise<void> {
+  await page.getByTestId('apply-run').click();
+  await expect(page.getByTestId('apply-outcome')).toHaveText(outcome);
+  await page.getByTestId('apply-close').click();
+}
+
+test('Compare lists the changes since an entry of History, keeps a selection and reverts it', async ({
+  page,
+  target: { client },
+}) => {
+  await client.put(
+    '/config/eu/retry.json',
+    '{"service":"checkout","maxAttempts":3,"initialMs":100}',
+  );
+  await client.put('/config/eu/timeout-ms', '2500');
+  await client.put(`${DEPLOYMENTS}checkout-gateway-canary`, 'replicas: 2');
+  await client.put(
+    '/config/eu/retry.json',
+    '{"service":"checkout","maxAttempts":5,"initialMs":50}',
+  );
+  await client.put('/config/eu/timeout-ms', '9000');
+  await client.put(`${DEPLOYMENTS}checkout-gateway-stable`, 'replicas: 6');
+  await client.delete(`${DEPLOYMENTS}checkout-gateway-canary`);
+
+  await goTo(page, 'history');
+  await page.getByTestId('history-entry').nth(3).click();
+  await page.getByTestId('history-compare-since').click();
+  const rows = page.getByTestId('diff-row');
+  await expect(rows).toHaveText([/maxAttempts: 3\s*→\s*5/, /2500\s*→\s*9000/, /Deleted/, /Added/]);
+  await expect(page.getByTestId('diff-folder')).toHaveCount(2);
+  await screenshots(page, 'diff-changes');
+  await rows.first().click();
+  await expect(page.getByTestId('diff-values')).toContainText('"maxAttempts": 5');
+  await page.getByTestId('diff-folder').first().getByRole('checkbox').check();
+  await rows.nth(2).getByRole('checkbox').check();
+  await page.getByTestId('diff-left-prefix').fill('/unfinished');
+  await goTo(page, 'overview');
+  await goTo(page, 'diff');
+  await expect(page.getByTestId('diff-kept')).toBeVisible();
+  await expect(page.getByTestId('diff-left-prefix')).toHaveValue('/unfinished');
+  await expect(page.getByTestId('diff-selected')).toHaveText('3 selected');
+  await screenshots(page, 'diff-selected');
+
+  await page.getByTestId('diff-apply-right').click();
+  await expect(page.getByTestId('apply-run')).toHaveText('Revert 3 keys');
+  await expectAccessible(page, 'apply-dialog');
+  await screenshots(page, 'diff-revert');
+  await client.put('/config/eu/timeout-ms', 'theirs');
+  await page.getByTestId('apply-run').click();
+  await expect(page.getByTestId('apply-outcome')).toHaveText('Reverted 2 keys.');
+  await expect(page.getByTestId('apply-skipped')).toContainText('timeout-ms');
+  await page.getByTestId('apply-close').click();
+  await expect(rows).toHaveText([/theirs/, /Added/]);
+});
+
+test.describe('Compare with a second cluster', inFull, () => {
+  test.skip(!hasEtcd, 'etcd is not on PATH');
+
+  test('copies keys, undoes the copy, and applies the differences in the opposite direction', async ({
+    page,
+    target,
+  }) => {
+    const etcd = await startMember('etcd');
+    const far = new TestClient(`http://${etcd.address}`);
+    try {
+      for (const name of ['a', 'b']) await far.put(`/app/${name}`, 'far');
+      await target.client.put('/app/b', 'near');
+      await addRemote(page, etcd.address);
+      await goTo(page, 'keys');
+      await page.getByTestId('keys-more').click();
+      await page.getByTestId('menu-copy-to').click();
+      await expect(page.getByTestId('dialog-cluster')).toHaveText('dev');
+      await expect(page.getByTestId('apply-run')).toHaveText('Copy 1 key');
+      await page.getByTestId('apply-overwrite').check();
+      await screenshots(page, 'diff-copy');
+      await page.getByTestId('apply-run').click();
+      await expect(page.getByTestId('apply-outcome')).toHaveText('Copied 2 keys.');
+      await page.getByTestId('apply-undo').click();
+      await expect(page.getByTestId('apply-outcome')).toContainText('Undone: 2 keys');
+      await page.getByTestId('apply-close').click();
+      await expect(page.getByTestId('keys-view')).toBeVisible();
+
+      await goTo(page, 'diff');
+      await page.getByTestId('diff-run').click();
+      await expect(page.getByTestId('diff-row')).toHaveText([/Only in far/, /far\s*→\s*near/]);
+      await screenshots(page, 'diff-compare');
+      await page.getByTestId('diff-apply-left').click();
+      await page.getByTestId('apply-delete').check();
+      await applyAndClose(page, 'Changed 2 keys.');
+      await expect(page.getByTestId('diff-none')).toBeVisible();
+      await screenshots(page, 'diff-none');
+      expect(Object.fromEntries(await far.local('/app/'))).toEqual({ '/app/b': 'near' });
+    } finally {
+      far.close();
+      await etcd.dispose();
+    }
+  });
+
+  test('restores one key from a snapshot', async ({ page, target }) => {
+    const dir = tempDir();
+    try {
+      const file = join(dir, 'nightly.db');
+      for (const name of ['gone', 'kept']) await target.client.put(`/app/${name}`, name);
+      expect(etcdctl(target.nodes.slice(0, 1), 'snapshot', 'save', file).code).toBe(0);
+      await target.client.delete('/app/gone');
+      await target.client.put('/app/kept', 'changed');
+      await page.getByTestId('add-cluster').click();
+      await page.getByTestId('add-snapshot').click();
+      await page.getByTestId('snapshot-path').fill(file);
+      await page.keyboard.press('Enter');
+      await page.getByTestId('snapshot-gone').click();
+      await expect(page.getByTestId('diff-say')).toContainText('1 key is gone from dev');
+      await screenshots(page, 'diff-snapshot');
+      await page.getByTestId('diff-row-restore').click();
+      await applyAndClose(page, 'Restored 1 key.');
+      const stored = Object.fromEntries(await target.client.local('/app/'));
+      expect(stored).toEqual({ '/app/gone': 'gone', '/app/kept': 'changed' });
+      await goTo(page, 'history');
+      await expect(page.getByTestId('history-entry')).toHaveText([/kept/, /gone/]);
+      await page.getByTestId('history-entry').last().click();
+      await expect(page.getByTestId('history-values')).toContainText('gone');
+      await expect(page.getByTestId('history-revert')).toHaveCount(0);
+      await goTo(page, 'overview');
+      await page.getByTestId('snapshot-close').click();
+    } finally {
+      removeDir(dir);
+    }
+  });
+});

@@ -1,0 +1,133 @@
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { inFull } from '../../support/full.ts';
+import { expectAccessible } from '../a11y.ts';
+import { copied, expect, goTo, inShell, putMany, screenshots, test } from '../fixtures.ts';
+
+const DEPLOYMENTS = '/shops/deployments/payments-production-eu-west/checkout-gateway-canary-';
+
+test('History follows changes with their previous values, and reverts an edit', async ({
+  page,
+  target: { client },
+}) => {
+  const id = (name: string) => page.getByTestId(name);
+  const rows = id('history-entry');
+  await client.put('/app/db/host', 'db1');
+  await client.put('/app/db/user', 'shop');
+  await goTo(page, 'history');
+  await expect(rows).toHaveCount(2);
+  await client.put('/app/db/host', 'typo');
+  await client.delete('/app/db/user');
+  await expect(rows).toHaveText([/Deleted.*user.*shop/s, /db1\s*→\s*typo/, /Created/, /Created/]);
+
+  await rows.nth(1).click();
+  await expect(id('history-values')).toContainText('db1');
+  await putMany(client, 60, (i) => [`${DEPLOYMENTS}${i}`, 'replicas: 2']);
+  await expect(id('history-newer')).toBeVisible();
+  await expect(rows).toHaveCount(4);
+  await id('history-revert').click();
+  await expect(id('revert-run')).toHaveText('Restore 1 key');
+  await expectAccessible(page, 'revert-dialog');
+  await screenshots(page, 'history-revert');
+  await id('revert-run').click();
+  await id('revert-close').click();
+  expect(Object.fromEntries(await client.local('/app/'))).toEqual({ '/app/db/host': 'db1' });
+  await expect(rows.first()).toHaveText(/Revert revision.*host.*typo\s*→\s*db1/s);
+  await expect(rows.nth(1)).toContainText('60 keys created');
+  await expect(rows).toHaveCount(6);
+  await screenshots(page, 'history-operation');
+
+  await rows.nth(3).click();
+  await id('history-browse').click();
+  await expect(id('past-bar')).toBeVisible();
+  await expect(id('value-pane')).toContainText('typo');
+});
+
+test(
+  'History restores deleted keys, and states a compaction and an unknown period',
+  inFull,
+  async ({ page, target: { client } }) => {
+    test.skip(!hasEtcd, 'etcdctl is not on PATH');
+    const id = (name: string) => page.getByTestId(name);
+    const rows = id('history-entry');
+    const stored = async (key: string) => (await client.get(key)).kvs[0]?.value.toString();
+    for (const key of ['/t/a', '/t/b', '/t/c', '/other']) await client.put(key, `last of ${key}`);
+    for (const key of ['/t/a', '/t/b', '/other']) await client.delete(key);
+    await goTo(page, 'keys');
+    await id('keys-list').focus();
+    await page.keyboard.press('b');
+    await expect(rows).toHaveText([/\/other/, /\/t\/b/, /\/t\/a/]);
+    await expect(id('history-entries')).toBeFocused();
+
+    await rows.first().click();
+    await id('history-restore-code').getByRole('button', { name: 'Copy' }).click();
+    inShell(await copied(page));
+    expect(await stored('/other')).toBe('last of /other');
+
+    await id('history-prefix').fill('/t/');
+    await page.keyboard.press('Enter');
+    await expect(rows).toHaveCount(2);
+    await rows.last().click();
+    await expect(id('history-values')).toContainText('last of /t/a');
+    await screenshots(page, 'history-deletions');
+    await id('history-revert').click();
+    await id('revert-run').click();
+    await id('revert-close').click();
+    expect(await stored('/t/a')).toBe('last of /t/a');
+
+    const { header } = await client.put('/t/b', 'created again');
+    await rows.first().click();
+    await id('history-revert').click();
+    await expect(id('revert-skipped')).toContainText('1 key has changed again');
+    await expect(id('revert-run')).toBeDisabled();
+    await page.keyboard.press('Escape');
+
+    await client.compact(header?.revision ?? 0);
+    await id('history-revert').click();
+    await expect(id('revert-error')).toContainText('no longer in the history');
+    await page.reload();
+    await expect(id('history-none')).toContainText('after revision');
+    await expect(id('history-reach')).toContainText('have been compacted');
+    await screenshots(page, 'history-compacted');
+    await id('history-only').getByRole('radio', { name: 'All' }).click();
+    await expect(rows).toHaveText([/Revert revision.*last of \/t\/a/s]);
+    await id('history-since').selectOption('1h');
+    await expect(id('history-unknown')).toContainText('records no times');
+    await expect(rows).toHaveCount(0);
+  },
+);
+
+test(
+  'History pages backwards, and keeps its place and unfinished input',
+  inFull,
+  async ({ page, target: { client } }) => {
+    const id = (name: string) => page.getByTestId(name);
+    const transaction = id('history-entry').filter({ hasText: '60 keys created' });
+    await putMany(client, 60, (i) => [`${DEPLOYMENTS}${i}`, 'replicas: 2']);
+    await Promise.all(
+      Array.from({ length: 150 }, (_, i) => client.put(`${DEPLOYMENTS}${i % 7}`, `replicas: ${i}`)),
+    );
+    await goTo(page, 'history');
+    await expect(id('history-reach')).toContainText('not been read yet');
+    await screenshots(page, 'history-long');
+    await id('history-entries').press('End');
+    await expect(id('history-older')).toHaveCount(0);
+    await id('history-entries').press('End');
+    await transaction.click();
+    await id('history-prefix').fill('/unfinished');
+    await goTo(page, 'overview');
+    await client.put('/later', 'x');
+    await goTo(page, 'history');
+    await expect(transaction).toBeInViewport();
+    await expect(id('history-prefix')).toHaveValue('/unfinished');
+    await expect(id('history-newer')).toBeVisible();
+    await screenshots(page, 'history-transaction');
+
+    await page.reload();
+    await expect(id('history-keys')).toBeVisible();
+    await id('history-revert').click();
+    await expect(id('revert-run')).toHaveText('Delete 53 keys');
+    await page.keyboard.press('Escape');
+    await id('history-newer').click();
+    await expect(id('history-entry').first()).toContainText('/later');
+  },
+);

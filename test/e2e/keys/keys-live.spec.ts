@@ -1,0 +1,156 @@
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { inFull } from '../../support/full.ts';
+import { expectAccessible, stumbles } from '../a11y.ts';
+import { expect, goTo, putMany, screenshots, test } from '../fixtures.ts';
+
+const numbered = (i: number) => `/n/${String(i).padStart(4, '0')}`;
+
+test('visible rows follow the cluster, and do not move under the pointer', async ({
+  page,
+  target: { client },
+}) => {
+  const rows = page.getByTestId('key-row');
+  for (const name of ['host', 'password', 'user']) await client.put(`/db/${name}`, 'first');
+  await page.clock.install();
+  await goTo(page, 'keys');
+  await expect(rows).toHaveText([/host.*first/s, /password.*masked/is, /user.*first/s]);
+  await rows.last().hover();
+  await client.put('/db/driver', 'pg');
+  await client.delete('/db/host');
+  await client.put('/db/user', 'second');
+  await expect(page.getByTestId('keys-pending')).toHaveText('1 new · 1 deleted');
+  await page.clock.runFor(3_000);
+  await client.put('/db/user', 'third');
+  await expect(rows).toHaveText([/host.*deleted/s, /password/, /user.*third/s]);
+  expect(await stumbles(page, '[data-testid=keys-view]')).toEqual([]);
+  await page.mouse.move(0, 0);
+  await expect(rows).toHaveText([/driver.*pg/s, /password/, /user/]);
+  await expect(page.getByTestId('keys-pending')).toBeHidden();
+});
+
+test(
+  'the tree and search results follow the cluster',
+  inFull,
+  async ({ page, target: { client } }) => {
+    for (const name of ['a/port', 'b/port', 'c/port', 'top']) await client.put(`/${name}`, 'first');
+    await goTo(page, 'keys');
+    await page.getByRole('radio', { name: 'Tree' }).click();
+    const lines = page.getByTestId('tree-row');
+    await lines.first().click();
+    await client.put('/a/port', 'second');
+    await client.put('/b/host', 'db');
+    await client.delete('/c/port');
+    await client.put('/d/port', 'first');
+    await expect(lines).toHaveText([/a\//, /port.*second/s, /b\/\s*2/, /c\/.*deleted/s, /top/]);
+    await screenshots(page, 'live-tree');
+    await page.mouse.move(0, 0);
+    await expect(lines).toHaveText([/a\//, /port/, /b\//, /d\//, /top/]);
+
+    const rows = page.getByTestId('key-row');
+    await page.getByTestId('keys-search').fill('port');
+    await rows.nth(2).hover();
+    await client.put('/d/port', 'third');
+    await client.delete('/b/port');
+    await expect(rows).toHaveText([/second/, /deleted/, /third/]);
+    await page.keyboard.press('ArrowDown');
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+    await page.keyboard.press('r');
+    await expect(rows).toHaveText([/second/, /third/]);
+  },
+);
+
+test(
+  'the list keeps its place through new keys, another view and a compaction',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await putMany(client, 3_000, (i) => [numbered(i), 'v']);
+    await goTo(page, 'keys');
+    const list = page.getByTestId('keys-list');
+    const row = (name: string) => page.getByTestId('key-row').filter({ hasText: name });
+    await expect(page.getByTestId('keys-say')).toContainText('3,000');
+    await list.hover();
+    await page.mouse.wheel(0, 26 * 700);
+    await row('0705').getByRole('checkbox').click();
+    const box = await row('0705').boundingBox();
+    await page.mouse.move(0, 0);
+    await putMany(client, 600, (i) => [`/above/${i}`, 'v']);
+    await client.put('/n/0710-new', 'v');
+    await expect(row('0710-new')).toBeVisible();
+    expect(await row('0705').boundingBox()).toEqual(box);
+
+    await goTo(page, 'leases');
+    await goTo(page, 'keys');
+    await expect(row('0705').getByRole('checkbox')).toBeChecked();
+    await expect.poll(() => row('0705').boundingBox()).toEqual(box);
+
+    await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live');
+    await client.compact((await client.put(numbered(2_999), 'last')).header?.revision ?? 0);
+    await list.press('End');
+    await expect(row('/n/2999')).toContainText('last');
+    await expect(page.getByTestId('keys-stale')).toBeHidden();
+  },
+);
+
+test(
+  'rows are opened, compared, and deleted now or later',
+  inFull,
+  async ({ page, target: { client } }) => {
+    const prefix = '/shop/production/eu-west-1/checkout-service/config/';
+    await putMany(client, 9, (i) => [`${prefix}limit-${i}`, `value ${i}`]);
+    await goTo(page, 'keys');
+    const rows = page.getByTestId('key-row');
+    await page.getByTestId('keys-search').fill(prefix);
+    await expect(page.getByTestId('keys-say')).toContainText('9 keys start with');
+    // The second click lands on the pane that the first one opens.
+    await rows.nth(1).getByTestId('key-row-value').dblclick();
+    await page.keyboard.press('Home');
+    await page.getByTestId('keys-search').focus();
+    await page.keyboard.press('ArrowDown');
+    await expect(page.getByTestId('value-pane')).toContainText('value 0');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('value-pane')).toBeVisible();
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+    await rows.nth(6).dblclick();
+    await rows.nth(2).click();
+    await rows.nth(3).click();
+    await expect(page.getByTestId('key-tab')).toHaveText([/-1/, /-0/, /-6/, /-3/]);
+
+    await page.getByTestId('keys-more').click();
+    const note = page.getByTestId('keys-more-menu').getByText(prefix);
+    expect(await note.evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
+    await page.getByTestId('menu-bulk-delete').click();
+    await expect(page.getByTestId('bulk-sample').getByRole('row').nth(8)).toBeInViewport();
+    await expect(page.getByTestId('bulk-dialog').getByRole('radio')).toHaveCount(0);
+    await expectAccessible(page, 'bulk-dialog');
+    await screenshots(page, 'bulk-delete');
+    await page.keyboard.press('Escape');
+
+    for (const i of [4, 5]) await rows.nth(i).getByRole('checkbox').check();
+    await page.getByTestId('keys-compare-two').click();
+    await expect(page.getByTestId('comparison-diff')).toContainText(/value 4.*value 5/s);
+    await screenshots(page, 'keys-two-selected');
+    await page.getByTestId('keys-marked-more').click();
+    await page.getByTestId('menu-bulk-delete-later').click();
+    await expect(page.getByTestId('row-unsaved')).toHaveText(['to delete', 'to delete']);
+    expect((await client.local(prefix)).size).toBe(9);
+  },
+);
+
+test.describe('on a hung etcd', inFull, () => {
+  test.use({ where: 'a remote etcd' });
+  test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
+
+  test('rows are marked as outdated, and recover', async ({ page, target: { client, etcd } }) => {
+    await client.put('/a', 'first');
+    await goTo(page, 'keys');
+    await expect(page.getByTestId('key-row')).toContainText('first');
+    await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live');
+    etcd?.signal('SIGSTOP');
+    await expect(page.getByTestId('keys-outdated')).toBeVisible();
+    await screenshots(page, 'live-outdated');
+    etcd?.signal('SIGCONT');
+    await expect(page.getByTestId('keys-outdated')).toBeHidden();
+    await client.put('/a', 'second');
+    await expect(page.getByTestId('key-row')).toContainText('second');
+  });
+});

@@ -41,4 +41,6 @@ export interface Transport {
    * 'open' once frames can be sent; 'closed' when the main process is gone, after which calls fail with Unavailable.
    */
   onState(listener: (state: 'connecting' | 'open' | 'closed') => void): void;
+  /** Returns the path of a dropped or chosen file, or '' if it has none. A browser does not reveal paths. */
+  pathOf?(file: File): string;
 }

@@ -4,7 +4,7 @@
  */
 type Transport = import('#contract/wire.ts', { with: { 'resolution-mode': 'import' }}).Transport;
 
-const { contextBridge, ipcRenderer } = require('electron') as typeof import('electron');
+const { contextBridge, ipcRenderer, webUtils } = require('electron') as typeof import('electron');
 
 // The same as CHANNELS in ../security/window-policy.ts.
 const HELLO = 'raftdeck:hello';
@@ -23,6 +23,9 @@ const transport: Transport = {
     ipcRenderer.on(CLOSED, () => listener('closed'));
     // IPC messages are ordered, so the main process receives the hello below before any frame.
     listener('open');
+  },
+  pathOf(file) {
+    return webUtils.getPathForFile(file);
   },
 };
 

@@ -188,11 +188,12 @@ describe('Electron’s security checklist', () => {
     expect(preload.match(/exposeInMainWorld\([^)]*\)/g)).toEqual([
       "exposeInMainWorld('raftdeck', transport)",
     ]);
-    // The transport exposes only frames, never an event, a channel name or ipcRenderer itself.
+    // The transport exposes only frames and paths, never an event, a channel name or ipcRenderer itself.
     expect(preload.match(/^ {2}\w+(?=\()/gm)?.map((name) => name.trim())).toEqual([
       'send',
       'onFrame',
       'onState',
+      'pathOf',
     ]);
     expect(preload.match(/ipcRenderer\.\w+\(\w+/g)).toEqual([
       'ipcRenderer.send(FRAME',

@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ipcTransport } from '#api/ipc-transport.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type OpenProgress, UPLOAD_CHUNK_BYTES } from '#contract/snapshots/info.ts';
@@ -57,6 +58,9 @@ export class SnapshotOpener {
         this.problem = { kind: 'notASnapshot', name };
         return;
       }
+      // A snapshot that is opened by its path needs no upload, and can be reopened after a restart.
+      const path = ipcTransport(window)?.pathOf?.(file);
+      if (path && !signal.aborted) return this.openPath(path, choice);
       for (let at = 0; at < file.size && !signal.aborted; at += UPLOAD_CHUNK_BYTES) {
         this.opening = { name, phase: 'uploading', fraction: at / file.size };
         const bytes = new Uint8Array(await file.slice(at, at + UPLOAD_CHUNK_BYTES).arrayBuffer());

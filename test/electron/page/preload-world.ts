@@ -29,6 +29,8 @@ export function startPreloadWorld(): void {
   const electron = strict('electron', {
     contextBridge: strict('contextBridge', contextBridge),
     ipcRenderer: strict('ipcRenderer', { ...ipcRenderer, ...emitter }),
+    // docs/api/web-utils.md: the result for a file that is not on disk. Chromium reveals no path to a script.
+    webUtils: strict('webUtils', { getPathForFile: () => '' }),
   });
   world.electronReceive = (text) => {
     const { channel, args } = decode(text) as Message;

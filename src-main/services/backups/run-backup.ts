@@ -3,7 +3,9 @@ import { execFile } from 'node:child_process';
 import { isAbsolute, join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 import { nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
+import { failure } from '../shared/errors.ts';
 import { backupRecordFile, readBackupRecord, updateBackupRecord } from './backup-record.ts';
 
 interface BackupRequest {
@@ -22,7 +24,7 @@ export async function runBackup({
   folder,
 }: BackupRequest): Promise<void> {
   if (!isAbsolute(folder)) {
-    throw new CodedError<ContractErrorCode>('InvalidArgument', `${folder} is not an absolute path`);
+    throw failure('InvalidArgument', clustersMessage('notAbsolute', { path: folder }));
   }
   const file = backupRecordFile(dataDir, clusterId);
   const before = await readBackupRecord(file);

@@ -13,7 +13,7 @@ const THROWN =
 const NAMED = /^(hint|message|why|reason)$/;
 /** Schema errors that only a hand-edited cluster definition or a direct contract call can cause. */
 const INTERNAL =
-  /^(must be inside the cluster folder|x x is used twice|expectModRevision is|electionMs must)/;
+  /^(must be inside the cluster folder|x x is used twice|expectModRevision is|electionMs must|changes must not)/;
 
 function sentencesOf(file: string): string[] {
   const found: string[] = [];

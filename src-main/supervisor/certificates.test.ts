@@ -2,7 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
-import { certificateFiles, prepareCertificates } from './certificates.ts';
+import { makeUnreadable } from '#base/testing/unreadable.ts';
+import { certificateFiles, prepareCertificates, rootPassword } from './certificates.ts';
 import { ClusterSupervisor } from './cluster-supervisor.ts';
 import { composeDefinition } from './definition.ts';
 import { nodePaths } from './layout.ts';
@@ -75,4 +76,14 @@ it('the nodes of a secure cluster require client and peer certificates', () => {
     expect(flag(`--${prefix}trusted-ca-file`)).toBe(ca);
     expect(args).toContain(`--${prefix}client-cert-auth`);
   }
+});
+
+it('an unreadable CA or root password is not replaced with a new one', async () => {
+  const dir = await tempDir();
+  await prepareCertificates(definition, dir);
+  const isCaInPlace = makeUnreadable(certificateFiles(dir).authority);
+  const isPasswordInPlace = makeUnreadable(certificateFiles(dir).password);
+  await expect(prepareCertificates(definition, dir)).rejects.toThrow('ELOOP');
+  await expect(rootPassword(dir)).rejects.toThrow('ELOOP');
+  expect([isCaInPlace(), isPasswordInPlace()]).toEqual([true, true]);
 });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { sweepDiscarded } from '#base/fs/clean-up.ts';
 import { allowDeletion, blockDeletion, captureWarnings } from '#base/testing/undeletable.ts';
+import { makeUnreadable } from '#base/testing/unreadable.ts';
 import { composeDefinition, type NodeDefinition, writeDefinition } from './definition.ts';
 import { type NodePaths, nodePaths } from './layout.ts';
 import { nodeArgs } from './node-args.ts';
@@ -127,4 +128,20 @@ it('moves undeletable files aside, where a later sweep deletes them', async () =
   await mkdir(nodeDir);
   await sweepDiscarded(nodes);
   expect(await readdir(nodes)).toEqual(['n1']);
+});
+
+it.each<[string, (paths: NodePaths) => string]>([
+  ['pid file', ({ pidFile }) => pidFile],
+  ['lock', ({ stateDir }) => join(stateDir, 'LOCK')],
+])('keeps the files of a node whose %s is unreadable', async (_, fileOf) => {
+  const paths = await nodeWithData();
+  makeUnreadable(fileOf(paths));
+  await expect(discardNode(dir, paths.node, true)).rejects.toThrow('ELOOP');
+  expect(await readdir(paths.dataDir)).toEqual(['member']);
+});
+
+it('does not give a new node the name of an unreadable folder', async () => {
+  await mkdir(join(dir, 'nodes'));
+  makeUnreadable(join(dir, 'nodes', 'n1'));
+  await expect(freeNodeName(dir, [])).rejects.toThrow('ELOOP');
 });

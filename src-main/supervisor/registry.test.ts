@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { allowDeletion, blockDeletion, captureWarnings } from '#base/testing/undeletable.ts';
-import { TIMINGS, type Timing } from './definition.ts';
+import { makeUnreadable } from '#base/testing/unreadable.ts';
+import { readDefinition, TIMINGS, type Timing } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { writePidFile } from './processes/pid-file.ts';
 import { ClusterRegistry } from './registry.ts';
@@ -216,5 +217,25 @@ describe('standalone cluster', () => {
     await expect(openStandalone({ dataDir, nodes: 5 })).rejects.toThrow('3 nodes, not of 5');
     await expect(openStandalone({ dataDir, basePort: 9 })).rejects.toThrow(`base port ${base}`);
     await (await openStandalone({ dataDir })).lock.release();
+  });
+});
+
+describe('a cluster folder that the registry cannot list', () => {
+  it('is not overwritten by a new cluster if it is a link to another disk', async () => {
+    const registry = await openRegistry();
+    const first = await registry.create({ name: 'shop', nodes: 1 });
+    const moved = join(await tempDir(), 'shop');
+    await rename(registry.clusterDir('shop'), moved);
+    await symlink(moved, registry.clusterDir('shop'), 'junction');
+    await expect(registry.create({ name: 'shop', nodes: 3 })).rejects.toMatchObject({
+      code: 'ClusterExists',
+    });
+    expect(await readDefinition(moved)).toEqual(first);
+  });
+
+  it('is reported instead of an empty list if its parent is unreadable', async () => {
+    const registry = await openRegistry();
+    makeUnreadable(join(registry.dataDir, 'clusters'));
+    await expect(registry.list()).rejects.toThrow('ELOOP');
   });
 });

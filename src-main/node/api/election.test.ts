@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { DeleteRangeRequest } from '#proto/etcd/rpc.ts';
 import { ElectionService, type LeaderKey } from '#proto/etcd/v3election.ts';
 import { nodeError } from '../errors.ts';
 import { RpcStatus } from '../rpc/status.ts';
@@ -224,4 +225,18 @@ describe('an election observer', () => {
       message: 'etcdserver: no leader',
     });
   });
+});
+
+it('a repeated campaign neither overwrites nor deletes a key that was re-created meanwhile', async () => {
+  const { backend, campaign, elect, leader } = setUp(1n);
+  const { key } = await elect(1n, 'first');
+  let proposals = 0;
+  backend.beforeApply = () => {
+    // The first proposal finds the existing key, and the second updates its value.
+    if (++proposals !== 2) return;
+    backend.machine.do('deleteRange', DeleteRangeRequest.fromPartial({ key }));
+    backend.machine.put(key.toString(), 'theirs');
+  };
+  await expect(campaign(1n, 'second')).rejects.toThrow('not leader');
+  expect((await leader()).kv?.value).toEqual(bytes('theirs'));
 });

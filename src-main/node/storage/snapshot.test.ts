@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -279,5 +279,24 @@ describe('import', () => {
     expect(contents(target)).toEqual(before);
     fill(target, 3, 100);
     await target.flush();
+  });
+
+  it('keeps the old state and stops writing if the new file cannot be activated', async () => {
+    const store = await open('a');
+    fill(store, 1, 10);
+    await store.flush();
+    const before = contents(store);
+    const obstacle = join(root, 'a', 'CURRENT.tmp');
+    await mkdir(obstacle);
+    await expect(store.importSnapshot(pieces(exampleBytes(), 1000))).rejects.toThrow(
+      'cannot be replaced',
+    );
+    await expect(async () => {
+      fill(store, 2, 1);
+      await store.flush();
+    }).rejects.toThrow('cannot be replaced');
+    await store.close().catch(() => {});
+    await rm(obstacle, { recursive: true });
+    expect(contents(await open('a'))).toEqual(before);
   });
 });

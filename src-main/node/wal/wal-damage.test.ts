@@ -1,7 +1,10 @@
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { systemFiles, type WalFiles } from './files.ts';
+import { basename, join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { makeUnreadable } from '#base/testing/unreadable.ts';
+import { systemFiles, type WalFiles, writeAll } from './files.ts';
+import { ALIGNMENT_BYTES, headerCrc, parseSegmentName, RECORD_HEADER_BYTES } from './format.ts';
 import {
   listSegments,
   makeFolder,
@@ -240,4 +243,59 @@ describe('a WAL on a failing disk', () => {
     expect(calls.filter((call) => call === 'datasync')).toHaveLength(1);
     await wal.close();
   });
+});
+
+describe('a WAL that cannot be interpreted', () => {
+  /** Encodes an item as README.md specifies, with all bits of its body set. */
+  function item(type: number, bodyBytes: number, declaredBytes = bodyBytes): Buffer {
+    const header = Buffer.alloc(12);
+    header[0] = type;
+    header.writeUInt32LE(declaredBytes, 8);
+    return Buffer.concat([header, Buffer.alloc(bodyBytes, 0xff)]);
+  }
+
+  function recordOf(items: Buffer, sequence: number, offset: number): Buffer {
+    const body = Buffer.concat(
+      [items],
+      Math.ceil(items.length / ALIGNMENT_BYTES) * ALIGNMENT_BYTES,
+    );
+    const header = Buffer.alloc(RECORD_HEADER_BYTES);
+    header.write('RDRE');
+    header.writeUInt32LE(items.length, 4);
+    header.writeUInt32LE(crc32(body, headerCrc(header, sequence, offset)), 12);
+    return Buffer.concat([header, body]);
+  }
+
+  it.each([
+    ['an unknown item', item(9, 0), 'unknown item type 9'],
+    ['an overlong item', item(4, 16, 99), 'reaches past its record'],
+    ['short metadata', item(1, 4), 'metadata'],
+    ['a short hard state', item(2, 4), 'a hard state'],
+    ['a short snapshot mark', item(3, 4), 'a snapshot mark'],
+    ['a short entry', item(4, 4), 'an entry'],
+    ['an oversized term', item(2, 24), 'beyond 2^53'],
+  ])('is not truncated if its last record has a valid CRC and %s', async (_, items, reason) => {
+    const { path, content } = await smallLog();
+    const sequence = parseSegmentName(basename(path)) ?? 0;
+    const written = Buffer.concat([content, recordOf(items, sequence, content.length)]);
+    await writeFile(path, written);
+    await expect(recover()).rejects.toMatchObject({
+      code: 'WalCorrupt',
+      message: expect.stringContaining(reason),
+    });
+    expect(await readFile(path)).toEqual(written);
+  });
+
+  it('does not count as missing if its folder is unreadable', async () => {
+    const folder = join(dir, 'wal');
+    makeUnreadable(folder);
+    await expect(walExists(folder)).rejects.toThrow('ELOOP');
+  });
+});
+
+it('fails a WAL write that makes no progress', async () => {
+  const file = await systemFiles.create(join(dir, 'stalled'));
+  const write = vi.fn(file.write).mockResolvedValueOnce(0);
+  const written = writeAll({ ...file, write }, Buffer.from('entry'), 0).finally(() => file.close());
+  await expect(written).rejects.toThrow('nothing was written');
 });

@@ -1,7 +1,7 @@
 /** Compares and applies between a real etcd and a Raftdeck node, through the dispatcher. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import type { DiffProgress } from '#contract/diff/diff.ts';
 import { DIFF_KINDS } from '#contract/diff/kinds.ts';
@@ -11,10 +11,12 @@ import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { TestClient as EtcdClient } from '#test/support/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
+import { hasConsul, TestConsul } from '#test/support/consul.ts';
 import { inFull } from '#test/support/full.ts';
 import { has } from '#test/support/programs/find.mjs';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
+import { remoteError } from '../testing/remote-error.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
 import { Comparison } from './comparison.ts';
 
@@ -279,5 +281,64 @@ describe('a comparison', () => {
     const reports: DiffProgress[] = [];
     await comparison.run((progress) => reports.push(progress));
     expect(reports.at(-1)).toMatchObject({ isDone: true, counts: { left: 21 } });
+    comparison.close();
+    await expect(comparison.values(0)).rejects.toMatchObject({ code: 'NotFound' });
   });
+
+  it('writes nothing from a comparison that was closed', async () => {
+    await two.put('/closed/key', '1');
+    const sides = { left: side(ids.one, '/closed/'), right: side(ids.two, '/closed/') };
+    const stream = client.open('diff.compare', sides);
+    const { id } = await until('the comparison', () => stream.items.find(({ isDone }) => isDone));
+    stream.close();
+    await expect(apply(ids.two, id)).rejects.toMatchObject({ code: 'NotFound' });
+    expect(await stored(two, '/closed/')).toEqual({ '/closed/key': '1' });
+  });
+
+  it.for([
+    { lookup: 'Timeout', code: 'Timeout' },
+    { lookup: 'Unsupported', code: 'PermissionDenied' },
+  ] as const)(
+    'writes nothing to an alias of a read-only cluster if identifying it fails with $lookup',
+    async ({ lookup, code }) => {
+      await one.put('/alias/key', '1');
+      const { id } = await compare({
+        left: side(ids.again, '/none/'),
+        right: side(ids.one, '/alias/'),
+      });
+      await client.call('clusters.setReadOnly', { clusterId: ids.again, readOnly: true });
+      const list = vi
+        .spyOn(EtcdConnection.prototype, 'memberList')
+        .mockRejectedValue(remoteError(lookup));
+      onTestFinished(async () => {
+        list.mockRestore();
+        await client.call('clusters.setReadOnly', { clusterId: ids.again, readOnly: false });
+      });
+      await expect(apply(ids.one, id)).rejects.toMatchObject({ code });
+      expect(await stored(one, '/alias/')).toEqual({ '/alias/key': '1' });
+    },
+  );
+
+  it.runIf(hasConsul)(
+    'keeps a key that was created in Consul after the comparison',
+    inFull,
+    async () => {
+      const consul = await TestConsul.start();
+      onTestFinished(() => consul.dispose());
+      const source = await client.call('clusters.addRemote', {
+        name: 'kv',
+        endpoints: [consul.url],
+      });
+      await two.put('late/key', '1');
+      const { id } = await compare({
+        left: side(source.id, 'late/'),
+        right: side(ids.two, 'late/'),
+      });
+      await consul.put({ 'late/key': '1' });
+      await expect(apply(ids.two, id)).rejects.toMatchObject({
+        message: expect.stringContaining('late/key exists in kv'),
+      });
+      expect(await stored(two, 'late/')).toEqual({ 'late/key': '1' });
+    },
+  );
 });

@@ -137,4 +137,15 @@ describe('undoing a change to one key', () => {
     await undo(id);
     expect(await textOf('bulk')).toBe('v');
   });
+
+  it('keeps a later deletion, and still works once that deletion is undone', async () => {
+    await putByOther('gone', 'old');
+    const saved = await save('gone', 'new');
+    const deleted = await remove('gone');
+    await expect(undo(saved)).rejects.toThrow('the key was deleted later');
+    expect(await read('gone')).toBeUndefined();
+    await undo(deleted);
+    await undo(saved);
+    expect(await textOf('gone')).toBe('old');
+  });
 });

@@ -32,6 +32,7 @@ const PROTECTED: Readonly<Record<string, Protection>> = {
   both: { ...LOCAL, name: 'Both', readOnly: true, guarded: true },
   far: { ...REMOTE, name: 'Far', readOnly: false, guarded: false },
   alias: { ...LOCAL, name: 'Alias', readOnly: false, guarded: false },
+  file: { kind: 'snapshot', engine: null, name: 'a.db', readOnly: false, guarded: false },
   farProd: { ...REMOTE, name: 'Far', readOnly: true, guarded: false },
 };
 const SAME_ID = { id: 'prod', name: 'Production', readOnly: true, guarded: false, etcdIds: [] };
@@ -198,4 +199,33 @@ describe('read-only marks', () => {
       expect(['a', 'b', 'new'].filter((id) => one.has(id))).toEqual(['a']);
     expect(await readFile(join(dir, 'read-only.json.broken'), 'utf8')).toContain('schemaVersion');
   });
+});
+
+it('rejects every write to a snapshot, even if it is confirmed', async () => {
+  const { handlers, reached } = noting();
+  const { calls } = protect(handlers);
+  for (const name of CALL_NAMES.filter((one) => isWrite(CALLS[one].effect))) {
+    const call = calls[name] as unknown as AnyCall;
+    await expect(call({ clusterId: 'file' }, { confirm: 'a.db' }), name).rejects.toThrow(
+      'is a snapshot',
+    );
+  }
+  expect(reached).toEqual([]);
+});
+
+it('rejects a write if the server is identified as kine only during the check', async () => {
+  const { handlers, reached } = noting();
+  let cluster: Protection = { ...REMOTE, name: 'k3s', readOnly: false, guarded: false };
+  const identify = async () => {
+    cluster = { ...cluster, server: 'kine' };
+  };
+  const { calls } = protectClusters(
+    handlers,
+    () => cluster,
+    async () => [],
+    identify,
+  );
+  const put = calls['keys.put'] as unknown as AnyCall;
+  await expect(put({ clusterId: 'k3s' }, {})).rejects.toThrow('k3s is kine');
+  expect(reached).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { makeUnreadable } from '#base/testing/unreadable.ts';
 import { CLAIM_MS, claimPorts } from './port-claims.ts';
 
 /** A different process that lives at least as long as this one. */
@@ -50,4 +51,10 @@ test('claiming succeeds if the claims folder is not writable', async () => {
   const file = join(dir, 'a-file');
   await writeFile(file, '');
   expect(await claimPorts([7001], join(file, 'below'))).toBe(true);
+});
+
+test('an unreadable claim is not deleted as expired', async () => {
+  const isInPlace = makeUnreadable(join(dir, '7001'));
+  await claimPorts([7001], dir);
+  expect(isInPlace()).toBe(true);
 });

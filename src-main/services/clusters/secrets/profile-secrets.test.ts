@@ -142,4 +142,20 @@ describe('passwords and pasted keys', () => {
     await elsewhere.replace('r-shop', { ...SHOP, password: 'typed again' });
     expect((await open({ keychain })).of('r-shop')).toEqual(SHOP);
   });
+
+  it('stay intact while the app runs with the keychain of another account', async () => {
+    await (await open({ keychain })).replace('dev', LOCAL);
+    const foreign = await open({ keychain: (await newLock('of another account', 10)).vault });
+    expect(foreign.of('dev').password).toBeUndefined();
+    await foreign.replace('r-shop', SHOP);
+    expect((await open({ keychain })).of('dev')).toEqual(LOCAL);
+  });
+
+  it('are not moved to a keychain whose protection cannot be checked', async () => {
+    await writeFile(oldFile(), OLD);
+    const isUsable = () => Promise.reject(new Error('the keychain does not respond'));
+    const secrets = await open({ keychain: { ...keychain, isUsable } });
+    expect(secrets.of('dev')).toEqual(LOCAL);
+    expect(await readFile(oldFile(), 'utf8')).toBe(OLD);
+  });
 });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
@@ -6,6 +6,7 @@ import { startMember, type TestMember } from '#test/support/cluster.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { newBulk } from '../../testing/bulk.ts';
+import { remoteError } from '../../testing/remote-error.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { bulkSteps } from './bulk-plan.ts';
 
@@ -250,5 +251,36 @@ describe('bulk operations', () => {
         code: 'InvalidArgument',
       });
     }
+  });
+
+  it('keep the journal of a running operation when it is dismissed', async () => {
+    const revision = await put('a/1', 'v');
+    let dismissal: Promise<unknown> | undefined;
+    const { id } = await run(below('a/'), { kind: 'delete' }, revision, (item) => {
+      dismissal ??= bulk.dismiss(item.id).catch((error: unknown) => error);
+    });
+    expect(await dismissal).toMatchObject({ code: 'FailedPrecondition' });
+    await undo(id);
+    expect(await contents()).toEqual({ 'a/1': 'v' });
+  });
+
+  it('undo nothing while the history that identifies the cluster cannot be read', async () => {
+    const { id } = await run(below('a/'), { kind: 'delete' }, await put('a/1', 'v'));
+    const range = etcd.range.bind(etcd);
+    const failing = vi.spyOn(etcd, 'range').mockImplementation(async (request, options) => {
+      if (request.revision) throw remoteError('Timeout');
+      return range(request, options);
+    });
+    await expect(undo(id).finally(() => failing.mockRestore())).rejects.toThrow('injected failure');
+    expect(await contents()).toEqual({});
+    await undo(id);
+    expect(await contents()).toEqual({ 'a/1': 'v' });
+  });
+
+  it('fail instead of skipping every key if the lease does not exist', async () => {
+    const revision = await put('a/1', 'v');
+    const action = { kind: 'lease', lease: leaseToHex(0x77n) } as const;
+    await expect(run(below('a/'), action, revision)).rejects.toThrow('lease 77 does not exist');
+    expect(await contents()).toEqual({ 'a/1': 'v' });
   });
 });

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
+import { remoteError } from '../../testing/remote-error.ts';
 import { type BulkChange, type BulkStep, MAX_BULK_BYTES, MAX_BULK_OPS } from '../bulk-change.ts';
 import {
   type BulkOptions,
@@ -231,4 +232,18 @@ describe('runBulk', () => {
   it('reports no changes for an empty list of steps', async () => {
     expect(await run([])).toEqual({ ...NOTHING_DONE, ended: 'done' });
   });
+
+  it.each([
+    ['InvalidArgument', 'etcdserver: too many operations in txn request'],
+    ['NotFound', 'etcdserver: requested lease not found'],
+  ] as const)(
+    'neither splits nor skips a single move that is rejected with %s',
+    async (code, text) => {
+      const revision = await put('a', '1');
+      const txn = vi.spyOn(etcd, 'txn').mockRejectedValueOnce(remoteError(code, text));
+      const done = await run([move('a', 'b', revision)]).finally(() => txn.mockRestore());
+      expect(done).toMatchObject({ ended: 'failed', changed: 0, thrown: { code } });
+      expect(await contents()).toEqual({ a: '1' });
+    },
+  );
 });

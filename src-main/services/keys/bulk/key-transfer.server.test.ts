@@ -242,4 +242,11 @@ describe('key export and import', () => {
     await etcd.compact({ revision: newest, physical: false });
     await expect(exported('k', 'jsonl', old)).rejects.toMatchObject({ code: 'Compacted' });
   });
+
+  it('overwrite nothing if the format of the file is ambiguous', async () => {
+    const { header } = await etcd.put({ key: Buffer.from('host'), value: Buffer.from('kept') });
+    const id = await stage('host="a b"\nport=1\n');
+    await expect(run(id, true, header?.revision ?? 0)).rejects.toThrow('format is ambiguous');
+    expect(await contents()).toEqual({ host: 'kept' });
+  });
 });

@@ -1,8 +1,12 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { allowDeletion, blockDeletion, captureWarnings } from '#base/testing/undeletable.ts';
+import { newFolder } from '../../testing/bulk.ts';
+import type { AppliedEdit } from '../key-edit.ts';
+import { journalOf } from './edit-journal.ts';
+import { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
 
 it('never prunes an unreadable journal, and retries one that it cannot delete', async () => {
@@ -30,4 +34,36 @@ it('never prunes an unreadable journal, and retries one that it cannot delete', 
   allowDeletion(oldest);
   await folder.prune();
   expect([unreadable, oldest].map(existsSync)).toEqual([true, false]);
+});
+
+const EDIT: AppliedEdit = {
+  etcdId: 1n,
+  key: Buffer.from('a'),
+  before: null,
+  after: { value: Buffer.from('v'), lease: 0n },
+  revision: 2,
+};
+
+it('removes only the incomplete journal if an edit cannot be recorded', async () => {
+  const dir = newFolder();
+  const folder = new OperationFolder(dir);
+  const id = await folder.addEdit(EDIT);
+  const write = vi
+    .spyOn(OperationFile.prototype, 'answered')
+    .mockRejectedValue(new Error('ENOSPC'));
+  onTestFinished(() => write.mockRestore());
+  await expect(folder.addEdit(EDIT)).rejects.toThrow('ENOSPC');
+  expect(await folder.list()).toMatchObject([{ id }]);
+  expect(readdirSync(dir)).toEqual([`${id}.journal`]);
+});
+
+it('keeps an imported file but not its copy if the journal cannot be created', async () => {
+  const dir = newFolder();
+  const file = join(dir, 'keys');
+  writeFileSync(file, 'a=1');
+  const create = vi.spyOn(OperationFile, 'create').mockRejectedValue(new Error('ENOSPC'));
+  onTestFinished(() => create.mockRestore());
+  const { begun } = journalOf([EDIT]);
+  await expect(new OperationFolder(dir).create(begun, file)).rejects.toThrow('ENOSPC');
+  expect(readdirSync(dir)).toEqual(['keys']);
 });

@@ -148,4 +148,26 @@ describe.runIf(hasEtcd)('a copy', () => {
     expect((await copy('--from= --to /x --overwrite --to-cluster two')).code).toBe(2);
     expect(await stateOf('/x/a/x')).toBe('old');
   });
+
+  it.each([
+    ['/c/x', 'no destination was given'],
+    ['/c/x --from /c/ --rev REVISION', '--from was given without --to'],
+    ['--rev REVISION', 'no key was given'],
+    ['--to /c/', 'no key was given'],
+    ['/c/x --to-endpoints consul://ADDRESS', 'Consul connections are read-only'],
+  ])('overwrites nothing with the arguments %s', async (template, reason) => {
+    const revision = await set('/c/x', 'old');
+    await set('/c/x', 'kept');
+    const line = template.replace('REVISION', `${revision}`).replace('ADDRESS', member.address);
+    expect(await copy(`${line} --overwrite`)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(reason),
+    });
+    expect(await stateOf('/c/x')).toBe('kept');
+  });
+
+  it('within a snapshot is rejected', async () => {
+    const args = ['keys', 'copy', '/a', '--to', '/b', '--snapshot', 'a.db', '--data-dir', dataDir];
+    expect((await said(args)).stderr).toContain('a snapshot cannot be written to');
+  });
 });

@@ -2,7 +2,8 @@
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { Readable } from 'node:stream';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ContractClient } from '#hosts/control/client.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
@@ -146,5 +147,26 @@ describe.runIf(hasEtcd)('a cluster with two addresses', () => {
     const unrelated = await startMember('etcd');
     onTestFinished(() => unrelated.dispose());
     expect((await keys(`put /x 1 --endpoints ${unrelated.address}`)).code).toBe(0);
+  });
+
+  it.each([
+    ['no\n', '/ask/1'],
+    ['', '/ask/1'],
+    ['yes\n', ''],
+  ])('after the response %j to the prompt for a deletion, keeps %j', async (response, kept) => {
+    await setUp('closed');
+    for (const key of ['/ask/1', '/ask/2']) await member.client.put(key, 'v');
+    const terminal = Object.assign(Readable.from([response]), { isTTY: true });
+    const stdin = vi
+      .spyOn(process, 'stdin', 'get')
+      .mockReturnValue(terminal as typeof process.stdin);
+    const { isTTY } = process.stderr;
+    process.stderr.isTTY = true;
+    onTestFinished(() => {
+      stdin.mockRestore();
+      process.stderr.isTTY = isTTY;
+    });
+    expect((await keys('delete --prefix /ask/ --cluster prod')).stderr).toContain('Continue?');
+    expect(ctl('get', '/ask/1', '--keys-only').trim()).toBe(kept);
   });
 });

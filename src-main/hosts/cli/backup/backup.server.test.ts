@@ -1,0 +1,77 @@
+import { once } from 'node:events';
+import { readdir } from 'node:fs/promises';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { BackupFolder } from '#services/backups/backup-folder.ts';
+import { tempDir } from '#supervisor/testing/fixtures.ts';
+import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { said } from '../testing/in-process.ts';
+
+describe.runIf(hasEtcd)('the previous backup', inFull, () => {
+  let member: TestMember;
+  let dir: string;
+  beforeAll(async () => {
+    member = await startMember('etcd');
+    await member.client.put('/a', 'intact'.repeat(100));
+  });
+  afterAll(() => member.dispose());
+  beforeEach(async () => {
+    dir = await tempDir();
+  });
+
+  async function backUp(endpoint: string, ...flags: string[]) {
+    const folders = ['--to', join(dir, 'to'), '--data-dir', join(dir, 'data')];
+    const { code, stdout } = await said([
+      'backup',
+      '--endpoints',
+      endpoint,
+      '--keep',
+      '1',
+      '--json',
+      ...folders,
+      ...flags,
+    ]);
+    return { code, ...JSON.parse(stdout) };
+  }
+
+  it('is kept if the new snapshot is corrupted in transit', async () => {
+    let isCorrupting = false;
+    const proxy = createServer((near) => {
+      const far = connect(Number(new URL(member.clientUrl).port), '127.0.0.1');
+      near.on('error', () => far.destroy()).pipe(far);
+      far.on('error', () => near.destroy());
+      far.on('data', (data: Buffer) => {
+        const at = data.indexOf('intact');
+        if (isCorrupting && at >= 0) data.write('broken', at);
+        near.write(data);
+      });
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void proxy.close());
+    const endpoint = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const { file, error } = await backUp(endpoint);
+    expect(error).toBeUndefined();
+    isCorrupting = true;
+    expect(await backUp(endpoint)).toMatchObject({
+      code: 1,
+      error: { message: expect.stringContaining('the snapshot is corrupt') },
+    });
+    expect(await readdir(join(dir, 'to'))).toEqual([basename(file)]);
+  });
+
+  it('is kept with the new one if accepting a new history cannot be recorded', async () => {
+    await backUp(member.address);
+    const accept = vi
+      .spyOn(BackupFolder.prototype, 'accept')
+      .mockRejectedValue(new Error('ENOSPC'));
+    onTestFinished(() => accept.mockRestore());
+    expect(await backUp(member.address, '--accept-new-history')).toMatchObject({
+      code: 3,
+      warnings: ['cannot delete old backups: ENOSPC'],
+    });
+    expect(await readdir(join(dir, 'to'))).toHaveLength(2);
+  });
+});

@@ -4,6 +4,7 @@ import { chmod, mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/p
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { machineId } from '#base/fs/file-lock.ts';
+import { makeUnreadable } from '#base/testing/unreadable.ts';
 import { temporaryName } from './atomic-file.ts';
 import { defaultDataDir, prepareDataDir } from './data-dir.ts';
 import { InstanceLock, lockFile } from './instance-lock.ts';
@@ -203,4 +204,16 @@ describe('instance lock', () => {
     await writeFile(lockFile(dir, 4), '');
     await (await InstanceLock.acquire(dir)).release();
   });
+});
+
+it('an unreadable instance lock is not taken over, and the error names the file', async () => {
+  const dir = await tempDir();
+  const isInPlace = makeUnreadable(lockFile(dir, 1));
+  await expect(InstanceLock.acquire(dir)).rejects.toMatchObject({
+    code: 'DataDirUnwritable',
+    hint: expect.stringContaining(`delete ${lockFile(dir, 1)}`),
+  });
+  expect(isInPlace()).toBe(true);
+  await rm(lockFile(dir, 1));
+  await (await InstanceLock.acquire(dir)).release();
 });

@@ -9,7 +9,7 @@
  */
 import { readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError, systemErrorCode } from '#base/errors.ts';
+import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
 import {
   createLock,
@@ -53,7 +53,10 @@ export class InstanceLock {
     this.#candidate = candidate;
   }
 
-  /** Throws DataDirInUse, DataDirBusy or DataDirElsewhere, naming the process that holds the folder. */
+  /**
+   * Throws DataDirInUse, DataDirBusy or DataDirElsewhere, naming the process that holds the folder, or DataDirUnwritable
+   * if the lock is unreadable.
+   */
   static async acquire(
     dir: string,
     { command, platform = process.platform }: LockOptions = {},
@@ -118,19 +121,21 @@ async function generations(dir: string): Promise<number[]> {
 }
 
 async function assertFree(dir: string, path: string, candidate: LockCandidate): Promise<void> {
-  const holder = readHolder(path);
+  const holder = await readHolder(path);
   if (holder === undefined) return;
   const state = candidate.classify(holder);
   if (state === 'otherHost') throw inUseElsewhere(dir, holder, path);
   if (state === 'local' && (await isRunning(holder))) throw inUse(dir, holder);
 }
 
-/** An unreadable lock counts as free. */
-function readHolder(path: string): LockHolder | undefined {
+/** Throws for an unreadable lock, such as another user's, because its holder may still be running. */
+async function readHolder(path: string): Promise<LockHolder | undefined> {
   try {
-    return readLock(path)?.holder;
-  } catch {
-    return undefined;
+    return await retryWhileHeld(async () => readLock(path)?.holder);
+  } catch (cause) {
+    const message = `cannot read the lock of the data folder: ${errorMessage(cause)}`;
+    const hint = `If you are sure that no other user runs Raftdeck on this folder, delete ${path}.`;
+    throw new CodedError<SupervisorErrorCode>('DataDirUnwritable', message, { hint, cause });
   }
 }
 

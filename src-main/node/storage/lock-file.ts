@@ -114,10 +114,13 @@ export class LockFile {
   release(): void {
     if (!this.#isHeld) return;
     this.#isHeld = false;
-    if (this.#content && readLock(this.path)?.content === this.#content) removeLock(this.path);
-    this.#releaseGuard?.();
-    this.#candidate.close();
-    lockedFolders.delete(this.#realDir);
+    try {
+      if (this.#content && readLock(this.path)?.content === this.#content) removeLock(this.path);
+    } finally {
+      this.#releaseGuard?.();
+      this.#candidate.close();
+      lockedFolders.delete(this.#realDir);
+    }
   }
 }
 

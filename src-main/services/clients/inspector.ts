@@ -1,4 +1,4 @@
-import type { Clock } from '#base/clock.ts';
+import { type Clock, settlesWithin } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import { Sequencer } from '#base/sequencer.ts';
@@ -199,7 +199,8 @@ export class ClientInspector implements Disposable {
     const { requests, untilMs } = await recording.read();
     if (wasStarting && recording.state() !== null) this.#clientPoller.runSoon();
     this.#state = recording.state() ?? this.#state;
-    await this.#append(requests, untilMs);
+    // Finding a new client's process is slow on a busy machine, and a node that is not read stops recording.
+    await settlesWithin(REQUESTS_POLL_MS, this.#append(requests, untilMs), this.#deps.clock);
   }
 
   #append(requests: RecordedRequest[], untilMs = 0): Promise<void> {

@@ -37,6 +37,7 @@ test(
 
     // The commands in other views include the same TLS flags.
     await goTo(page, 'keys');
+    await page.getByTestId('keys-empty').getByRole('button', { expanded: false }).click();
     const put = page.getByTestId('keys-empty').locator('code');
     expect(run(await put.textContent())).toBe('OK\n');
 

@@ -74,6 +74,7 @@ test.describe('an etcd inside Kubernetes', { tag: [inFull.tag, ownApp.tag] }, ()
     await page.getByTestId('connect-save').click();
     await healthy(page);
     await goTo(page, 'keys');
+    await page.getByTestId('keys-empty').getByRole('button', { expanded: false }).click();
     await expect(page.getByTestId('keys-empty')).toContainText('kubectl port-forward');
     await expect(page.getByTestId('cluster-health')).toBeVisible();
   });

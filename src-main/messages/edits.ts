@@ -10,6 +10,10 @@ export const editsMessage = defineMessages('edits', {
     en: 'the key was deleted later, and stays deleted',
     zh: '该键之后已被删除，将保持删除状态',
   },
+  keyOrLeaseChanged: {
+    en: 'the key or its lease has changed since',
+    zh: '该键或其租约之后已发生变化',
+  },
   blockedBy: {
     en: 'no key was changed because of {key}: {cause}',
     zh: '由于 {key}，未更改任何键：{cause}',

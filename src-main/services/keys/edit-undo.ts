@@ -63,9 +63,17 @@ export async function planUndoOfAll(
       plans.push({ key: edit.key, ...(await planUndo(etcd, edit)) });
     } catch (error) {
       if (!(error instanceof CodedError) || error.code !== 'Conflict') throw error;
-      const message = editsMessage('blockedBy', { key: edit.key.toString(), cause: error.text });
-      throw failure('Conflict', message, error.hintText);
+      throw blockedBy(edit.key, error.text);
     }
   }
   return plans;
+}
+
+/** Returns the error for an undo that is rejected entirely because of one key. */
+export function blockedBy(
+  key: Uint8Array,
+  cause: CodedError['text'] = editsMessage('keyOrLeaseChanged'),
+): Error {
+  const message = editsMessage('blockedBy', { key: Buffer.from(key).toString(), cause });
+  return failure('Conflict', message, editsMessage('seeHistory'));
 }

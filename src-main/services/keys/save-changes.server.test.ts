@@ -145,3 +145,33 @@ it('undoes no key while one has a later change, and all keys once that is undone
   await undo(first.undoId);
   expect(await contents()).toEqual({});
 });
+
+it('undoes no key if a write races with the undo, and can undo them later', async () => {
+  const { undoId } = await save(await draft({ a: '1', b: '1' }));
+  const pinned = etcd.pinnedTo((await etcd.range(ALL)).header?.clusterId ?? 0n);
+  let racingId: string | undefined;
+  vi.spyOn(etcd, 'pinnedTo').mockReturnValueOnce({
+    ...pinned,
+    txn: async (...request) => {
+      racingId ??= (await save(await draft({ b: '2' }))).undoId;
+      return pinned.txn(...request);
+    },
+  });
+  await expect(undo(undoId)).rejects.toThrow(/because of b/);
+  expect(await contents()).toEqual({ a: '1', b: '2' });
+  await undo(racingId);
+  await undo(undoId);
+  expect(await contents()).toEqual({});
+});
+
+it('rejects the undo and its preview if a deleted key was created and deleted again', async () => {
+  await put('b', 'old');
+  const { undoId = '' } = await save(await draft({ a: '1', b: null }));
+  await put('b', 'theirs');
+  await etcd.deleteRange({ key: Buffer.from('b') });
+  await expect(bulk.checkUndo(undoId, new AbortController().signal)).rejects.toThrow(
+    /because of b/,
+  );
+  await expect(undo(undoId)).rejects.toThrow(/because of b/);
+  expect(await contents()).toEqual({ a: '1' });
+});

@@ -3,6 +3,7 @@
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
+import { CodedError } from '#base/errors.ts';
 import type {
   BulkAction,
   BulkCheck,
@@ -25,7 +26,7 @@ import { type RunProgress, runBulk } from './bulk-runner.ts';
 import { checkCreateOnly, checkReading, firstKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import type { ImportChoice } from './key-import.ts';
-import { isRevert, type OperationFile, type Work } from './operation-file.ts';
+import { editOf, isRevert, type OperationFile, type Work } from './operation-file.ts';
 import { OperationFolder, type StoredOperation } from './operation-folder.ts';
 import {
   canResume,
@@ -165,7 +166,8 @@ export class BulkOperations implements Disposable {
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, retry: { ...this.#retry, signal } };
     const steps = remainingUndo(source, { of: id, edit }, before?.now.at ?? null);
-    return checkUndo(etcd, steps, (before ?? undone).now.uncertain, signal);
+    const rejectsConflicts = edit?.keys !== undefined && before === undefined;
+    return checkUndo(etcd, steps, (before ?? undone).now.uncertain, { signal, rejectsConflicts });
   }
 
   /** Records the edits of one save, even while an operation is running, and returns the id that undoes it. */
@@ -314,7 +316,10 @@ export class BulkOperations implements Disposable {
     const steps = stepsOf({ etcd, connection: this.#etcd, folder, id, journal, retry });
     const { now: resumeFrom, inFlight } = journal;
     const options = { ...retry, journal, resumeFrom, inFlight, onProgress: publish };
-    const { thrown, ...end } = await runBulk(pinned, steps, options);
+    const rejectsConflicts = editOf(journal.begun.work)?.keys !== undefined;
+    const { thrown, ...end } = await runBulk(pinned, steps, { ...options, rejectsConflicts });
+    const isRejected =
+      rejectsConflicts && thrown instanceof CodedError && thrown.code === 'Conflict';
     // An operation that stops because the app exits counts as interrupted, not as cancelled.
     if (this.#isDisposed && end.ended === 'cancelled') end.ended = null;
     try {
@@ -326,6 +331,8 @@ export class BulkOperations implements Disposable {
         await journal.close();
       }
       if (end.ended === 'done') await folder.removeImport(id);
+      // A rejected undo leaves no record, so the next attempt is planned again.
+      if (isRejected) await folder.remove(id);
       await folder.prune();
     } finally {
       this.#running = null;

@@ -20,6 +20,7 @@ import {
   toReads,
   toTxn,
 } from '../bulk-change.ts';
+import { blockedBy } from '../edit-undo.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { resend } from './txn-outcome.ts';
 
@@ -94,6 +95,8 @@ export interface BulkOptions extends RetryOptions {
   resumeFrom?: RunProgress;
   /** The attempt that was in flight when the operation was interrupted. Its outcome is unknown. */
   inFlight?: Attempt | null;
+  /** Fails with Conflict instead of skipping a step, as long as nothing has been written. */
+  rejectsConflicts?: boolean;
   onProgress?: (now: Readonly<RunProgress>) => void;
 }
 
@@ -208,9 +211,14 @@ class BulkRun {
         response === 'leaseEnded'
           ? await this.#withEndedLeases(steps)
           : conflicting(steps, response);
+      const skipped = [...out.values()].flat();
+      if (this.#options.rejectsConflicts && this.#now.changed === 0 && skipped[0] !== undefined) {
+        await this.#options.journal?.answered(null, [], this.#now);
+        throw blockedBy(skipped[0].key);
+      }
       steps = steps.filter((step) => !out.has(step));
       const size = left.size + sizeOfAll([...out.keys()]);
-      left = { keys: [...left.keys, ...[...out.values()].flat()], size };
+      left = { keys: [...left.keys, ...skipped], size };
     }
     await this.#settle({ steps, left, reach }, null);
   }

@@ -1,6 +1,7 @@
 /** Counts the keys that an undo restores, deletes and skips. */
 import { MAX_BULK_SAMPLE, type UndoCheck } from '#contract/keys/bulk.ts';
 import { type BulkChange, type BulkStep, StepBatcher } from '../bulk-change.ts';
+import { blockedBy } from '../edit-undo.ts';
 import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { OperationFile } from './operation-file.ts';
@@ -22,12 +23,12 @@ export class LeaseCheck {
   }
 }
 
-/** Evaluates the conditions of the steps with reads. */
+/** Evaluates the conditions of the steps with reads. With `rejectsConflicts`, it throws instead of skipping a step. */
 export async function checkUndo(
   etcd: PlanEtcd,
   steps: AsyncIterable<BulkStep>,
   uncertain: number,
-  signal: AbortSignal,
+  { signal, rejectsConflicts }: { signal: AbortSignal; rejectsConflicts: boolean },
 ): Promise<UndoCheck> {
   const check: UndoCheck = { restores: 0, deletes: 0, skipped: 0, uncertain, sample: [] };
   const lookup = new KeyLookup(etcd, { keysOnly: true });
@@ -42,6 +43,7 @@ export async function checkUndo(
       for (const change of step.changes) {
         const isModified = (found.shift()?.modRevision ?? 0) !== change.expectModRevision;
         isSkipped ||= isModified || (await isExpired(change));
+        if (isSkipped && rejectsConflicts) throw blockedBy(change.key);
       }
       const isDeleted = isDeletion(step);
       check[isSkipped ? 'skipped' : isDeleted ? 'deletes' : 'restores'] += 1;

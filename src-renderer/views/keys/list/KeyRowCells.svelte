@@ -11,6 +11,7 @@ import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { excerptOf } from '../search/query.ts';
 import type { Columns } from './list-mode.svelte.ts';
+import { maskCredentials } from './mask-credentials.ts';
 import RowBadges from './RowBadges.svelte';
 
 interface Props {
@@ -31,6 +32,9 @@ const viewMessages = useMessages(keysMessages);
 const { live } = $derived(model.browser);
 const item = $derived(live.current(row));
 const value = $derived(model.previews.of(item));
+const found = $derived(item === row ? inValue : null);
+/** An excerpt waits for the preview, because the start of the value can show that it is a credential. */
+const preview = $derived(value && maskCredentials(row.key, value.preview, found));
 const text = $derived(name.shown);
 const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
 </script>
@@ -56,14 +60,14 @@ const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
   </span>
   {#if columns.value}
     <span role="gridcell" class="mono ell dim" class:previous={value !== null && !model.previews.isCurrent(item)} data-testid="key-row-value">
-      {#if inValue !== null && item === row}
-        {@const { before, match, after } = excerptOf(inValue)}
+      {#if found !== null && preview !== null && preview.kind !== 'masked'}
+        {@const { before, match, after } = excerptOf(found)}
         <span class="excerpt"
           ><span class="ell before"><bdi dir="ltr">{before}</bdi></span><mark>{match}</mark><span
             class="ell">{after}</span
           ></span
         >
-      {:else if value !== null}<PreviewText preview={value.preview} />{/if}
+      {:else if preview !== null}<PreviewText {preview} />{/if}
     </span>
   {/if}
   {#if columns.size}

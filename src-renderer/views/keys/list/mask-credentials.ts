@@ -1,19 +1,37 @@
+import type { TextMatch } from '#contract/keys/search.ts';
 import type { ValuePreview } from '#contract/values/preview.ts';
 import { plainText } from '#lib/bytes.ts';
 
 const WORDS =
-  'passw(?:or)?d|passphrase|pwd|secret|token|credential|(?:api|access|private|signing|encryption)[-_./]?key';
-const IN_NAME = new RegExp(`${WORDS}|[-_./]pass$|\\.key$`, 'i');
-/** Matches a field with such a name, a URL or DSN with a password, a private key and a JSON Web Token. */
-const IN_TEXT = new RegExp(
-  `(?:${WORDS})[\\w-]*["']?\\s*[:=>]|://[^/\\s]*:[^/\\s]+@|:\\S+@tcp\\(|PRIVATE KEY|\\beyJ[\\w-]+\\.eyJ`,
-  'i',
-);
+  'passw(?:or)?d|passphrase|pwd|secret|token|credential|(?:api|access|account|master|private|signing|encryption)[-_./]?key';
+const IN_NAME = new RegExp(`${WORDS}|(?:^|[-_./])pass$|[-_.]key$`, 'i');
+const IN_TEXT = [
+  // A field with such a name.
+  new RegExp(`(?:${WORDS})[\\w-]*\\\\?["']?\\s*[:=>]`, 'i'),
+  /(?:(?<![a-z])(?:pass|auth|authorization)|_key)\\?["']?\s*[:=>]/i,
+  // A URL or DSN with a password.
+  /:\/\/[^/\s:]*:[^/\s]+@|:[^\s:]+@tcp\(/,
+  // A private key, a bearer token and a JSON Web Token.
+  /PRIVATE KEY|\bBearer \S{8}|\beyJ[\w-]{8}/,
+];
 
-/** Masks a preview that looks like a credential, because the list shows values that the user has not asked for. */
-export function maskCredentials(key: Uint8Array, preview: ValuePreview): ValuePreview {
-  const { kind, text } = preview;
-  if (kind !== 'text' && kind !== 'decoded') return preview;
-  const isCredential = IN_NAME.test(plainText(key)) || IN_TEXT.test(text);
+/** Guesses from the key's name and a part of its value whether the value holds a credential. */
+function mayBeCredential(key: Uint8Array, text: string): boolean {
+  return IN_NAME.test(plainText(key)) || IN_TEXT.some((pattern) => pattern.test(text));
+}
+
+/**
+ * Masks a preview that looks like a credential, because the list shows values that the user has not asked for. `found`
+ * is the excerpt of a search, which can come from beyond the preview.
+ */
+export function maskCredentials(
+  key: Uint8Array,
+  preview: ValuePreview,
+  found: TextMatch | null = null,
+): ValuePreview {
+  const excerpt = found === null ? '' : found.before + found.match + found.after;
+  const isCredential = [preview.text, excerpt].some(
+    (text) => text !== '' && mayBeCredential(key, text),
+  );
   return isCredential ? { ...preview, kind: 'masked', text: '' } : preview;
 }

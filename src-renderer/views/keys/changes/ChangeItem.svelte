@@ -5,7 +5,10 @@ import Button from '#components/controls/Button.svelte';
 import DiffView from '#components/DiffView.svelte';
 import ExactText from '#components/ExactText.svelte';
 import { valueMessages } from '#components/values/messages.ts';
+import PreviewText from '#components/values/PreviewText.svelte';
 import RevealButton from '#components/values/RevealButton.svelte';
+import type { KeyPreview } from '#contract/keys/search.ts';
+import { plainPreview } from '#contract/values/preview.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
@@ -14,18 +17,21 @@ import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import { kindLabel } from '../detail/kind-label.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
 import { TextIssue } from '../detail/text-issue.svelte.ts';
+import { maskCredentials } from '../list/mask-credentials.ts';
 import { keysMessages } from '../messages.ts';
 import { keyChangesMessages } from './messages.ts';
 
 interface Props {
   draft: Draft;
+  /** The value that a deletion removes. It is null for a missing key, and undefined until it has been read. */
+  deleted: KeyPreview | null | undefined;
   onopen: () => void;
   ondiscard: () => void;
   /** Resolves the draft's conflict in its favour. */
   onrebase: () => void;
 }
 
-const { draft, onopen, ondiscard, onrebase }: Props = $props();
+const { draft, deleted, onopen, ondiscard, onrebase }: Props = $props();
 const w = useMessages(keyChangesMessages);
 const viewMessages = useMessages(keysMessages);
 const detailMessages = useMessages(keyDetailMessages);
@@ -40,6 +46,7 @@ const { save, bytes } = $derived(draft);
 const kind = $derived(draft.change ?? 'edit');
 const name = $derived(displayBytes(draft.key));
 const isSaving = $derived(save.kind === 'saving');
+const canReveal = $derived(draft.hasSecrets && kind !== 'delete');
 const canMerge = $derived(save.kind === 'conflict' && save.theirs !== null && kind !== 'delete');
 const checked = new TextIssue(() => ({ language: draft.checkedAs, text: draft.text }));
 
@@ -48,10 +55,17 @@ const replaced = $derived.by(() => {
   if (save.kind === 'conflict') return save.theirs?.value ?? null;
   return kind === 'edit' ? draft.baseValue : null;
 });
+/** A deletion shows no diff, even in a conflict, because the user may never have opened the value. */
+const removed = $derived.by(() => {
+  if (replaced === null) return deleted;
+  const preview = maskCredentials(draft.key, plainPreview(draft.key, replaced));
+  return { valueBytes: replaced.length, preview };
+});
 const rows = $derived.by(() => {
+  if (kind === 'delete') return [];
   const text = replaced && draft.shownAs(replaced);
   const from = text === null ? [] : splitLines(text);
-  const to = kind === 'delete' ? [] : splitLines(draft.text);
+  const to = splitLines(draft.text);
   const hunks = diffLines(from, to);
   return hunks.length === 0 ? [] : diffRows(from, to, hunks);
 });
@@ -62,7 +76,7 @@ const rows = $derived.by(() => {
     <Badge tone={TONES[kind]}>{w(`kind_${kind}`)}</Badge>
     <h3 class="mono grow"><ExactText shown={name} /></h3>
     {#if draft.mayBeSaved}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
-    {#if draft.hasSecrets}<RevealButton {isRevealed} onchange={(on) => (isRevealed = on)} />{/if}
+    {#if canReveal}<RevealButton {isRevealed} onchange={(on) => (isRevealed = on)} />{/if}
     <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>
       {w(canMerge ? 'merge' : 'open')}
     </Button>
@@ -83,10 +97,10 @@ const rows = $derived.by(() => {
   {:else if !bytes.ok && kind !== 'delete'}
     <p class="t-danger">{w('invalid')}</p>
   {/if}
-  {#if draft.hasSecrets && !isRevealed}
+  {#if canReveal && !isRevealed}
     <p class="dim">{valueText('masked')}</p>
   {:else if rows.length > 0}
-    {#if checked.found !== null && kind !== 'delete'}
+    {#if checked.found !== null}
       {@const { line, message } = checked.found}
       <p class="t-warn">
         {detailMessages('issueLine', { language: kindLabel(detailMessages, draft.checkedAs), line, message })}
@@ -95,7 +109,12 @@ const rows = $derived.by(() => {
     <div class:long={rows.length > MAX_INLINE_ROWS}>
       <DiffView {rows} label={name} isInline={rows.length <= MAX_INLINE_ROWS} testid="change-diff" />
     </div>
-  {:else if bytes.ok && kind !== 'delete'}
+  {:else if kind === 'delete'}
+    <p class="deleted dim ell" data-testid="change-deleted">
+      {#if removed === null}{w('missing')}
+      {:else if removed !== undefined}{formatBytes(removed.valueBytes)} · <PreviewText preview={removed.preview} />{/if}
+    </p>
+  {:else if bytes.ok}
     <p class="dim">
       {viewMessages('changed', { size: formatBytes(bytes.bytes.length), was: formatBytes(replaced?.length ?? 0) })}
     </p>
@@ -119,6 +138,10 @@ const rows = $derived.by(() => {
   h3 {
     font-size: inherit;
     overflow-wrap: anywhere;
+  }
+  /* The buttons below must not move when the value arrives. */
+  .deleted {
+    height: 1lh;
   }
   .long {
     display: flex;

@@ -5,6 +5,7 @@ import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import { Latest } from '#components/values/latest.svelte.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SaveResult } from '#contract/keys/save.ts';
 import { storePrefixOf } from '#contract/kubernetes/store.ts';
@@ -39,6 +40,7 @@ const { changed } = $derived(editor);
 const { stop, error, savedKeys } = $derived(review);
 const obstacle = $derived(props.refusal ?? (review.isBlocked ? w('blocked') : null));
 const hasDeletions = $derived(changed.some(({ change }) => change === 'delete'));
+const deleted = new Latest(() => review.previewDeletions());
 const namesOf = (keys: readonly Uint8Array[]) => keys.map(displayBytes).join(', ');
 const isOpen = () => model.dialog?.kind === 'review' && model.dialog.review === review;
 
@@ -119,10 +121,14 @@ function resolve(action: () => void): void {
   {:else if stop?.kind === 'tooLarge'}
     <Notice tone="danger">{w('tooLarge', { size: formatBytes(MAX_SAVE_BYTES) })}</Notice>
   {/if}
+  {#if deleted.error !== undefined}
+    <Notice tone="warn">{w('previewFailed', { error: errorText(deleted.error) })}</Notice>
+  {/if}
   <ul>
     {#each changed as draft (draft)}
       <ChangeItem
         {draft}
+        deleted={deleted.value?.get(draft)}
         onopen={() => open(draft)}
         ondiscard={() => resolve(() => editor.discard(draft))}
         onrebase={() => resolve(() => draft.rebase())}

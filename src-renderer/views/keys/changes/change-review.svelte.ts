@@ -1,8 +1,11 @@
 import { asCallError, ContractCallError, type ContractClient } from '#api/client.ts';
 import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
+import type { KeyPreview } from '#contract/keys/search.ts';
 import { MAX_FRAME_BYTES } from '#contract/wire.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { Editor, Encoded } from '../detail/drafts/editor.svelte.ts';
+import { BATCH_KEYS } from '../list/key-previews.svelte.ts';
+import { maskCredentials } from '../list/mask-credentials.ts';
 
 /** The limit on the old and new values of one save, which travel to the main process in one frame. */
 export const MAX_SAVE_BYTES = MAX_FRAME_BYTES / 2;
@@ -43,6 +46,22 @@ export class ChangeReview {
 
   get error(): ContractCallError | null {
     return this.stop && 'error' in this.stop ? ContractCallError.from(this.stop.error) : null;
+  }
+
+  /** Previews the current values of the keys to delete, masked as in the list. Null stands for a missing key. */
+  async previewDeletions(): Promise<Map<Draft, KeyPreview | null>> {
+    const drafts = this.editor.changed.filter(({ deleteAt }) => deleteAt !== undefined);
+    const found = new Map<Draft, KeyPreview | null>();
+    while (drafts.length > 0) {
+      const batch = drafts.splice(0, BATCH_KEYS);
+      const input = { clusterId: this.#clusterId, keys: batch.map(({ key }) => key) };
+      const { previews } = await this.#client.call('keys.previews', input);
+      for (const [i, draft] of batch.entries()) {
+        const read = previews[i] ?? null;
+        found.set(draft, read && { ...read, preview: maskCredentials(draft.key, read.preview) });
+      }
+    }
+    return found;
   }
 
   /** Returns null if nothing was sent. */

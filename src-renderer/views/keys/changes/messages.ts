@@ -45,6 +45,8 @@ const en = {
     one: '1 change was saved, and can be undone in History: {keys}',
     other: '{n} changes were saved, and can be undone in History: {keys}',
   },
+  previewFailed: 'Cannot read the values to delete: {error}',
+  missing: 'This key no longer exists.',
   willDelete: 'This key will be deleted when you save all changes.',
   cancelDeletion: 'Keep key',
 } as const satisfies Catalogue;
@@ -82,6 +84,8 @@ const zh: Translation<typeof en> = {
   split: '分多个事务保存',
   tooLarge: '新旧值合计超过 {size}。请单独保存最大的键。',
   partial: '已保存 {n} 项更改，可在“历史”中撤销：{keys}',
+  previewFailed: '无法读取待删除的值：{error}',
+  missing: '该键已不存在。',
   willDelete: '保存所有更改时将删除该键。',
   cancelDeletion: '保留该键',
 };

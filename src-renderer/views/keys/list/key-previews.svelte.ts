@@ -8,7 +8,7 @@ import { maskCredentials } from './mask-credentials.ts';
 /** The pause after scrolling, so that rows that only pass by are not read. */
 const DELAY_MS = 60;
 /** The number of keys per call. */
-const BATCH_KEYS = 40;
+export const BATCH_KEYS = 40;
 const MAX_CACHED = 2_000;
 /** A preview costs a read of the complete value, so large values are read at no more than about 4 MB a second. */
 const BYTES_PER_MS = 4_000;

@@ -35,8 +35,8 @@ export function keepKeys(
   client: ContractClient,
   cluster: ClusterSummary,
 ): KeptKeys {
-  // A connection that switches to another store must not show the keys of the previous one.
-  const name = `keys of ${cluster.etcdClusterId ?? ''} ${cluster.databaseUrl ?? ''}`;
+  // A connection that switches to another store or user must not show the keys of the previous one.
+  const name = `keys of ${cluster.etcdClusterId ?? ''} ${cluster.databaseUrl ?? ''} ${cluster.user ?? ''}`;
   const kept = app.keep(
     cluster.id,
     name,

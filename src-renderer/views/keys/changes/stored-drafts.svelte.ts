@@ -27,7 +27,7 @@ export class StoredDrafts {
 
   /**
    * Gives the drafts to an editor, and returns the number that were restored from the store. A connection gets a new
-   * editor when its cluster ID changes.
+   * editor when its cluster ID or user changes.
    */
   async attach(editor: Editor): Promise<number> {
     const previous = this.#editor;

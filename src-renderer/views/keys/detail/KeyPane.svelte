@@ -107,7 +107,7 @@ const isFollowed = $derived(
   tab === 'value' && browser.past === null && app.cluster !== null && can(app.cluster, 'watch'),
 );
 $effect(() => {
-  const followed = isFollowed ? key : null;
+  const followed = isFollowed && !opened.isDenied ? key : null;
   if (followed === null) return undefined;
   return untrack(() => live.follow(followed, () => opened.update()));
 });

@@ -71,3 +71,14 @@ it('an update keeps an unchanged key, and takes another value at the same revisi
   await opened.update();
   expect([opened.detail?.value[0], opened.changes]).toEqual([2, 1]);
 });
+
+it.each([
+  ['PermissionDenied', true],
+  ['Unavailable', false],
+] as const)('a read that fails with %s sets isDenied to %s', async (code, isDenied) => {
+  const fake = new FakeClient();
+  fake.answer('keys.get', () => Promise.reject(new ContractCallError(code, code)));
+  const opened = new OpenKey(fake.client, 'dev');
+  await opened.open(new Uint8Array([1]));
+  expect(opened.isDenied).toBe(isDenied);
+});

@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import { asCallError, type ContractClient } from '#api/client.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { equalBytes } from '#lib/bytes.ts';
 
@@ -32,6 +32,10 @@ export class OpenKey {
   }
 
   readonly detail = $derived(this.state.kind === 'ready' ? this.state.detail : null);
+  /** Such a key must not be followed, because every rejected watch costs the server a login. */
+  readonly isDenied = $derived(
+    this.state.kind === 'failed' && asCallError(this.state.error).code === 'PermissionDenied',
+  );
 
   open(key: Uint8Array): Promise<void> {
     this.key = key;

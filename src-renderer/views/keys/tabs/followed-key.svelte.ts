@@ -30,7 +30,7 @@ export class FollowedKey {
       return () => opened.close();
     });
     $effect(() => {
-      if (key === null || !isLive) return undefined;
+      if (key === null || !isLive || opened.isDenied) return undefined;
       return untrack(() => this.live.follow(key, () => opened.update()));
     });
   }

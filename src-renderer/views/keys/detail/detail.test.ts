@@ -7,7 +7,7 @@ import { utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { check, format } from './code-editor/languages.ts';
 import { MergeModel } from './conflicts/merge.svelte.ts';
-import type { DraftRecord } from './drafts/draft.svelte.ts';
+import { Draft, type DraftRecord } from './drafts/draft.svelte.ts';
 import { DraftJournal, MAX_JOURNAL_CHARS } from './drafts/draft-journal.ts';
 import { DraftPersister, type DraftStore, MAX_STORED_BYTES } from './drafts/draft-store.ts';
 import { KeyHistory } from './key-history.svelte.ts';
@@ -182,6 +182,20 @@ describe('persisted drafts', () => {
     journal(texts).write(new Map([['61', record('a', 'x'.repeat(MAX_JOURNAL_CHARS))]]));
     expect(journal(texts).read().size).toBe(0);
     expect(() => new DraftJournal(null, 'c').write(new Map())).not.toThrow();
+  });
+
+  it('keep the mark of a save whose outcome is unknown', async () => {
+    const [store, texts] = [new Store(), new Texts()];
+    const keeper = new DraftPersister(store, journal(texts), 'c');
+    await keeper.load();
+    const draft = Draft.restore(record('a', '1'));
+    keeper.sync([draft.record()]);
+    await keeper.flush();
+    draft.mayBeSaved = true;
+    keeper.sync([draft.record()]);
+    keeper.leave();
+    const restored = await new DraftPersister(store, journal(texts), 'c').load();
+    expect(restored.map(Draft.restore)).toMatchObject([{ mayBeSaved: true }]);
   });
 
   it('are limited in size, and those that do not fit are reported', async () => {

@@ -58,8 +58,8 @@ function jsonOf(record: DraftRecord): Record<string, unknown> {
 }
 
 function recordOf(value: unknown): DraftRecord | undefined {
-  const { key, baseValue, baseModRevision, mode, text, oneLine, message, lease, deleteAt } =
-    Object(value);
+  const { key, baseValue, baseModRevision, mode, text, oneLine } = Object(value);
+  const { message, lease, deleteAt, mayBeSaved } = Object(value);
   if (typeof key !== 'string' || typeof baseValue !== 'string' || typeof text !== 'string') {
     return undefined;
   }
@@ -76,6 +76,7 @@ function recordOf(value: unknown): DraftRecord | undefined {
   };
   if (typeof lease === 'string') record.lease = lease;
   if (Number.isSafeInteger(deleteAt)) record.deleteAt = deleteAt;
+  if (mayBeSaved === true) record.mayBeSaved = true;
   if (message == null) return record;
   const stored = fromBase64(String(message.stored));
   return stored === null

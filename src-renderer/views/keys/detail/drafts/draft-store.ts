@@ -128,6 +128,7 @@ function sameRecord(a: DraftRecord, b: DraftRecord | undefined): boolean {
     a.mode === b.mode &&
     a.lease === b.lease &&
     a.deleteAt === b.deleteAt &&
+    a.mayBeSaved === b.mayBeSaved &&
     a.oneLine === b.oneLine &&
     a.baseModRevision === b.baseModRevision
   );

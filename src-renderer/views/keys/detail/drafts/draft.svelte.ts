@@ -49,6 +49,7 @@ export interface DraftRecord {
   message?: DraftMessage;
   lease?: string | undefined;
   deleteAt?: number | undefined;
+  mayBeSaved?: true;
 }
 
 /** Shorter single-line JSON is edited without indenting it. */
@@ -132,6 +133,7 @@ export class Draft {
     draft.message = record.message ?? null;
     draft.lease = record.lease;
     draft.deleteAt = record.deleteAt;
+    draft.mayBeSaved = record.mayBeSaved === true;
     draft.mode = record.mode;
     draft.oneLine = record.oneLine;
     draft.canBeOneLine ||= record.oneLine;
@@ -184,7 +186,17 @@ export class Draft {
 
   record(): DraftRecord {
     const { key, baseValue, baseModRevision, mode, text, oneLine, message, lease, deleteAt } = this;
-    const record = { key, baseValue, baseModRevision, mode, text, oneLine, lease, deleteAt };
+    const record: DraftRecord = {
+      key,
+      baseValue,
+      baseModRevision,
+      mode,
+      text,
+      oneLine,
+      lease,
+      deleteAt,
+    };
+    if (this.mayBeSaved) record.mayBeSaved = true;
     return message === null ? record : { ...record, message };
   }
 

@@ -189,8 +189,9 @@ export class Editor {
   markSaved(draft: Draft, { typed, value }: Encoded, revision: number): void {
     draft.mayBeSaved = false;
     const now = draft.bytes;
-    if (now.ok && !equalBytes(now.bytes, typed)) {
-      // The user kept typing during the save, so rebase the draft on the saved value.
+    if (!now.ok || !equalBytes(now.bytes, typed) || draft.deleteAt !== undefined) {
+      // The user changed the draft during the save, so rebase it on the saved value.
+      draft.deleteAt &&= revision;
       draft.baseValue = typed;
       draft.message &&= { ...draft.message, stored: value };
       draft.baseModRevision = revision;

@@ -261,3 +261,15 @@ describe('a draft', () => {
     expect(text(store.now?.value)).toBe('v');
   });
 });
+
+test('a save keeps an incomplete text and a deletion that were entered while it ran', async () => {
+  const fake = new FakeClient();
+  fake.answer('keys.put', () => ({ revision: 6 }));
+  const editor = new Editor(fake.client, 'dev', () => {});
+  for (const key of 'ab') editor.begin(detail(key, 'old'), 'hex')?.type('01');
+  const saves = editor.drafts.map((draft) => editor.save(draft));
+  editor.of(utf8('a'))?.type('01 02 0');
+  editor.deleteLater([detail('b', 'old')]);
+  await Promise.all(saves);
+  expect(editor.changed).toMatchObject([{ text: '01 02 0', baseModRevision: 6 }, { deleteAt: 6 }]);
+});

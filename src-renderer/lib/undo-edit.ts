@@ -31,6 +31,11 @@ export function undoAction(
     };
     const onEnd = (error: unknown) => {
       if (error !== null && asCallError(error).code === 'Cancelled') return;
+      // The operation continues in the main process if only the window has lost its connection.
+      if (error !== null && last && (last.ended === null || last.changed + last.uncertain > 0)) {
+        app.toasts.failed(w('unconfirmed', { error: errorText(error) }));
+        return;
+      }
       if (error !== null || last === undefined || last.changed === 0) {
         const cause = error === null ? w('skipped') : errorText(error);
         app.toasts.failed(w(isRedo ? 'redoFailed' : 'undoFailed', { error: cause }));

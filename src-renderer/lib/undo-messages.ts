@@ -12,6 +12,7 @@ const en = {
   partial:
     'Restored only {changed} of {total} keys. The others or their leases have changed since.',
   skipped: 'The key or its lease has changed since.',
+  unconfirmed: 'Keys may have been restored; check the operation in History. {error}',
   undoFailed: 'Cannot undo: {error}',
   redoFailed: 'Cannot redo: {error}',
 } as const;
@@ -29,6 +30,7 @@ export const undoMessages: Messages<typeof en> = {
     leasesDropped: '已在修订版本 {revision} 恢复；租约已过期的键不再带租约。',
     partial: '仅恢复了 {total} 个键中的 {changed} 个，其余的键或其租约之后已发生变化。',
     skipped: '该键或其租约之后已发生变化。',
+    unconfirmed: '键可能已恢复，请在“历史”中检查该操作。{error}',
     undoFailed: '无法撤销：{error}',
     redoFailed: '无法重做：{error}',
   },

@@ -1,0 +1,22 @@
+import { expect, it, vi } from 'vitest';
+import { ContractCallError } from '#api/client.ts';
+import { FakeClient } from '#testing/fake-client.ts';
+import type { AppContext } from './context.ts';
+import { undoAction } from './undo-edit.ts';
+
+it.each([
+  [{ ended: 'failed', changed: 0, uncertain: 0 }, 'undoFailed'],
+  [{ ended: 'failed', changed: 0, uncertain: 2 }, 'unconfirmed'],
+  [{ ended: 'failed', changed: 128, uncertain: 0 }, 'unconfirmed'],
+  [{ ended: null, changed: 0, uncertain: 0 }, 'unconfirmed'],
+])('reports an error after the progress %o as %s', (progress, message) => {
+  const fake = new FakeClient();
+  const failed = vi.fn();
+  const i18n = { messages: () => (id: string) => id };
+  const app = { toasts: { failed }, i18n, cluster: null } as unknown as AppContext;
+  undoAction(app, fake.client, 'dev', { key: new Uint8Array([1]), undoId: '1' })?.run();
+  const stream = fake.lastStream('keys.bulkUndo');
+  stream.push(progress);
+  stream.end(new ContractCallError('Unavailable', 'lost'));
+  expect(failed.mock.calls).toEqual([[message]]);
+});

@@ -28,8 +28,8 @@ const en = {
     'Another client wrote this key at revision {revision}. Your change would replace that value.',
   removed: 'Another client deleted this key.',
   conflict:
-    'The transaction wrote nothing, because another client changed {keys}. Your changes are kept.',
-  failed: 'The transaction wrote nothing: {error}',
+    'The last transaction wrote nothing, because another client changed {keys}. Your changes are kept.',
+  failed: 'The last transaction wrote nothing: {error}',
   unknown:
     'It is unknown whether the marked changes were saved. Save again to find out; nothing is written twice.',
   mayBeSaved: 'Outcome unknown',

@@ -55,10 +55,11 @@ $effect(() => {
 });
 
 // The default second cluster is chosen once per route, so that a change of health cannot redirect a write.
-const isLoaded = $derived(clusters !== null && access.isLoaded);
+const hasClusters = $derived(clusters !== null);
+const isLoaded = $derived(hasClusters && access.isLoaded);
 const route = $derived(JSON.stringify(params));
 const request = $derived.by(() => {
-  void [isLoaded, route];
+  void [hasClusters, isLoaded, route];
   return untrack(() => requestOf(withReadablePrefix(params), cluster, clusters ?? []));
 });
 const requestText = $derived(isLoaded ? JSON.stringify(request) : '');
@@ -156,7 +157,7 @@ function closeCopy(hasWritten: boolean): void {
       />
     </div>
   </header>
-  <SidesBar {route} {request} clusters={clusters ?? [cluster]} onchoose={compare} />
+  {#if clusters !== null}<SidesBar {route} {request} {clusters} onchoose={compare} />{/if}
   {#if model.isKept}
     <Notice testid="diff-kept">
       {w('kept')}

@@ -31,7 +31,9 @@ const first = $derived(entry?.changes[0]);
 const count = $derived(entry === null ? 0 : keyCount(entry));
 const state = $derived(operation === null ? 'done' : operations.stateOf(operation));
 const atMs = $derived(operation?.startedAtMs ?? entry?.atMs ?? null);
-const isNamedByTitle = $derived(Boolean(operation?.edit ?? operation?.action));
+const isNamedByTitle = $derived(
+  Boolean(operation?.edit ?? operation?.action) || (operation?.kind === 'undo' && count > 1),
+);
 
 function firstKeyOf(other: HistoryRow | undefined): string | undefined {
   const key = other?.entry?.changes[0]?.key;
@@ -65,7 +67,7 @@ function firstKeyOf(other: HistoryRow | undefined): string | undefined {
     <ChangeSummary summary={entry.summary} {fallback} isChanged={first.kind === 'changed'} />
   {/if}
 </span>
-<span role="gridcell" class="faint">{atMs === null ? '' : formatWhen(atMs, app.nowMs)}</span>
+<span role="gridcell" class="faint"><span class="ell">{atMs === null ? '' : formatWhen(atMs, app.nowMs)}</span></span>
 <span role="gridcell" class="faint">{revisionOf(row) === 0 ? '' : formatInteger(revisionOf(row))}</span>
 
 <style>

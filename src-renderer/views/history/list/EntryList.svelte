@@ -115,7 +115,7 @@ function onrange(_from: number, to: number): void {
   }
   .cells {
     display: grid;
-    grid-template-columns: minmax(0, 5fr) minmax(0, 4fr) 124px 76px;
+    grid-template-columns: minmax(0, 5fr) minmax(0, 4fr) 148px 76px;
     align-items: center;
     gap: var(--s-3);
     height: 100%;
@@ -137,6 +137,14 @@ function onrange(_from: number, to: number): void {
     font-variant-numeric: tabular-nums;
   }
   @container (max-width: 680px) {
+    .cells {
+      grid-template-columns: minmax(0, 3fr) minmax(0, 2fr) 92px;
+    }
+    .cells > :global(:nth-child(4)) {
+      display: none;
+    }
+  }
+  @container (max-width: 480px) {
     .cells {
       grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
     }

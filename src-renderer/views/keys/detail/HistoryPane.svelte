@@ -13,6 +13,7 @@ import DiffBody from '#components/values/DiffBody.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
+import { displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
 import { isTextField } from '#lib/keyboard.ts';
@@ -118,10 +119,11 @@ function cancelRestore(): void {
 async function restore(): Promise<void> {
   if (entry === null || restoreRefusal !== null) return;
   const { revision } = entry;
+  const names = { key: displayShort(key, 80), cluster: app.cluster?.name ?? clusterId };
   try {
     const now = await history.restore(revision, modRevision);
     const undo = undoAction(app, client, clusterId, { key, undoId: history.undoId }, onundone);
-    app.toasts.done(w('restored', { revision, now }), undo);
+    app.toasts.done(w('restored', { ...names, revision }), undo);
     onrestored(now);
   } catch (error) {
     const isConflict = asCallError(error).code === 'Conflict';

@@ -150,9 +150,9 @@ const en = {
   restoreKeepsLease: 'The lease of that version is not restored, only its value.',
   restoreGoneText:
     'Recreates the key with the value of revision {revision}, only if the key still does not exist.',
-  restoreDo: 'Restore {revision}',
+  restoreDo: 'Restore revision {revision}',
   restoring: 'Restoring',
-  restored: 'Restored revision {revision} as {now}.',
+  restored: 'Restored {key} in {cluster} to its value at revision {revision}.',
   restoreConflict:
     'The key has changed, so nothing was written. Review the new value and try again.',
   restoreFailed: 'Cannot restore: {error}',
@@ -327,9 +327,9 @@ const zh: Translation<typeof en> = {
   restorePermanent: '该版本绑定了租约，恢复后的键将不会过期。',
   restoreKeepsLease: '只恢复该版本的值，不恢复其租约。',
   restoreGoneText: '用修订版本 {revision} 的值重新创建此键，仅当它仍不存在时。',
-  restoreDo: '恢复 {revision}',
+  restoreDo: '恢复修订版本 {revision}',
   restoring: '正在恢复',
-  restored: '已将修订版本 {revision} 恢复为 {now}。',
+  restored: '已将 {cluster} 中的 {key} 恢复为修订版本 {revision} 的值。',
   restoreConflict: '这个键在此期间已被修改。没有写入任何内容，请重新查看。',
   restoreFailed: '恢复失败：{error}',
   cancel: '取消',

@@ -236,22 +236,24 @@ export function focus(): void {
       ]}
     />
   {/if}
-  {#if isReview}
-    <Button testid="review-back" onclick={() => (draft.stage = 'edit')}>{w('backToEdit')}</Button>
-  {:else}
-    <Button testid="draft-discard" onclick={ondiscard}>{viewMessages('discard')}</Button>
-  {/if}
-  <Button
-    variant={hasOtherChanges ? 'default' : 'primary'}
-    kbd={app.shortcuts.display('mod+s')}
-    disabled={!bytes.ok || !draft.isChanged || refusal !== null}
-    title={refusal ?? problem ?? ''}
-    busy={isSaving}
-    busyLabel={viewMessages('saving')}
-    bind:element={saveButton}
-    testid={isReview ? 'draft-confirm' : 'draft-save'}
-    onclick={onsave}
-  >{isReview || !reviewFirst ? saveLabel : w('review')}</Button>
+  <div class="buttons">
+    {#if isReview}
+      <Button testid="review-back" onclick={() => (draft.stage = 'edit')}>{w('backToEdit')}</Button>
+    {:else}
+      <Button testid="draft-discard" onclick={ondiscard}>{viewMessages('discard')}</Button>
+    {/if}
+    <Button
+      variant={hasOtherChanges ? 'default' : 'primary'}
+      kbd={app.shortcuts.display('mod+s')}
+      disabled={!bytes.ok || !draft.isChanged || refusal !== null}
+      title={refusal ?? problem ?? ''}
+      busy={isSaving}
+      busyLabel={viewMessages('saving')}
+      bind:element={saveButton}
+      testid={isReview ? 'draft-confirm' : 'draft-save'}
+      onclick={onsave}
+    >{isReview || !reviewFirst ? saveLabel : w('review')}</Button>
+  </div>
 </div>
 
 <style>
@@ -282,6 +284,10 @@ export function focus(): void {
     justify-content: flex-end;
     padding-block: var(--s-1);
     min-height: 44px;
+  }
+  .buttons {
+    display: flex;
+    gap: var(--s-2);
   }
   .save .ell {
     flex: 1 1 auto;

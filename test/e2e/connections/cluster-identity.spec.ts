@@ -42,8 +42,8 @@ test.describe('cluster identity check', inFull, () => {
     await expect(page.getByTestId('cluster-replaced')).toBeVisible();
     await expect(page.getByTestId('wrong-cluster')).toHaveCount(0);
     await expect(page.getByTestId('key-row').filter({ hasText: 'former' })).toHaveCount(0);
-    // The list may have been reloaded before the put.
-    await page.getByRole('button', { name: 'Refresh (R)' }).click();
+    // New rows wait while the pointer is over the list.
+    await page.mouse.move(0, 0);
     await expect(page.getByTestId('key-row')).toHaveText(/current/);
     await expect(page.getByText('m0 is leader')).toBeVisible();
     await screenshots(page, 'cluster-replaced');

@@ -67,7 +67,13 @@ it('a transaction is sent as entered, and added to the recent list after it runs
   const running = run.run(draft);
   const failure = [{ kind: 'get', key: utf8Encode('k') }];
   const [call] = fake.calls;
-  expect(call?.input).toEqual({ clusterId: 'c1', compare: [], success: [], failure });
+  expect(call?.input).toEqual({
+    clusterId: 'c1',
+    compare: [],
+    success: [],
+    failure,
+    undoable: true,
+  });
   call?.resolve({ succeeded: false, revision: 3, results: [] });
   await running;
   expect([run.done?.operations, recent.list.length]).toEqual([failure, 1]);

@@ -120,7 +120,12 @@ export class Router {
   }
 
   routeTo(clusterId: string, view: ViewName, params?: ViewParams): Route {
-    const place = params ?? this.placeOf(clusterId, view);
+    const { route } = this;
+    const isShown =
+      route.kind === 'cluster' && route.clusterId === clusterId && route.view === view;
+    // A view that is still loading has not reported its place yet.
+    const isLoading = isShown && !this.#places.has(`${clusterId}/${view}`);
+    const place = params ?? (isLoading ? route.params : this.placeOf(clusterId, view));
     return { kind: 'cluster', clusterId, view, params: place };
   }
 

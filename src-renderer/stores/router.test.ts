@@ -97,6 +97,13 @@ describe('Router', () => {
     expect(host.location.hash).toBe('#/c/dev/keys?search=a&key=ab');
   });
 
+  it('keeps the place when the current view is chosen again before it has loaded', () => {
+    const host = new Host();
+    host.location.hash = '#/c/dev/keys?search=a';
+    new Router(host, new Memory()).toView('dev', 'keys');
+    expect(host.location.hash).toBe('#/c/dev/keys?search=a');
+  });
+
   it('does not overwrite an address that has changed before hashchange fires', () => {
     const host = new Host();
     const router = new Router(host, new Memory());

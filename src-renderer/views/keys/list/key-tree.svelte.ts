@@ -53,6 +53,8 @@ export class KeyTree {
   /** The listed prefix. The root's own prefix is longer if a lone separator was skipped. */
   #prefix: Uint8Array = new Uint8Array();
   #root: Folder = newFolder(new Uint8Array(), 0);
+  /** The root that `rows` shows, or null before the first rows. It differs from `#root` during a refresh. */
+  #drawnRoot: Folder | null = null;
   #abort = new AbortController();
   #inView: readonly [from: number, to: number] = [0, -1];
 
@@ -71,7 +73,6 @@ export class KeyTree {
     revision: number,
     first?: Uint8Array,
   ): Promise<void> {
-    const before = this.#root;
     const isSame =
       equalBytes(this.#prefix, prefix) &&
       equalBytes(this.#separator, separator) &&
@@ -86,14 +87,16 @@ export class KeyTree {
     const root = newFolder(prefix, 0, first);
     root.isOpen = true;
     this.#root = root;
-    const kept = isSame ? this.#place() : null;
     if (!isSame) {
       this.rows = [];
       this.cursor = -1;
+      this.#drawnRoot = null;
     }
+    const before = this.#drawnRoot;
+    const kept = this.#place();
     await this.#read(root, abort.signal);
     await this.#skipLoneSeparator(root, abort.signal);
-    if (isSame) {
+    if (before !== null) {
       await this.#readAsFar(root, before.entries.length, abort.signal);
       await this.#reopen(root, openFolders(before), abort.signal);
     } else await this.#descend(root, abort.signal);
@@ -105,7 +108,7 @@ export class KeyTree {
   /** Reads the same folders at a newer revision into another tree, and leaves this one unchanged. */
   async reread(revision: number): Promise<KeyTree> {
     const tree = new KeyTree(this.#client, this.#clusterId);
-    tree.#root = this.#root;
+    tree.#drawnRoot = this.#drawnRoot;
     tree.#prefix = this.#prefix;
     tree.#separator = this.#separator;
     // Any other revision than 0 and the new one makes `show` reopen the folders.
@@ -326,6 +329,7 @@ export class KeyTree {
     };
     walk(this.#root);
     this.rows = rows;
+    this.#drawnRoot = this.#root;
     // Keep the cursor on the same entry when rows above it are added or removed.
     if (at !== null && nameOf(rows[this.cursor]) !== at) {
       this.cursor = rows.findIndex((row) => nameOf(row) === at);

@@ -77,6 +77,20 @@ function nameOf(row: TreeRow): string {
   return row.parent.problem === null ? '…' : '!';
 }
 
+test('expands a lone folder if a newer revision arrives before the first rows', async () => {
+  const tree = treeOf(new Store(['a/b/1', 'a/c/2']));
+  await Promise.all([tree.show(encode(''), SLASH, 7), tree.show(encode(''), SLASH, 8)]);
+  expect(drawn(tree)).toEqual(['-a/', '+a/b/', '+a/c/']);
+});
+
+test('keeps folders open if a refresh starts before the previous one has finished', async () => {
+  const tree = treeOf(new Store(['a/1', 'd/3']));
+  await tree.show(encode(''), SLASH, 7);
+  await tree.toggle(1);
+  await Promise.all([tree.show(encode(''), SLASH, 8), tree.show(encode(''), SLASH, 9)]);
+  expect(drawn(tree)).toEqual(['+a/', '-d/', 'd/3']);
+});
+
 test('loads only the folders that are opened', async () => {
   const store = new Store(['a/1', 'a/b/2', 'c', 'd/3']);
   const tree = treeOf(store);

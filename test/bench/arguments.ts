@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import type { AbuseScale } from './abuse/run.ts';
 import type { IdleScale } from './idle.ts';
-import type { WindowScale } from './window.ts';
+import type { WindowScale } from './ui/window.ts';
 import type { GrowthScale, Scale } from './workloads.ts';
 
 export interface BenchArguments {
@@ -17,6 +17,7 @@ export interface BenchArguments {
   connections: boolean;
   network: boolean;
   serverCost: boolean;
+  liveRows: boolean;
   /** Compares the node with one that records its requests, instead of with etcd. */
   recording: boolean;
   scale: Scale;
@@ -55,7 +56,7 @@ export const HELP = `npm run bench -- [options]
                     etcd's Go client, whose durations are fixed
   --rounds N        number of rounds per workload and server
   --seconds S       measured duration of each run
-  --keys N          number of keys for the restart, app (--growth --only app), database or server cost benchmark
+  --keys N          number of keys for the restart, app (--growth --only app), database, server cost or live rows benchmark
   --json FILE       write the results and a description of the machine to FILE
   --growth          plot speed against the number of keys, revisions and clients, in test-output/
   --abuse           measure a well-behaved client while another attacks the node; --only selects attacks
@@ -65,6 +66,7 @@ export const HELP = `npm run bench -- [options]
   --network         measure three members with round trips of 2 and 20 ms, a first list, and private memory
   --connections     measure the time from adding a cluster to listing its first keys, per connection method
   --server-cost     measure the CPU time and memory that each scan and each open view costs etcd
+  --live-rows       measure the UI's tasks while the key list follows 5,000 writes a second
   --recording       compare the node with one that records its requests, instead of with etcd
   --before FILE     compare with another build of the node, given its main.js
   --database [URL]  compare the node on PostgreSQL with kine and with a node on its own storage; creates its own
@@ -131,6 +133,7 @@ export function parseArguments(args: string[]): BenchArguments {
       network: { type: 'boolean', default: false },
       connections: { type: 'boolean', default: false },
       'server-cost': { type: 'boolean', default: false },
+      'live-rows': { type: 'boolean', default: false },
       recording: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true, default: [] },
       rounds: { type: 'string' },
@@ -166,6 +169,7 @@ export function parseArguments(args: string[]): BenchArguments {
     connections: values.connections,
     network: values.network,
     serverCost: values['server-cost'],
+    liveRows: values['live-rows'],
     recording: values.recording,
     scale: {
       ...base,

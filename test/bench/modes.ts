@@ -10,7 +10,7 @@ import { runIdle } from './idle.ts';
 import { LoadGenerator } from './load-generator.ts';
 import { networkTables, runNetwork } from './network.ts';
 import { abuseTable } from './report/abuse-table.ts';
-import { appGrowthTable, startTable, windowCpuTable } from './report/app-tables.ts';
+import { appGrowthTable, liveRowsTable, startTable, windowCpuTable } from './report/app-tables.ts';
 import { idleTable, recordingTable, sustainedTables } from './report/node-tables.ts';
 import type { PageTable } from './report/publish.ts';
 import { compact, markdownTable } from './report/table.ts';
@@ -19,6 +19,7 @@ import { runStart } from './start.ts';
 
 /** The directory for plots, relative to the project root. */
 const OUTPUT_DIR = 'test-output';
+const LIVE_ROWS_KEYS = 1_000_000;
 
 type BasePlan = Omit<Plan, 'generator'>;
 
@@ -39,6 +40,12 @@ export async function runMode(
     const { runServerCost } = await import('./server-cost/run.ts');
     const openMs = wanted.windowScale.durationMs;
     return { tables: await runServerCost({ ...plan, etcd, keys: wanted.keys, openMs }) };
+  }
+  if (wanted.liveRows) {
+    if (etcd === undefined) throw new Error('--live-rows needs etcd');
+    const { runLiveRows } = await import('./ui/live-rows.ts');
+    const keys = wanted.keys ?? LIVE_ROWS_KEYS;
+    return { tables: [liveRowsTable(await runLiveRows(etcd, keys), keys)] };
   }
   if (wanted.start) {
     if (etcd === undefined) throw new Error('--start needs etcd');
@@ -66,7 +73,7 @@ async function runWithoutLoad(wanted: BenchArguments, plan: BasePlan): Promise<O
   await runIdle({ ...plan, scale: wanted.idleScale });
   printResults(plan);
   // Imported lazily, because most benchmarks need no browser.
-  const { runWindow, WINDOWS, windowTable } = await import('./window.ts');
+  const { runWindow, WINDOWS, windowTable } = await import('./ui/window.ts');
   const windows = await runWindow({ ...plan, scale: wanted.windowScale });
   if (windows.size > 0) plan.say(`\n${windowTable(windows)}`);
   return {

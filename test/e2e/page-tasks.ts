@@ -43,10 +43,10 @@ interface TraceEvent {
   args?: { name?: string };
 }
 
-/** Summarizes durations, as in "3 of 50 ms and more, at most 71.0; 99% within 12.0 ms". */
-export function tell(values: readonly number[]): string {
+/** Summarizes durations, as in "3 of at least 50 ms, the longest 71.0 ms; 99% within 12.0 ms". */
+export function summarize(values: readonly number[]): string {
   const sorted = [...values].sort((a, b) => a - b);
   const at = (part: number) => (sorted[Math.floor(part * (sorted.length - 1))] ?? 0).toFixed(1);
   const blocks = values.filter((ms) => ms >= MAX_BLOCK_MS).length;
-  return `${blocks} of ${MAX_BLOCK_MS} ms and more, at most ${at(1)}; 99% within ${at(0.99)} ms`;
+  return `${blocks} of at least ${MAX_BLOCK_MS} ms, the longest ${at(1)} ms; 99% within ${at(0.99)} ms`;
 }

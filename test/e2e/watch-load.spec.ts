@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import type { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { expect, goTo, ownApp, test } from './fixtures.ts';
-import { FREEZE_MS, tell, traceTasks } from './page-tasks.ts';
+import { FREEZE_MS, summarize, traceTasks } from './page-tasks.ts';
 
 test.use({ firstRun: true });
 
@@ -134,8 +134,8 @@ test.describe(`${EVENTS_PER_SECOND} events a second for ${SECONDS} s`, () => {
       [
         `${Math.round((sent / ms) * 1_000)} events/s for ${(ms / 1_000).toFixed(1)} s`,
         `view says "${received}"`,
-        `${tasks.length} tasks, by the clock: ${tell(tasks.map(({ wallMs }) => wallMs))}`,
-        `by the processor: ${tell(tasks.map(({ cpuMs }) => cpuMs))}`,
+        `${tasks.length} tasks, wall time: ${summarize(tasks.map(({ wallMs }) => wallMs))}`,
+        `CPU time: ${summarize(tasks.map(({ cpuMs }) => cpuMs))}`,
         `long tasks observed: ${measured.blocks.length}`,
         `frames ${measured.frames}, slowest ${Math.round(measured.slowestFrameMs)} ms`,
         `heap ${mib(before)} to ${mib(after)} MiB, load ${loadavg()[0]?.toFixed(1)}`,

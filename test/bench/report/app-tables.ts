@@ -54,6 +54,41 @@ export function appGrowthTable(points: readonly Point[], keys: number): PageTabl
   };
 }
 
+export interface LiveRowsResult {
+  title: string;
+  /** The rate that etcd acknowledged. */
+  writesPerSecond: number;
+  /** How often the value of the first row changed on screen. */
+  updatesPerSecond: number;
+  /** The share of the time, from 0 to 1, in which the list was marked as outdated. */
+  outdatedShare: number;
+  /** The wall time of the renderer's longest task. */
+  longestTaskMs: number;
+  longTasks: number;
+}
+
+export function liveRowsTable(results: readonly LiveRowsResult[], keys: number): PageTable {
+  return {
+    name: 'live-rows',
+    head: [
+      `writes, among ${keys.toLocaleString('en-US')} keys`,
+      'rate',
+      'updates of the first row',
+      'marked as outdated',
+      'longest UI task',
+      'tasks over 50 ms',
+    ],
+    rows: results.map((result) => [
+      result.title,
+      `${result.writesPerSecond}/s`,
+      `${result.updatesPerSecond.toFixed(1)}/s`,
+      `${Math.round(100 * result.outdatedShare)}%`,
+      `${Math.round(result.longestTaskMs)} ms`,
+      String(result.longTasks),
+    ]),
+  };
+}
+
 /** What the commands and views cost a server of one size. Those that were not selected have no cost. */
 export interface StoreCosts {
   keys: number;

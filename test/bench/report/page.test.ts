@@ -14,6 +14,7 @@ import {
 } from '../workloads.ts';
 import {
   appGrowthTable,
+  liveRowsTable,
   type StoreCosts,
   serverCostTables,
   startTable,
@@ -93,7 +94,16 @@ function appTables(): PageTable[] {
   const points = ['app-import', 'app-search', 'app-leases']
     .flatMap((id) => [id, `${id}-cpu`])
     .map((figure) => ({ figure, engine: 'raftdeck', x: 1, y: 1 }));
+  const liveRows = titlesOf('live-rows').map((title) => ({
+    title,
+    writesPerSecond: 1,
+    updatesPerSecond: 1,
+    outdatedShare: 1,
+    longestTaskMs: 1,
+    longTasks: 1,
+  }));
   return [
+    liveRowsTable(liveRows, 1),
     startTable(new Map(titlesOf('start').map((title) => [title, [1]]))),
     windowCpuTable(windows, new Map(windows.map((name) => [name, { cpu: { nodes: 1, app: 1 } }]))),
     appGrowthTable(points, 1),

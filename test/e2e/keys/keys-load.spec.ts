@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { inFull } from '../../support/full.ts';
 import { expect, ownApp, putMany, test } from '../fixtures.ts';
-import { FREEZE_MS, type Task, tell, traceTasks } from '../page-tasks.ts';
+import { FREEZE_MS, summarize, type Task, traceTasks } from '../page-tasks.ts';
 
 /** For the full size: `RAFTDECK_LOAD_KEYS=1000000 npx playwright test … keys-load`. */
 const KEYS = Number(process.env.RAFTDECK_LOAD_KEYS ?? 100_000);
@@ -52,7 +52,7 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
     tag: [inFull.tag, ownApp.tag],
   }, async ({ page, target: { client } }) => {
     test.setTimeout(120_000 + KEYS * 0.6);
-    const told: string[] = [];
+    const report: string[] = [];
     const slow: Task[] = [];
     const measure = async (name: string, act: string, isDone: string) => {
       let ms = 0;
@@ -60,7 +60,9 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
         ms = await timed(page, act, isDone);
       });
       slow.push(...tasks.filter(({ cpuMs }) => cpuMs >= FREEZE_MS));
-      told.push(`${name}: ${Math.round(ms)} ms; tasks ${tell(tasks.map((task) => task.cpuMs))}`);
+      report.push(
+        `${name}: ${Math.round(ms)} ms; tasks ${summarize(tasks.map((task) => task.cpuMs))}`,
+      );
     };
     try {
       await putMany(client, KEYS, (i) => [nameOf(i), `of ${i}`]);
@@ -83,7 +85,7 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
         `rows('key-row').some((row) => /load.(099|100)/.test(row.textContent))`,
       );
       await measure('Home', `press('keys-list', 'Home')`, text('key-row', nameOf(0)));
-      await scroll(page, told, slow);
+      await scroll(page, report, slow);
       await measure('prefix', `type('/load/150/')`, text('key-row', nameOf(150 * KEYS_PER_FOLDER)));
       await measure('broad prefix', `type('/lo')`, text('key-row', nameOf(0)));
       await measure(
@@ -125,14 +127,14 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
       const inValue = text('key-row', `of ${KEYS - 1}`);
       await measure('and through all values', `one('find-values').click()`, inValue);
     } finally {
-      console.log([`${KEYS} keys, load ${loadavg()[0]?.toFixed(1)}`, ...told].join('\n  '));
+      console.log([`${KEYS} keys, load ${loadavg()[0]?.toFixed(1)}`, ...report].join('\n  '));
     }
     expect(slow).toEqual([]);
   });
 });
 
 /** Scrolls with the wheel for two seconds. Rows that have not loaded are drawn as placeholders. */
-async function scroll(page: Page, told: string[], slow: Task[]): Promise<void> {
+async function scroll(page: Page, report: string[], slow: Task[]): Promise<void> {
   await page.getByTestId('keys-list').hover();
   const tasks = await traceTasks(page, async () => {
     for (let i = 0; i < 60; i++) {
@@ -142,5 +144,7 @@ async function scroll(page: Page, told: string[], slow: Task[]): Promise<void> {
     await expect(page.getByTestId('key-row').first()).toBeVisible();
   });
   slow.push(...tasks.filter(({ cpuMs }) => cpuMs >= FREEZE_MS));
-  told.push(`scrolled by 60 turns of the wheel: tasks ${tell(tasks.map((task) => task.cpuMs))}`);
+  report.push(
+    `scrolled by 60 turns of the wheel: tasks ${summarize(tasks.map((task) => task.cpuMs))}`,
+  );
 }

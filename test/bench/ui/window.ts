@@ -1,10 +1,10 @@
 /** Measures the cost of the app and its nodes while the window is open on an idle local cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectToApp } from '#hosts/control/client.ts';
-import { closeChromium, hide, openInBrowser, type Served, serve } from '../e2e/hosts.ts';
-import { removeDir, tempDir } from '../support/tools.ts';
-import { childrenOf, cpuSeconds, familyOf, wakeUps } from './processes.ts';
-import { markdown } from './report/table.ts';
+import { closeChromium, hide, openInBrowser, type Served, serve } from '../../e2e/hosts.ts';
+import { removeDir, tempDir } from '../../support/tools.ts';
+import { childrenOf, cpuSeconds, familyOf, wakeUps } from '../processes.ts';
+import { markdown } from '../report/table.ts';
 
 export interface WindowScale {
   rounds: number;

@@ -59,7 +59,7 @@ for (const [name, wanted] of TARGETS)
   });
 
 function defineKv(connect: Connect): void {
-  it('puts, gets and deletes', async () => {
+  it('round-trips text, numbers, JSON and bytes, and returns previous values on put and delete', async () => {
     const client = connect();
     await client.put('kv/text').value('text');
     await client.put('kv/number').value(42);
@@ -81,7 +81,7 @@ function defineKv(connect: Connect): void {
     expect((await client.delete().key('kv/text').exec()).deleted).toBe('0');
   });
 
-  it('reads ranges: prefix, order, limit, revision', async () => {
+  it('reads a range by prefix or bounds, with a sort order, a limit or a past revision', async () => {
     const client = connect();
     for (const [key, value] of [
       ['c', '1'],

@@ -10,11 +10,14 @@ compatSuite(
   [],
   (compat) => {
     for (const section of SECTIONS) {
-      compat(section, async ({ address }) => {
-        const seen = await runSection(address, section);
-        expect(seen).toBeInstanceOf(Array);
-        return seen;
-      });
+      compat(
+        `gets the same results as on etcd in the script's section "${section}"`,
+        async ({ address }) => {
+          const seen = await runSection(address, section);
+          expect(seen).toBeInstanceOf(Array);
+          return seen;
+        },
+      );
     }
   },
   { needs: ['python3-etcd3'], options: inFull },

@@ -43,37 +43,40 @@ async function transcript(target: TestMember, commands: string[]): Promise<CtlRe
 }
 
 function defineLeases(compat: Compat): void {
-  compat('lease: grant, timetolive, list, keep-alive, revoke in every format', async (target) => {
-    const id = '70000000000007a1';
-    await withClients(target, (clients) => clients.grant(BigInt(`0x${id}`), 500));
-    const results = await transcript(target, [
-      `put lc/a 1 --lease=${id}`,
-      ...['', ' -w json', ' -w fields', ' -w table'].flatMap((format) => [
-        `lease list${format}`,
-        `lease timetolive ${id}${format}`,
-        `lease timetolive ${id} --keys${format}`,
-        `lease timetolive 0123${format}`,
-        `lease keep-alive ${id} --once${format}`,
-      ]),
-      'lease keep-alive 0123 --once',
-      'lease timetolive zz',
-      'lease grant',
-      'lease grant nonsense',
-      'lease grant 9000000001',
-      'lease revoke zz',
-      'lease revoke 0123',
-      `lease revoke ${id} -w json`,
-      'lease list',
-    ]);
-    const granted = (await etcdctlJson(target, ['lease', 'grant', '100'])) as { ID: string };
-    const hex = BigInt(granted.ID).toString(16);
-    const plain = await etcdctl(target, ['lease', 'grant', '-w', 'fields', '120']);
-    results.push(hide(plain), ...(await transcript(target, [`lease revoke ${hex}`])));
-    for (const lease of /"ID" : (-?\d+)/.exec(plain.stdout)?.slice(1) ?? []) {
-      await withClients(target, (clients) => clients.revoke(BigInt(lease)));
-    }
-    return results;
-  });
+  compat(
+    'lease: every subcommand prints the same output or error as on etcd, in every format',
+    async (target) => {
+      const id = '70000000000007a1';
+      await withClients(target, (clients) => clients.grant(BigInt(`0x${id}`), 500));
+      const results = await transcript(target, [
+        `put lc/a 1 --lease=${id}`,
+        ...['', ' -w json', ' -w fields', ' -w table'].flatMap((format) => [
+          `lease list${format}`,
+          `lease timetolive ${id}${format}`,
+          `lease timetolive ${id} --keys${format}`,
+          `lease timetolive 0123${format}`,
+          `lease keep-alive ${id} --once${format}`,
+        ]),
+        'lease keep-alive 0123 --once',
+        'lease timetolive zz',
+        'lease grant',
+        'lease grant nonsense',
+        'lease grant 9000000001',
+        'lease revoke zz',
+        'lease revoke 0123',
+        `lease revoke ${id} -w json`,
+        'lease list',
+      ]);
+      const granted = (await etcdctlJson(target, ['lease', 'grant', '100'])) as { ID: string };
+      const hex = BigInt(granted.ID).toString(16);
+      const plain = await etcdctl(target, ['lease', 'grant', '-w', 'fields', '120']);
+      results.push(hide(plain), ...(await transcript(target, [`lease revoke ${hex}`])));
+      for (const lease of /"ID" : (-?\d+)/.exec(plain.stdout)?.slice(1) ?? []) {
+        await withClients(target, (clients) => clients.revoke(BigInt(lease)));
+      }
+      return results;
+    },
+  );
 
   compat('lease keep-alive continues until the lease is revoked', async (target) => {
     await withClients(target, (clients) => clients.grant(0x7a2n, 3));
@@ -140,7 +143,7 @@ function defineLocks(compat: Compat): void {
 }
 
 function defineHousekeeping(compat: Compat): void {
-  compat('alarm: list and disarm', async (target) => {
+  compat('alarm: NOSPACE is listed and blocks puts until it is disarmed', async (target) => {
     const none = await transcript(target, ['alarm list', 'alarm disarm', 'alarm list -w json']);
     await withClients(target, async (clients) => {
       const { header } = await clients.range({ key: Buffer.of(1) });
@@ -170,7 +173,7 @@ function defineHousekeeping(compat: Compat): void {
   });
 
   compat(
-    'endpoint health and status in every format, with and without --cluster',
+    'endpoint: health and status print the same fields as on etcd, with and without --cluster',
     async (target) => {
       const results = await transcript(target, [
         'endpoint health',
@@ -203,18 +206,21 @@ function defineHousekeeping(compat: Compat): void {
     },
   );
 
-  compat('defrag with and without --cluster, and version', async (target) => {
-    const results = await transcript(target, ['defrag', 'defrag --cluster', 'version', 'get x']);
-    expect(results[0]?.stdout).toBe('Finished defragmenting etcd member[<address>]\n');
-    return results.map(({ stdout, ...rest }) => ({
-      ...rest,
-      stdout: stdout.replaceAll('http://', ''),
-    }));
-  });
+  compat(
+    'defrag and version print the same output as on etcd, and defrag accepts --cluster',
+    async (target) => {
+      const results = await transcript(target, ['defrag', 'defrag --cluster', 'version', 'get x']);
+      expect(results[0]?.stdout).toBe('Finished defragmenting etcd member[<address>]\n');
+      return results.map(({ stdout, ...rest }) => ({
+        ...rest,
+        stdout: stdout.replaceAll('http://', ''),
+      }));
+    },
+  );
 
   // This puts and deletes 10,000 keys of 1 kB. `check perf` is not run, because it takes a minute at any load.
   compat(
-    'check datascale',
+    'check datascale: succeeds, and cleans up its keys as on etcd',
     async (target) => {
       const { code, stdout, error } = await etcdctl(target, [
         ...['check', 'datascale', '--load=s', '--auto-compact', '--auto-defrag'],

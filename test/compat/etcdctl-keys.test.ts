@@ -59,7 +59,7 @@ async function decoded(
 const FILL = ['put gk/b 3', 'put gk/a 1', 'put gk/c 2', 'put gk/a 5', 'put gl/x 9'];
 
 function defineReads(compat: Compat): void {
-  compat('get: every flag', async (target) => {
+  compat('get: prints the same output or error as on etcd with every flag', async (target) => {
     const base = await revisionOf(target);
     await transcript(target, FILL);
     return transcript(target, [
@@ -97,59 +97,65 @@ function defineReads(compat: Compat): void {
     ]);
   });
 
-  compat('get, put, del and txn as protobuf', async (target) => {
-    const base = await revisionOf(target);
-    const answers = [
-      await decoded(target, ['put', 'pb/a', '1'], PutResponse),
-      await decoded(target, ['put', 'pb/a', '2', '--prev-kv'], PutResponse),
-      await decoded(target, ['get', 'pb/', '--prefix'], RangeResponse),
-      await decoded(
-        target,
-        ['txn'],
-        TxnResponse,
-        'ver("pb/a") = "2"\n\nget pb/a\nput pb/b x\n\n\n',
-      ),
-      await decoded(target, ['del', 'pb/', '--prefix', '--prev-kv'], DeleteRangeResponse),
-    ];
-    return mask(answers, base);
-  });
+  compat(
+    'get, put, del and txn print the same responses as on etcd with -w protobuf',
+    async (target) => {
+      const base = await revisionOf(target);
+      const answers = [
+        await decoded(target, ['put', 'pb/a', '1'], PutResponse),
+        await decoded(target, ['put', 'pb/a', '2', '--prev-kv'], PutResponse),
+        await decoded(target, ['get', 'pb/', '--prefix'], RangeResponse),
+        await decoded(
+          target,
+          ['txn'],
+          TxnResponse,
+          'ver("pb/a") = "2"\n\nget pb/a\nput pb/b x\n\n\n',
+        ),
+        await decoded(target, ['del', 'pb/', '--prefix', '--prev-kv'], DeleteRangeResponse),
+      ];
+      return mask(answers, base);
+    },
+  );
 }
 
 function defineWrites(compat: Compat): void {
-  compat('put: every flag, and values from standard input', async (target) => {
-    const base = await revisionOf(target);
-    await etcdctl(target, ['put', 'pi/plain'], 'from\nstandard input\n');
-    await etcdctl(target, ['put', 'pi/empty'], '');
-    await etcdctl(target, ['put', 'pi/binary'], '\u0000\u0001\u0002');
-    await withClients(target, (clients) => clients.grant(0x7901n, 600));
-    const results = await transcript(target, [
-      'get pi/ --prefix -w json',
-      'put pi/a 1 --prev-kv',
-      'put pi/a 2 --prev-kv',
-      'put pi/a --ignore-value --lease=7901',
-      'put pi/a --ignore-value --prev-kv',
-      'put pi/a 3 --ignore-lease',
-      'put pi/a x --ignore-value',
-      'put pi/a 4 --ignore-lease --lease=7901',
-      'put pi/none 4 --ignore-lease',
-      'put pi/b 1 --lease=7901',
-      'put pi/b 1 --lease=7902',
-      'put pi/b 1 --lease=zz',
-      'get pi/ --prefix -w json',
-      'put pi/a 5 -w json --prev-kv',
-      'put pi/a 6 -w fields --prev-kv',
-      'put pi/a 7 -w table',
-      ['put', '--', 'pi/dash', '-value'],
-      'get pi/dash',
-      ['put', '', 'x'],
-      'put',
-    ]);
-    await withClients(target, (clients) => clients.revoke(0x7901n));
-    expect(results[0]).toMatchObject({ code: 0 });
-    return [base > 0, results];
-  });
+  compat(
+    'put: behaves as on etcd with every flag, and with a value from standard input',
+    async (target) => {
+      const base = await revisionOf(target);
+      await etcdctl(target, ['put', 'pi/plain'], 'from\nstandard input\n');
+      await etcdctl(target, ['put', 'pi/empty'], '');
+      await etcdctl(target, ['put', 'pi/binary'], '\u0000\u0001\u0002');
+      await withClients(target, (clients) => clients.grant(0x7901n, 600));
+      const results = await transcript(target, [
+        'get pi/ --prefix -w json',
+        'put pi/a 1 --prev-kv',
+        'put pi/a 2 --prev-kv',
+        'put pi/a --ignore-value --lease=7901',
+        'put pi/a --ignore-value --prev-kv',
+        'put pi/a 3 --ignore-lease',
+        'put pi/a x --ignore-value',
+        'put pi/a 4 --ignore-lease --lease=7901',
+        'put pi/none 4 --ignore-lease',
+        'put pi/b 1 --lease=7901',
+        'put pi/b 1 --lease=7902',
+        'put pi/b 1 --lease=zz',
+        'get pi/ --prefix -w json',
+        'put pi/a 5 -w json --prev-kv',
+        'put pi/a 6 -w fields --prev-kv',
+        'put pi/a 7 -w table',
+        ['put', '--', 'pi/dash', '-value'],
+        'get pi/dash',
+        ['put', '', 'x'],
+        'put',
+      ]);
+      await withClients(target, (clients) => clients.revoke(0x7901n));
+      expect(results[0]).toMatchObject({ code: 0 });
+      return [base > 0, results];
+    },
+  );
 
-  compat('del: every flag', async (target) => {
+  compat('del: deletes and prints the same keys as on etcd with every flag', async (target) => {
     const results = [];
     for (const del of [
       'del dk/a',
@@ -177,36 +183,40 @@ function defineWrites(compat: Compat): void {
     return results;
   });
 
-  compat('txn: from standard input, in every format', async (target) => {
-    await transcript(target, ['put tk/a 1', 'put tk/b 2']);
-    const base = await revisionOf(target);
-    const results = [];
-    const guards = 'mod("tk/none") = "0"\nval("tk/a") = "1"\nver("tk/b") > "0"\nc("tk/b") != "0"\n';
-    for (const [input, ...flags] of [
-      [`${guards}\nget tk/a\nput tk/c "a value"\ndel tk/none\n\nget tk/b\n\n`],
-      ['val("tk/a") < "1"\n\nput tk/x no\n\nget tk/ --prefix\nput tk/d \'yes\'\n\n'],
-      [`${guards}\nget tk/a\nput tk/a 1 --prev-kv\ndel tk/d --prev-kv\n\n\n`, '-w', 'json'],
-      ['\nget tk/a\nput tk/a 1\ndel tk/none\n\n\n', '-w', 'fields'],
-      ['\nget tk/a --rev=1000000\n\n\n'],
-      ['\nput tk/a 1\nput tk/a 2\n\n\n'],
-      ['nonsense\n\n\n\n'],
-      ['val("tk/a") ~ "1"\n\n\n\n'],
-      ['\nfly tk/a\n\n\n'],
-      ['lease("tk/a") = "0"\n\nget tk/a --keys-only\n\n\n'],
-    ] as [string, ...string[]][]) {
-      const { stdout, ...rest } = await etcdctl(target, ['txn', ...flags], input);
-      results.push({ ...rest, stdout: hide(stdout, base) });
-    }
-    // Interactive mode prompts for each part.
-    const asked = await etcdctl(
-      target,
-      ['txn', '-i'],
-      'val("tk/a") = "1"\n\nget tk/a\n\nget tk/b\n\n',
-    );
-    expect(asked.stdout).toContain('success requests (get, put, del):');
-    results.push(asked);
-    return results;
-  });
+  compat(
+    'txn: prints the same output as on etcd for valid, invalid and interactive input',
+    async (target) => {
+      await transcript(target, ['put tk/a 1', 'put tk/b 2']);
+      const base = await revisionOf(target);
+      const results = [];
+      const guards =
+        'mod("tk/none") = "0"\nval("tk/a") = "1"\nver("tk/b") > "0"\nc("tk/b") != "0"\n';
+      for (const [input, ...flags] of [
+        [`${guards}\nget tk/a\nput tk/c "a value"\ndel tk/none\n\nget tk/b\n\n`],
+        ['val("tk/a") < "1"\n\nput tk/x no\n\nget tk/ --prefix\nput tk/d \'yes\'\n\n'],
+        [`${guards}\nget tk/a\nput tk/a 1 --prev-kv\ndel tk/d --prev-kv\n\n\n`, '-w', 'json'],
+        ['\nget tk/a\nput tk/a 1\ndel tk/none\n\n\n', '-w', 'fields'],
+        ['\nget tk/a --rev=1000000\n\n\n'],
+        ['\nput tk/a 1\nput tk/a 2\n\n\n'],
+        ['nonsense\n\n\n\n'],
+        ['val("tk/a") ~ "1"\n\n\n\n'],
+        ['\nfly tk/a\n\n\n'],
+        ['lease("tk/a") = "0"\n\nget tk/a --keys-only\n\n\n'],
+      ] as [string, ...string[]][]) {
+        const { stdout, ...rest } = await etcdctl(target, ['txn', ...flags], input);
+        results.push({ ...rest, stdout: hide(stdout, base) });
+      }
+      // Interactive mode prompts for each part.
+      const asked = await etcdctl(
+        target,
+        ['txn', '-i'],
+        'val("tk/a") = "1"\n\nget tk/a\n\nget tk/b\n\n',
+      );
+      expect(asked.stdout).toContain('success requests (get, put, del):');
+      results.push(asked);
+      return results;
+    },
+  );
 }
 
 function defineWatches(compat: Compat): void {
@@ -225,44 +235,50 @@ function defineWatches(compat: Compat): void {
     return session.lines.map((line) => hide(line, base));
   }
 
-  compat('watch: from a start revision, in every format', async (target) => {
-    const results = [];
-    // The first element is the number of lines that follow the line with the last key.
-    for (const [following, ...flags] of [
-      [1],
-      [1, '--prev-kv'],
-      [0, '-w', 'json'],
-      [5, '-w', 'fields'],
-      [1, '--hex'],
-    ] as [number, ...string[]][]) {
-      const from = `--rev=${(await revisionOf(target)) + 1}`;
-      const session = new EtcdctlSession(target, ['watch', 'wr/', '--prefix', from, ...flags]);
-      const base = await revisionOf(target);
-      await transcript(target, ['put wr/a 1', 'put wr/a 2', 'del wr/a', 'put wr/end x']);
-      const ends = ['wr/end', 'd3IvZW5k', String.raw`\x65\x6e\x64`];
-      await session.until((lines) => {
-        const last = lines.findIndex((line) => ends.some((end) => line.includes(end)));
-        return last >= 0 && lines.length > last + following;
-      });
-      await session.stop();
-      // The number of revisions per response depends on timing.
-      const lines = session.lines.map((line) => hide(line, base));
-      results.push(flags[1] === 'json' || flags[1] === 'fields' ? eventsIn(lines) : lines);
-    }
-    return results;
-  });
-
-  compat('watch: one key, a range, a prefix', async (target) => {
-    const seen = [
-      await watched(target, ['wk/end']),
-      await watched(target, ['wk/b', 'wk/f']),
-      await watched(target, ['wk/', '--prefix']),
-    ];
-    for (const lines of seen) expect(lines).toContain('wk/end');
-  });
+  compat(
+    'watch: prints the same events as on etcd from a start revision, in every format',
+    async (target) => {
+      const results = [];
+      // The first element is the number of lines that follow the line with the last key.
+      for (const [following, ...flags] of [
+        [1],
+        [1, '--prev-kv'],
+        [0, '-w', 'json'],
+        [5, '-w', 'fields'],
+        [1, '--hex'],
+      ] as [number, ...string[]][]) {
+        const from = `--rev=${(await revisionOf(target)) + 1}`;
+        const session = new EtcdctlSession(target, ['watch', 'wr/', '--prefix', from, ...flags]);
+        const base = await revisionOf(target);
+        await transcript(target, ['put wr/a 1', 'put wr/a 2', 'del wr/a', 'put wr/end x']);
+        const ends = ['wr/end', 'd3IvZW5k', String.raw`\x65\x6e\x64`];
+        await session.until((lines) => {
+          const last = lines.findIndex((line) => ends.some((end) => line.includes(end)));
+          return last >= 0 && lines.length > last + following;
+        });
+        await session.stop();
+        // The number of revisions per response depends on timing.
+        const lines = session.lines.map((line) => hide(line, base));
+        results.push(flags[1] === 'json' || flags[1] === 'fields' ? eventsIn(lines) : lines);
+      }
+      return results;
+    },
+  );
 
   compat(
-    'watch: several watches and a progress request in one interactive session',
+    'watch: prints the event of a key that is watched alone, in a range or by prefix',
+    async (target) => {
+      const seen = [
+        await watched(target, ['wk/end']),
+        await watched(target, ['wk/b', 'wk/f']),
+        await watched(target, ['wk/', '--prefix']),
+      ];
+      for (const lines of seen) expect(lines).toContain('wk/end');
+    },
+  );
+
+  compat(
+    'watch: serves several watches and a progress request in one interactive session',
     async (target) => {
       const session = new EtcdctlSession(target, ['watch', '-i']);
       const from = (await revisionOf(target)) + 1;
@@ -310,7 +326,7 @@ function eventsIn(lines: string[]): string[] {
 
 function defineCompact(compat: Compat): void {
   compat(
-    'compact: with --physical, and with a compacted, future or invalid revision',
+    'compact: behaves as on etcd with --physical, and with a compacted, future or invalid revision',
     async (target) => {
       await transcript(target, ['put cp/a 1', 'put cp/a 2', 'put cp/a 3', 'put cp/a 4']);
       const now = await revisionOf(target);

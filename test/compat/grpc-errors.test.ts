@@ -138,7 +138,7 @@ const failures: [string, GrpcFailure, (clients: GrpcClients) => Promise<unknown>
   ],
   ['compact: a future revision', FUTURE, async (c) => c.compact((await c.revision()) + 1)],
   [
-    'compact: twice',
+    'compact: a repeated revision',
     COMPACTED,
     async (c) => {
       await c.set('a', '1');
@@ -219,7 +219,9 @@ compatSuite(
   'errors over gRPC',
   ['--max-txn-ops', String(MAX_TXN_OPS), '--max-request-bytes', String(MAX_REQUEST_BYTES)],
   (compat) => {
-    for (const [name, expected, run] of failures) compat(name, failing(expected, run));
+    for (const [name, expected, run] of failures) {
+      compat(`${name} fails with "${expected.message}"`, failing(expected, run));
+    }
     compat(
       'accepts a request below the size limit, and rejects one above it or above the transport limit',
       sizes,

@@ -34,47 +34,50 @@ function kvCases(compat: Compat): Define {
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 function defineRanges(compat: Define): void {
-  compat('range: limits, counts, sorts and revision filters', async (clients) => {
-    for (const [key, value] of [
-      ['ra/c', '2'],
-      ['ra/a', '3'],
-      ['ra/b', '1'],
-      ['ra/a', '4'],
-    ] as const) {
-      await clients.set(key, value);
-    }
-    const now = await clients.revision();
-    const all = { key: bytes('ra/'), rangeEnd: bytes('ra0') };
-    const answers = [];
-    for (const request of [
-      all,
-      { ...all, limit: 2 },
-      { ...all, limit: 3 },
-      { ...all, countOnly: true },
-      { ...all, countOnly: true, limit: 1 },
-      { ...all, keysOnly: true },
-      { ...all, sortOrder: Order.DESCEND, sortTarget: Sort.KEY },
-      { ...all, sortOrder: Order.ASCEND, sortTarget: Sort.VALUE, limit: 1 },
-      { ...all, sortOrder: Order.DESCEND, sortTarget: Sort.CREATE },
-      { ...all, sortOrder: Order.NONE, sortTarget: Sort.MOD },
-      { ...all, minModRevision: now - 1, limit: 1 },
-      { ...all, maxModRevision: now - 1 },
-      { ...all, minCreateRevision: now - 2, maxCreateRevision: now - 2 },
-      { ...all, revision: now - 2 },
-      { ...all, revision: now - 2, countOnly: true },
-      { ...all, serializable: true },
-      { key: bytes('ra/b') },
-      { key: bytes('ra/b'), rangeEnd: bytes('\0'), limit: 2 },
-      { key: bytes('ra/b'), rangeEnd: bytes('ra/a') },
-      { key: bytes('ra/b'), rangeEnd: bytes('ra/b') },
-      { key: bytes('ra/none') },
-    ]) {
-      answers.push(await clients.range(request));
-    }
-    expect(answers[1]).toMatchObject({ count: 3, more: true });
-    expect(answers[3]).toMatchObject({ count: 3, more: false, kvs: [] });
-    return answers;
-  });
+  compat(
+    'range: applies limits, counts, sorts and revision filters as etcd does',
+    async (clients) => {
+      for (const [key, value] of [
+        ['ra/c', '2'],
+        ['ra/a', '3'],
+        ['ra/b', '1'],
+        ['ra/a', '4'],
+      ] as const) {
+        await clients.set(key, value);
+      }
+      const now = await clients.revision();
+      const all = { key: bytes('ra/'), rangeEnd: bytes('ra0') };
+      const answers = [];
+      for (const request of [
+        all,
+        { ...all, limit: 2 },
+        { ...all, limit: 3 },
+        { ...all, countOnly: true },
+        { ...all, countOnly: true, limit: 1 },
+        { ...all, keysOnly: true },
+        { ...all, sortOrder: Order.DESCEND, sortTarget: Sort.KEY },
+        { ...all, sortOrder: Order.ASCEND, sortTarget: Sort.VALUE, limit: 1 },
+        { ...all, sortOrder: Order.DESCEND, sortTarget: Sort.CREATE },
+        { ...all, sortOrder: Order.NONE, sortTarget: Sort.MOD },
+        { ...all, minModRevision: now - 1, limit: 1 },
+        { ...all, maxModRevision: now - 1 },
+        { ...all, minCreateRevision: now - 2, maxCreateRevision: now - 2 },
+        { ...all, revision: now - 2 },
+        { ...all, revision: now - 2, countOnly: true },
+        { ...all, serializable: true },
+        { key: bytes('ra/b') },
+        { key: bytes('ra/b'), rangeEnd: bytes('\0'), limit: 2 },
+        { key: bytes('ra/b'), rangeEnd: bytes('ra/a') },
+        { key: bytes('ra/b'), rangeEnd: bytes('ra/b') },
+        { key: bytes('ra/none') },
+      ]) {
+        answers.push(await clients.range(request));
+      }
+      expect(answers[1]).toMatchObject({ count: 3, more: true });
+      expect(answers[3]).toMatchObject({ count: 3, more: false, kvs: [] });
+      return answers;
+    },
+  );
 
   compat('range: binary keys are returned in byte order', async (clients) => {
     const prefix = 'by/';
@@ -94,7 +97,7 @@ function defineRanges(compat: Define): void {
     return [answer];
   });
 
-  compat('range: long keys and values', async (clients) => {
+  compat('range: returns a 20 kB key with a 500 kB value', async (clients) => {
     const key = bytes(`lo/${'k'.repeat(20_000)}`);
     await clients.put({ key, value: bytes('v'.repeat(500_000)) });
     await clients.put({ key: Buffer.concat([key, bytes('x')]), value: bytes('') });
@@ -105,22 +108,25 @@ function defineRanges(compat: Define): void {
 }
 
 function defineWrites(compat: Define): void {
-  compat('put: versions, previous values, ignored value and lease', async (clients) => {
-    await clients.grant(7001n, 600);
-    const key = bytes('pu/a');
-    const answers: unknown[] = [
-      await clients.put({ key, value: bytes('1'), lease: 7001n, prevKv: true }),
-      await clients.put({ key, value: bytes('2'), ignoreLease: true, prevKv: true }),
-      await clients.put({ key, ignoreValue: true, prevKv: true }),
-      await clients.range({ key }),
-      await clients.deleteRange({ key, prevKv: true }),
-      await clients.put({ key, value: bytes('3') }),
-      await clients.range({ key }),
-    ];
-    expect(answers[6]).toMatchObject({ kvs: [{ version: 1 }] });
-    await clients.revoke(7001n);
-    return answers;
-  });
+  compat(
+    'put: honours prevKv, ignoreValue and ignoreLease, and restarts the version after a delete',
+    async (clients) => {
+      await clients.grant(7001n, 600);
+      const key = bytes('pu/a');
+      const answers: unknown[] = [
+        await clients.put({ key, value: bytes('1'), lease: 7001n, prevKv: true }),
+        await clients.put({ key, value: bytes('2'), ignoreLease: true, prevKv: true }),
+        await clients.put({ key, ignoreValue: true, prevKv: true }),
+        await clients.range({ key }),
+        await clients.deleteRange({ key, prevKv: true }),
+        await clients.put({ key, value: bytes('3') }),
+        await clients.range({ key }),
+      ];
+      expect(answers[6]).toMatchObject({ kvs: [{ version: 1 }] });
+      await clients.revoke(7001n);
+      return answers;
+    },
+  );
 
   compat('deleteRange: deletes one key, several keys or none', async (clients) => {
     for (const key of ['de/a', 'de/b', 'de/c']) await clients.set(key, key);
@@ -189,63 +195,69 @@ function defineTxns(compat: Define): void {
     },
   );
 
-  compat('txn: nested transactions', async (clients) => {
-    await clients.set('ne/a', '1');
-    const isOne = {
-      result: Result.EQUAL,
-      target: Of.VALUE,
-      key: bytes('ne/a'),
-      targetUnion: { $case: 'value' as const, value: bytes('1') },
-    };
-    const both = { success: [put('ne/y', 'then')], failure: [put('ne/y', 'else')] };
-    return [
-      await clients.txn({
-        compare: [isOne],
-        success: [
-          put('ne/x', '1'),
-          nested({ compare: [isOne], ...both }),
-          nested({ success: [get('ne/', 'ne0'), del('ne/a')] }),
-          get('ne/', 'ne0'),
-        ],
-      }),
-      await clients.txn({ success: [nested({ compare: [isOne], ...both })] }),
-      await clients.txn({ success: [nested({ success: [get('ne/', 'ne0')] })] }),
-      await clients.range({ key: bytes('ne/'), rangeEnd: bytes('ne0') }),
-    ];
-  });
+  compat(
+    'txn: nested transactions take the same branches and return the same responses as on etcd',
+    async (clients) => {
+      await clients.set('ne/a', '1');
+      const isOne = {
+        result: Result.EQUAL,
+        target: Of.VALUE,
+        key: bytes('ne/a'),
+        targetUnion: { $case: 'value' as const, value: bytes('1') },
+      };
+      const both = { success: [put('ne/y', 'then')], failure: [put('ne/y', 'else')] };
+      return [
+        await clients.txn({
+          compare: [isOne],
+          success: [
+            put('ne/x', '1'),
+            nested({ compare: [isOne], ...both }),
+            nested({ success: [get('ne/', 'ne0'), del('ne/a')] }),
+            get('ne/', 'ne0'),
+          ],
+        }),
+        await clients.txn({ success: [nested({ compare: [isOne], ...both })] }),
+        await clients.txn({ success: [nested({ success: [get('ne/', 'ne0')] })] }),
+        await clients.range({ key: bytes('ne/'), rangeEnd: bytes('ne0') }),
+      ];
+    },
+  );
 
-  compat('txn: comparisons with every target and operator', async (clients) => {
-    await clients.grant(7002n, 600);
-    await clients.put({ key: bytes('cm/a'), value: bytes('m'), lease: 7002n });
-    await clients.set('cm/b', 'n');
-    await clients.set('cm/b', 'o');
-    const now = await clients.revision();
-    const succeeded: boolean[] = [];
-    const targets = [
-      { target: Of.VERSION, targetUnion: { $case: 'version', value: 1n } },
-      { target: Of.CREATE, targetUnion: { $case: 'createRevision', value: BigInt(now - 1) } },
-      { target: Of.MOD, targetUnion: { $case: 'modRevision', value: BigInt(now) } },
-      { target: Of.VALUE, targetUnion: { $case: 'value', value: bytes('n') } },
-      { target: Of.LEASE, targetUnion: { $case: 'lease', value: 7002n } },
-    ] as const;
-    const ranges = [
-      { key: bytes('cm/a') },
-      { key: bytes('cm/b') },
-      { key: bytes('cm/none') },
-      { key: bytes('cm/'), rangeEnd: bytes('cm0') },
-      { key: bytes('cm/x'), rangeEnd: bytes('cm0') },
-    ];
-    for (const target of targets) {
-      for (const range of ranges) {
-        for (const result of Object.values(Result)) {
-          const answer = await clients.txn({ compare: [{ ...target, ...range, result }] });
-          succeeded.push(answer.succeeded);
+  compat(
+    'txn: comparisons have the same result as on etcd for every target and operator',
+    async (clients) => {
+      await clients.grant(7002n, 600);
+      await clients.put({ key: bytes('cm/a'), value: bytes('m'), lease: 7002n });
+      await clients.set('cm/b', 'n');
+      await clients.set('cm/b', 'o');
+      const now = await clients.revision();
+      const succeeded: boolean[] = [];
+      const targets = [
+        { target: Of.VERSION, targetUnion: { $case: 'version', value: 1n } },
+        { target: Of.CREATE, targetUnion: { $case: 'createRevision', value: BigInt(now - 1) } },
+        { target: Of.MOD, targetUnion: { $case: 'modRevision', value: BigInt(now) } },
+        { target: Of.VALUE, targetUnion: { $case: 'value', value: bytes('n') } },
+        { target: Of.LEASE, targetUnion: { $case: 'lease', value: 7002n } },
+      ] as const;
+      const ranges = [
+        { key: bytes('cm/a') },
+        { key: bytes('cm/b') },
+        { key: bytes('cm/none') },
+        { key: bytes('cm/'), rangeEnd: bytes('cm0') },
+        { key: bytes('cm/x'), rangeEnd: bytes('cm0') },
+      ];
+      for (const target of targets) {
+        for (const range of ranges) {
+          for (const result of Object.values(Result)) {
+            const answer = await clients.txn({ compare: [{ ...target, ...range, result }] });
+            succeeded.push(answer.succeeded);
+          }
         }
       }
-    }
-    expect(succeeded).toHaveLength(100);
-    expect(succeeded).toContain(true);
-    await clients.revoke(7002n);
-    return succeeded;
-  });
+      expect(succeeded).toHaveLength(100);
+      expect(succeeded).toContain(true);
+      await clients.revoke(7002n);
+      return succeeded;
+    },
+  );
 }

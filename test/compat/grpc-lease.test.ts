@@ -34,26 +34,28 @@ async function keepAlive(clients: GrpcClients, ids: bigint[]): Promise<LeaseKeep
 }
 
 compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
-  compat('lease: grant, time to live, keep-alive, list and revoke', (target) =>
-    withClients(target, async (clients) => {
-      const base = await clients.revision();
-      const answers: unknown[] = [await clients.grant(8001n, 600)];
-      await clients.put({ key: bytes('le/a'), value: bytes('1'), lease: 8001n });
-      await clients.put({ key: bytes('le/b'), value: bytes('2'), lease: 8001n });
-      const before = await timeToLive(clients, 8001n, true);
-      expect(before.TTL).toBeGreaterThan(590);
-      expect(before.TTL).toBeLessThanOrEqual(600);
-      expect(before.keys.map(String).sort()).toEqual(['le/a', 'le/b']);
-      answers.push(await keepAlive(clients, [8001n, 8002n, 8001n]));
-      answers.push(
-        await call<LeaseLeasesResponse>((...rest) => clients.lease.leaseLeases({}, ...rest)),
-      );
-      answers.push(await clients.revoke(8001n));
-      answers.push(await timeToLive(clients, 8001n, true));
-      answers.push(await clients.range({ key: bytes('le/'), rangeEnd: bytes('le0') }));
-      expect(answers[4]).toMatchObject({ TTL: -1, grantedTTL: 0, keys: [] });
-      return mask(answers, base);
-    }),
+  compat(
+    'lease: reports its TTL and keys while it exists, and a TTL of -1 after it is revoked',
+    (target) =>
+      withClients(target, async (clients) => {
+        const base = await clients.revision();
+        const answers: unknown[] = [await clients.grant(8001n, 600)];
+        await clients.put({ key: bytes('le/a'), value: bytes('1'), lease: 8001n });
+        await clients.put({ key: bytes('le/b'), value: bytes('2'), lease: 8001n });
+        const before = await timeToLive(clients, 8001n, true);
+        expect(before.TTL).toBeGreaterThan(590);
+        expect(before.TTL).toBeLessThanOrEqual(600);
+        expect(before.keys.map(String).sort()).toEqual(['le/a', 'le/b']);
+        answers.push(await keepAlive(clients, [8001n, 8002n, 8001n]));
+        answers.push(
+          await call<LeaseLeasesResponse>((...rest) => clients.lease.leaseLeases({}, ...rest)),
+        );
+        answers.push(await clients.revoke(8001n));
+        answers.push(await timeToLive(clients, 8001n, true));
+        answers.push(await clients.range({ key: bytes('le/'), rangeEnd: bytes('le0') }));
+        expect(answers[4]).toMatchObject({ TTL: -1, grantedTTL: 0, keys: [] });
+        return mask(answers, base);
+      }),
   );
 
   compat('lease: the server assigns distinct positive IDs when the ID is 0', (target) =>

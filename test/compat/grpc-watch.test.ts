@@ -175,17 +175,20 @@ function defineControl(compat: Define): void {
     },
   );
 
-  compat('cancel: no event after it, an unknown id is ignored', async (clients, watch) => {
-    await live(watch, 'ca/');
-    watch.send(cancel(99));
-    watch.send(cancel(0));
-    await watch.responses(2);
-    await clients.set('ca/a', '1');
-    watch.send(create({ key: bytes('ca/b') }));
-    const responses = await watch.responses(3);
-    expect(responses[1]).toMatchObject({ watchId: 0, canceled: true, events: [] });
-    return responses.map(control);
-  });
+  compat(
+    'sends no event after a cancellation, and ignores the cancellation of an unknown ID',
+    async (clients, watch) => {
+      await live(watch, 'ca/');
+      watch.send(cancel(99));
+      watch.send(cancel(0));
+      await watch.responses(2);
+      await clients.set('ca/a', '1');
+      watch.send(create({ key: bytes('ca/b') }));
+      const responses = await watch.responses(3);
+      expect(responses[1]).toMatchObject({ watchId: 0, canceled: true, events: [] });
+      return responses.map(control);
+    },
+  );
 
   compat('rejects an empty range', async (_clients, watch) => {
     watch.send(create({ key: bytes('b'), rangeEnd: bytes('a') }));

@@ -111,31 +111,34 @@ function defineAnswers(compat: DefineCase): void {
 }
 
 function defineReads(compat: DefineCase): void {
-  compat('reads around the compact revision, alone and in transactions', async (clients) => {
-    for (const key of ['b', 'a', 'c', 'a']) await clients.set(`re/${key}`, key);
-    await clients.deleteRange({ key: bytes('re/b') });
-    await clients.set('re/d', 'd');
-    const now = await clients.revision();
-    const compacted = now - 2;
-    await clients.compact(compacted, true);
-    const answers: unknown[] = [];
-    for (const revision of [compacted - 1, compacted, compacted + 1, now, now + 100]) {
-      for (const request of [
-        () => clients.range({ ...prefix('re/'), revision }),
-        () => clients.range({ ...prefix('re/'), revision, serializable: true, countOnly: true }),
-        () => clients.range({ key: bytes('re/b'), revision, keysOnly: true }),
-        () => clients.txn({ success: [get('re/a', '', { revision })] }),
-        () => clients.txn({ success: [put('re/x', 'x'), get('re/a', '', { revision })] }),
-        () => clients.txn({ success: [get('re/', 're0', { revision }), put('re/y', 'y')] }),
-      ]) {
-        answers.push(await outcome(request()));
+  compat(
+    'rejects reads of compacted and future revisions, alone and in transactions',
+    async (clients) => {
+      for (const key of ['b', 'a', 'c', 'a']) await clients.set(`re/${key}`, key);
+      await clients.deleteRange({ key: bytes('re/b') });
+      await clients.set('re/d', 'd');
+      const now = await clients.revision();
+      const compacted = now - 2;
+      await clients.compact(compacted, true);
+      const answers: unknown[] = [];
+      for (const revision of [compacted - 1, compacted, compacted + 1, now, now + 100]) {
+        for (const request of [
+          () => clients.range({ ...prefix('re/'), revision }),
+          () => clients.range({ ...prefix('re/'), revision, serializable: true, countOnly: true }),
+          () => clients.range({ key: bytes('re/b'), revision, keysOnly: true }),
+          () => clients.txn({ success: [get('re/a', '', { revision })] }),
+          () => clients.txn({ success: [put('re/x', 'x'), get('re/a', '', { revision })] }),
+          () => clients.txn({ success: [get('re/', 're0', { revision }), put('re/y', 'y')] }),
+        ]) {
+          answers.push(await outcome(request()));
+        }
       }
-    }
-    expect(answers.slice(0, 6)).toEqual(Array(6).fill(COMPACTED));
-    expect(answers.slice(-6)).toEqual(Array(6).fill(FUTURE));
-    answers.push(await clients.range({ ...prefix('re/') }));
-    return answers;
-  });
+      expect(answers.slice(0, 6)).toEqual(Array(6).fill(COMPACTED));
+      expect(answers.slice(-6)).toEqual(Array(6).fill(FUTURE));
+      answers.push(await clients.range({ ...prefix('re/') }));
+      return answers;
+    },
+  );
 
   compat(
     'removes overwritten versions, and keeps the latest version of every key',

@@ -37,23 +37,26 @@ const ORDERS = [Order.NONE, Order.ASCEND, Order.DESCEND];
 const TARGETS = [Sort.KEY, Sort.VERSION, Sort.CREATE, Sort.MOD, Sort.VALUE];
 
 function defineSorts(compat: DefineCase): void {
-  compat('every sort target in every order, with and without a limit', async (clients) => {
-    await fill(clients, 'so/');
-    const answers = [];
-    for (const sortTarget of TARGETS) {
-      for (const sortOrder of ORDERS) {
-        for (const limit of [0, 1, 3, 5, 6, -1]) {
-          answers.push(await clients.range({ ...prefix('so/'), sortTarget, sortOrder, limit }));
+  compat(
+    'sorts as etcd does by every target and in every order, with and without a limit',
+    async (clients) => {
+      await fill(clients, 'so/');
+      const answers = [];
+      for (const sortTarget of TARGETS) {
+        for (const sortOrder of ORDERS) {
+          for (const limit of [0, 1, 3, 5, 6, -1]) {
+            answers.push(await clients.range({ ...prefix('so/'), sortTarget, sortOrder, limit }));
+          }
         }
       }
-    }
-    expect(answers).toHaveLength(90);
-    expect(answers.some(({ more }) => more)).toBe(true);
-    return answers;
-  });
+      expect(answers).toHaveLength(90);
+      expect(answers.some(({ more }) => more)).toBe(true);
+      return answers;
+    },
+  );
 
   compat(
-    'every sort at every old revision',
+    'sorts as etcd does at every past revision',
     async (clients, base) => {
       await fill(clients, 'sr/');
       await clients.deleteRange({ key: bytes('sr/b') });
@@ -92,43 +95,46 @@ function defineSorts(compat: DefineCase): void {
 }
 
 function defineFilters(compat: DefineCase): void {
-  compat('revision filters alone, together, with limits and sorts', async (clients, base) => {
-    await fill(clients, 'fi/');
-    const names = [
-      'minModRevision',
-      'maxModRevision',
-      'minCreateRevision',
-      'maxCreateRevision',
-    ] as const;
-    const answers = [];
-    for (const name of names) {
-      for (let at = base; at <= base + 9; at++) {
-        const filter = { ...prefix('fi/'), [name]: at };
-        answers.push(await clients.range(filter));
-        answers.push(await clients.range({ ...filter, limit: 2 }));
-        answers.push(await clients.range({ ...filter, limit: 2, keysOnly: true }));
-        answers.push(await clients.range({ ...filter, limit: 1, countOnly: true }));
-        answers.push(await clients.range({ ...filter, limit: 2, sortTarget: Sort.VALUE }));
+  compat(
+    'applies revision filters as etcd does, alone and with limits, sorts and each other',
+    async (clients, base) => {
+      await fill(clients, 'fi/');
+      const names = [
+        'minModRevision',
+        'maxModRevision',
+        'minCreateRevision',
+        'maxCreateRevision',
+      ] as const;
+      const answers = [];
+      for (const name of names) {
+        for (let at = base; at <= base + 9; at++) {
+          const filter = { ...prefix('fi/'), [name]: at };
+          answers.push(await clients.range(filter));
+          answers.push(await clients.range({ ...filter, limit: 2 }));
+          answers.push(await clients.range({ ...filter, limit: 2, keysOnly: true }));
+          answers.push(await clients.range({ ...filter, limit: 1, countOnly: true }));
+          answers.push(await clients.range({ ...filter, limit: 2, sortTarget: Sort.VALUE }));
+        }
       }
-    }
-    for (const [min, max] of [
-      [2, 6],
-      [5, 5],
-      [6, 2],
-    ] as const) {
-      const mod = { minModRevision: base + min, maxModRevision: base + max };
-      const create = { minCreateRevision: base + min, maxCreateRevision: base + max };
-      answers.push(await clients.range({ ...prefix('fi/'), ...mod }));
-      answers.push(await clients.range({ ...prefix('fi/'), ...create, limit: 1 }));
-      answers.push(await clients.range({ ...prefix('fi/'), ...mod, ...create }));
-      answers.push(await clients.range({ ...prefix('fi/'), ...mod, revision: base + 7 }));
-    }
-    answers.push(await clients.range({ key: bytes('fi/a'), minModRevision: base + 9 }));
-    expect(answers.at(-1)).toMatchObject({ kvs: [], count: 1, more: false });
-    return answers;
-  });
+      for (const [min, max] of [
+        [2, 6],
+        [5, 5],
+        [6, 2],
+      ] as const) {
+        const mod = { minModRevision: base + min, maxModRevision: base + max };
+        const create = { minCreateRevision: base + min, maxCreateRevision: base + max };
+        answers.push(await clients.range({ ...prefix('fi/'), ...mod }));
+        answers.push(await clients.range({ ...prefix('fi/'), ...create, limit: 1 }));
+        answers.push(await clients.range({ ...prefix('fi/'), ...mod, ...create }));
+        answers.push(await clients.range({ ...prefix('fi/'), ...mod, revision: base + 7 }));
+      }
+      answers.push(await clients.range({ key: bytes('fi/a'), minModRevision: base + 9 }));
+      expect(answers.at(-1)).toMatchObject({ kvs: [], count: 1, more: false });
+      return answers;
+    },
+  );
 
-  compat('negative filters, limits and revisions', async (clients) => {
+  compat('treats negative filters, limits and revisions as etcd does', async (clients) => {
     await fill(clients, 'ne/');
     const answers = [];
     for (const request of [
@@ -170,7 +176,7 @@ const HUGE_KEY_BYTES = 1_000_000;
 
 function defineBounds(compat: DefineCase): void {
   compat(
-    'single keys, open-ended ranges, bounded ranges and the entire key space',
+    'returns the same keys as etcd for single keys, bounded and open-ended ranges and all keys',
     async (clients) => {
       await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
       const keys = ['\0', '\0\0', 'a', 'a\0', 'a\xff', 'b', '\xff', '\xff\xff'];
@@ -215,27 +221,30 @@ function defineBounds(compat: DefineCase): void {
     return answers;
   });
 
-  compat('a key that contains all 256 byte values, and its neighbours', async (clients) => {
-    const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
-    const under = Buffer.concat([bytes('al/'), all]);
-    for (const last of ['', '\0', '\x01', '\xff']) {
-      await clients.put({ key: Buffer.concat([under, bytes(last)]), value: all });
-    }
-    const reverse = Buffer.concat([bytes('al/'), Buffer.from(all).reverse()]);
-    await clients.put({ key: reverse, value: Buffer.from(all).reverse() });
-    const answers = [
-      await clients.range({ key: under }),
-      await clients.range({ key: reverse }),
-      await clients.range({ ...prefix('al/'), sortOrder: Order.DESCEND }),
-      await clients.range({ key: under, rangeEnd: reverse }),
-      await clients.deleteRange({ key: under, prevKv: true }),
-    ];
-    expect(answers[2]).toMatchObject({ count: 5 });
-    return answers;
-  });
+  compat(
+    'distinguishes a key that contains all 256 byte values from its neighbours',
+    async (clients) => {
+      const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
+      const under = Buffer.concat([bytes('al/'), all]);
+      for (const last of ['', '\0', '\x01', '\xff']) {
+        await clients.put({ key: Buffer.concat([under, bytes(last)]), value: all });
+      }
+      const reverse = Buffer.concat([bytes('al/'), Buffer.from(all).reverse()]);
+      await clients.put({ key: reverse, value: Buffer.from(all).reverse() });
+      const answers = [
+        await clients.range({ key: under }),
+        await clients.range({ key: reverse }),
+        await clients.range({ ...prefix('al/'), sortOrder: Order.DESCEND }),
+        await clients.range({ key: under, rangeEnd: reverse }),
+        await clients.deleteRange({ key: under, prevKv: true }),
+      ];
+      expect(answers[2]).toMatchObject({ count: 5 });
+      return answers;
+    },
+  );
 
   compat(
-    'keys of a megabyte',
+    'reads, sorts and deletes keys of one megabyte as etcd does',
     async (clients) => {
       const long = (last: string) =>
         Buffer.concat([bytes(`hu/${'k'.repeat(HUGE_KEY_BYTES)}`), bytes(last)]);

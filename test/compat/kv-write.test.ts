@@ -23,36 +23,39 @@ compatSuite('writes over gRPC', [], (compat) => {
 });
 
 function defineSingle(compat: DefineCase): void {
-  compat('put: each flag on a missing, a plain and a leased key', async (clients) => {
-    await clients.grant(7201n, 600);
-    await clients.grant(7202n, 600);
-    const answers: unknown[] = [];
-    for (const state of ['missing', 'plain', 'leased']) {
-      for (const [i, flags] of [
-        {},
-        { prevKv: true },
-        { ignoreValue: true, value: bytes('') },
-        { ignoreLease: true },
-        { ignoreValue: true, ignoreLease: true, value: bytes(''), prevKv: true },
-        { lease: 7202n, prevKv: true },
-        { lease: 7202n, ignoreValue: true, value: bytes('') },
-        { ignoreValue: true },
-        { ignoreLease: true, lease: 7202n },
-        { lease: 4712n },
-        { lease: 4712n, ignoreValue: true, value: bytes('') },
-        { lease: -1n },
-      ].entries()) {
-        const key = bytes(`fl/${state}/${i}`);
-        const lease = state === 'leased' ? 7201n : 0n;
-        if (state !== 'missing') await clients.put({ key, value: bytes('old'), lease });
-        answers.push(await outcome(clients.put({ key, value: bytes('new'), ...flags })));
-        answers.push(await clients.range({ key }));
+  compat(
+    'put: each flag has the same effect as on etcd on a missing, a plain and a leased key',
+    async (clients) => {
+      await clients.grant(7201n, 600);
+      await clients.grant(7202n, 600);
+      const answers: unknown[] = [];
+      for (const state of ['missing', 'plain', 'leased']) {
+        for (const [i, flags] of [
+          {},
+          { prevKv: true },
+          { ignoreValue: true, value: bytes('') },
+          { ignoreLease: true },
+          { ignoreValue: true, ignoreLease: true, value: bytes(''), prevKv: true },
+          { lease: 7202n, prevKv: true },
+          { lease: 7202n, ignoreValue: true, value: bytes('') },
+          { ignoreValue: true },
+          { ignoreLease: true, lease: 7202n },
+          { lease: 4712n },
+          { lease: 4712n, ignoreValue: true, value: bytes('') },
+          { lease: -1n },
+        ].entries()) {
+          const key = bytes(`fl/${state}/${i}`);
+          const lease = state === 'leased' ? 7201n : 0n;
+          if (state !== 'missing') await clients.put({ key, value: bytes('old'), lease });
+          answers.push(await outcome(clients.put({ key, value: bytes('new'), ...flags })));
+          answers.push(await clients.range({ key }));
+        }
       }
-    }
-    for (const lease of [7201n, 7202n]) await clients.revoke(lease);
-    answers.push(await clients.range({ ...prefix('fl/'), keysOnly: true }));
-    return answers;
-  });
+      for (const lease of [7201n, 7202n]) await clients.revoke(lease);
+      answers.push(await clients.range({ ...prefix('fl/'), keysOnly: true }));
+      return answers;
+    },
+  );
 
   compat('put: stores an empty value', async (clients) => [
     await clients.put({ key: bytes('em/a') }),
@@ -144,7 +147,7 @@ function defineTxns(compat: DefineCase): void {
   );
 
   compat(
-    'txn: reads between the writes, with limits, sorts and old revisions',
+    'txn: reads between writes return the same keys as on etcd, with limits, sorts and past revisions',
     async (clients, base) => {
       for (const key of ['b', 'a', 'c']) await clients.set(`be/${key}`, key);
       const all = (extra = {}) => get('be/', 'be0', extra);
@@ -170,18 +173,21 @@ function defineTxns(compat: DefineCase): void {
     },
   );
 
-  compat('txn: read-only transactions, serializable and linearizable', async (clients, base) => {
-    await clients.set('ro/a', '1');
-    return [
-      await clients.txn({ success: [get('ro/a'), get('ro/', 'ro0', { countOnly: true })] }),
-      await clients.txn({ success: [get('ro/a', '', { serializable: true })] }),
-      await clients.txn({ compare: [versionIs('ro/a', 2)], failure: [get('ro/a')] }),
-      await clients.txn({ compare: [versionIs('ro/a', 1)] }),
-      await clients.txn({}),
-      await failure(clients.txn({ success: [get('ro/a', '', { revision: base + 9 })] })),
-      await clients.txn({ success: [get('ro/a', '', { revision: -1 })] }),
-    ];
-  });
+  compat(
+    'txn: read-only transactions respond as on etcd, whether serializable or linearizable',
+    async (clients, base) => {
+      await clients.set('ro/a', '1');
+      return [
+        await clients.txn({ success: [get('ro/a'), get('ro/', 'ro0', { countOnly: true })] }),
+        await clients.txn({ success: [get('ro/a', '', { serializable: true })] }),
+        await clients.txn({ compare: [versionIs('ro/a', 2)], failure: [get('ro/a')] }),
+        await clients.txn({ compare: [versionIs('ro/a', 1)] }),
+        await clients.txn({}),
+        await failure(clients.txn({ success: [get('ro/a', '', { revision: base + 9 })] })),
+        await clients.txn({ success: [get('ro/a', '', { revision: -1 })] }),
+      ];
+    },
+  );
 
   compat(
     'txn: a branch that is not taken is validated only syntactically',
@@ -275,7 +281,7 @@ const TARGETS = {
 
 function defineCompares(compat: DefineCase): void {
   compat(
-    'txn: comparisons with a missing operand or an operand of another type',
+    'txn: compares as etcd does if the operand is missing or has another type',
     async (clients) => {
       await clients.set('co/a', '');
       const answers = [];
@@ -302,7 +308,7 @@ function defineCompares(compat: DefineCase): void {
   );
 
   compat(
-    'txn: comparisons with lower, equal and higher operands, on a key, a range and an empty range',
+    'txn: compares a key, a range and an empty range with lower, equal and higher operands as etcd does',
     async (clients, base) => {
       await clients.grant(7204n, 600);
       await clients.put({ key: bytes('cr/a'), value: bytes('m'), lease: 7204n });

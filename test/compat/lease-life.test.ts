@@ -169,20 +169,23 @@ function defineKeys(compat: DefineCase): void {
     return watch.received;
   });
 
-  compat('time to live: with and without keys, and for an unknown lease', async (clients) => {
-    await clients.grant(7424n, 600);
-    await clients.put({ key: bytes('tl/a'), lease: 7424n });
-    const answers = [
-      stable(await timeToLive(clients, 7424n, false)),
-      stable(await timeToLive(clients, 7424n, true)),
-      await timeToLive(clients, 4711n, true),
-      await timeToLive(clients, 0n, true),
-      await timeToLive(clients, -1n, false),
-    ];
-    await clients.revoke(7424n);
-    expect(answers[2]).toMatchObject({ ID: 4711n, TTL: -1, grantedTTL: 0, keys: [] });
-    return answers;
-  });
+  compat(
+    'time to live: lists keys only on request, and returns a TTL of -1 for an unknown lease',
+    async (clients) => {
+      await clients.grant(7424n, 600);
+      await clients.put({ key: bytes('tl/a'), lease: 7424n });
+      const answers = [
+        stable(await timeToLive(clients, 7424n, false)),
+        stable(await timeToLive(clients, 7424n, true)),
+        await timeToLive(clients, 4711n, true),
+        await timeToLive(clients, 0n, true),
+        await timeToLive(clients, -1n, false),
+      ];
+      await clients.revoke(7424n);
+      expect(answers[2]).toMatchObject({ ID: 4711n, TTL: -1, grantedTTL: 0, keys: [] });
+      return answers;
+    },
+  );
 }
 
 function defineExpiry(compat: DefineCase): void {

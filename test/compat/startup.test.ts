@@ -118,10 +118,13 @@ describe.skipIf(ETCD === undefined)(
   'startup configuration is handled as by etcd 3.7',
   inFull,
   () => {
-    test.each(Object.entries(SETUPS))('%s', async (_, setup) => {
-      const expected = await outcomeOf([ETCD as string], setup);
-      expect(await outcomeOf(OUR_NODE, setup)).toEqual(expected);
-    });
+    test.each(Object.entries(SETUPS))(
+      '%s gives the same member names and quota, or is rejected by both',
+      async (_, setup) => {
+        const expected = await outcomeOf([ETCD as string], setup);
+        expect(await outcomeOf(OUR_NODE, setup)).toEqual(expected);
+      },
+    );
   },
 );
 

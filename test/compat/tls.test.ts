@@ -141,7 +141,7 @@ describe('invalid TLS flags are rejected at startup, as by etcd', inFull, () => 
     [[...pair, '--trusted-ca-file', join(dir, 'none')]],
     [[...pair, '--cipher-suites', 'TLS_NONSENSE']],
     [[...pair, ...peers, '--peer-cert-allowed-cn=a', '--peer-cert-allowed-hostname=b']],
-  ])('%j', async ([flags], { skip }) => {
+  ])('rejects %j', async ([flags], { skip }) => {
     const all = ['--listen-client-urls', 'https://127.0.0.1:0', ...flags];
     const start = async () => {
       const { clientTls } = parseNodeFlags(all) as NodeConfig;

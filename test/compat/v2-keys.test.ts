@@ -160,12 +160,12 @@ const RAW: readonly (readonly [method: string, target: string, form?: string])[]
 ];
 
 const TABLES = {
-  files: FILES,
-  'compare and swap, compare and delete': COMPARED,
-  directories: DIRECTORIES,
-  'in-order keys': IN_ORDER,
-  'keys with a TTL': LIVES,
-  'bad fields': BAD,
+  'reads and writes of plain keys': FILES,
+  'compare-and-swap and compare-and-delete': COMPARED,
+  'requests for directories': DIRECTORIES,
+  'requests for in-order keys': IN_ORDER,
+  'requests that set, refresh or remove a TTL': LIVES,
+  'requests with invalid fields': BAD,
 };
 
 /** A set of watchers, the changes made while they wait, and how many events each must receive. */
@@ -315,9 +315,9 @@ compatSuite(
   ['--enable-v2=true'],
   (compat) => {
     for (const [name, steps] of Object.entries(TABLES)) {
-      compat(name, (member) => answersTo(member, steps));
+      compat(`responds as etcd does to ${name}`, (member) => answersTo(member, steps));
     }
-    compat('malformed escapes and unusual characters in requests', async (member) => {
+    compat('responds as etcd does to malformed escapes and unusual characters', async (member) => {
       const client = new V2Client(member);
       const answers: unknown[] = [];
       for (const [method, target, form] of RAW) {
@@ -326,24 +326,27 @@ compatSuite(
       }
       return answers;
     });
-    compat('values up to and above the size limit', async (member) => {
-      const client = new V2Client(member);
-      const put = async (bytes: number) => {
-        const form = `value=${'x'.repeat(bytes - 'value='.length)}`;
-        const { status } = await client.askOther('PUT', 'keys/large', form, FORM);
-        // On a busy machine, etcd may time out on a request that it normally accepts.
-        return status === 500 ? undefined : [status < 300 || status];
-      };
-      const sizes = [4_000_000, 10 * 1024 * 1024, 10 * 1024 * 1024 + 1];
-      const answers: unknown[] = [];
-      for (const bytes of sizes) answers.push(await until('it answers', () => put(bytes)));
-      // Other cases read the entire store.
-      await client.ask(['DELETE', '/large']);
-      return answers;
-    });
+    compat(
+      'accepts and rejects the same value sizes as etcd, around the 10 MiB limit',
+      async (member) => {
+        const client = new V2Client(member);
+        const put = async (bytes: number) => {
+          const form = `value=${'x'.repeat(bytes - 'value='.length)}`;
+          const { status } = await client.askOther('PUT', 'keys/large', form, FORM);
+          // On a busy machine, etcd may time out on a request that it normally accepts.
+          return status === 500 ? undefined : [status < 300 || status];
+        };
+        const sizes = [4_000_000, 10 * 1024 * 1024, 10 * 1024 * 1024 + 1];
+        const answers: unknown[] = [];
+        for (const bytes of sizes) answers.push(await until('it answers', () => put(bytes)));
+        // Other cases read the entire store.
+        await client.ask(['DELETE', '/large']);
+        return answers;
+      },
+    );
     for (const seed of SEEDS) {
       compat(
-        `random requests with seed ${seed}`,
+        `responds as etcd does to random requests with seed ${seed}`,
         (member) => answersTo(member, randomSteps(seed)),
         inFull,
       );
@@ -363,7 +366,7 @@ compatSuite(
       inFull,
     );
     for (const [name, { before = [], waits, meanwhile }] of Object.entries(WAITS)) {
-      compat(`waits ${name}`, async (member) => {
+      compat(`returns the same events as etcd to a client that waits ${name}`, async (member) => {
         const client = new V2Client(member);
         for (const step of before) await client.ask(step);
         const waiting = await Promise.all(waits.map((wait) => client.wait(...wait)));
@@ -374,28 +377,34 @@ compatSuite(
     }
     if (!has('etcdctl')) it.skip('SKIPPED: etcdctl is not installed (Debian: etcd-client)');
     else {
-      compat('etcdctl with ETCDCTL_API=2', async (member) => {
+      compat('etcdctl with ETCDCTL_API=2 prints the same output as on etcd', async (member) => {
         const answers: unknown[] = [];
         for (const command of ETCDCTL) answers.push(await etcdctl2(member, command));
         return answers;
       });
     }
     if (V2_PYTHON === undefined) it.skip('SKIPPED: Python has no package etcd here (python3-etcd)');
-    else compat('python-etcd', ({ address }) => runOverV2(address));
-    compat('statistics endpoints', async (member) => {
-      const client = new V2Client(member);
-      // Compares only the shape, because times and counters differ between the servers.
-      const shapes = ['self', 'leader', 'store'].map(async (name) => {
-        const { status, type, text } = await client.askOther('GET', `stats/${name}`);
-        return { status, type, shape: JSON.parse(text, (_, value) => shapeOf(value)) };
-      });
-      return Promise.all([
-        ...shapes,
-        client.askOther('GET', 'stats/none'),
-        client.askOther('POST', 'stats/self'),
-      ]);
-    });
-    compat('auth endpoints without any users', async (member) => {
+    else
+      compat('the Python package etcd gets the same results as on etcd', ({ address }) =>
+        runOverV2(address),
+      );
+    compat(
+      'the statistics endpoints return the same fields and errors as on etcd',
+      async (member) => {
+        const client = new V2Client(member);
+        // Compares only the shape, because times and counters differ between the servers.
+        const shapes = ['self', 'leader', 'store'].map(async (name) => {
+          const { status, type, text } = await client.askOther('GET', `stats/${name}`);
+          return { status, type, shape: JSON.parse(text, (_, value) => shapeOf(value)) };
+        });
+        return Promise.all([
+          ...shapes,
+          client.askOther('GET', 'stats/none'),
+          client.askOther('POST', 'stats/self'),
+        ]);
+      },
+    );
+    compat('the auth endpoints respond as on etcd while there are no users', async (member) => {
       const client = new V2Client(member);
       const paths = [
         'enable',
@@ -414,32 +423,35 @@ compatSuite(
       );
       return Promise.all([...answers, ...refused]);
     });
-    compat('member endpoints', async (member) => {
-      const client = new V2Client(member);
-      const peerURLs = [member.peerUrl];
-      const requests: [method: string, path: string, body?: unknown, type?: string][] = [
-        ['GET', 'members'],
-        ['GET', 'members/leader'],
-        ['GET', 'machines'],
-        ['POST', 'machines'],
-        ['PATCH', 'members'],
-        ['DELETE', 'members'],
-        ['DELETE', 'members/5'],
-        ['DELETE', 'members/x'],
-        ['PUT', 'members/5', { peerURLs: ['http://127.0.0.1:1'] }],
-        ['POST', 'members', { peerURLs }, 'text/plain'],
-        ['GET', 'nothing'],
-      ];
-      const answers: unknown[] = [];
-      for (const request of requests) answers.push(await client.askOther(...request));
-      // Compares only the status, because the messages differ or come from the JSON or URL parser.
-      for (const body of [{ peerURLs: 'x' }, { peerURLs: ['nowhere'] }, {}, { peerURLs }]) {
-        answers.push((await client.askOther('POST', 'members', body)).status);
-      }
-      // This must be the last case, because the cluster now needs the new member for a quorum.
-      const added = { peerURLs: ['http://127.0.0.1:1'] };
-      return [...answers, await client.askOther('POST', 'members', added)];
-    });
+    compat(
+      'the member endpoints list and add members, and reject invalid requests, as on etcd',
+      async (member) => {
+        const client = new V2Client(member);
+        const peerURLs = [member.peerUrl];
+        const requests: [method: string, path: string, body?: unknown, type?: string][] = [
+          ['GET', 'members'],
+          ['GET', 'members/leader'],
+          ['GET', 'machines'],
+          ['POST', 'machines'],
+          ['PATCH', 'members'],
+          ['DELETE', 'members'],
+          ['DELETE', 'members/5'],
+          ['DELETE', 'members/x'],
+          ['PUT', 'members/5', { peerURLs: ['http://127.0.0.1:1'] }],
+          ['POST', 'members', { peerURLs }, 'text/plain'],
+          ['GET', 'nothing'],
+        ];
+        const answers: unknown[] = [];
+        for (const request of requests) answers.push(await client.askOther(...request));
+        // Compares only the status, because the messages differ or come from the JSON or URL parser.
+        for (const body of [{ peerURLs: 'x' }, { peerURLs: ['nowhere'] }, {}, { peerURLs }]) {
+          answers.push((await client.askOther('POST', 'members', body)).status);
+        }
+        // This must be the last case, because the cluster now needs the new member for a quorum.
+        const added = { peerURLs: ['http://127.0.0.1:1'] };
+        return [...answers, await client.askOther('POST', 'members', added)];
+      },
+    );
   },
   // etcd 3.7 has no v2 API.
   { withCurrent: false, options: inFull },

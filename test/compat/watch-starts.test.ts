@@ -147,7 +147,7 @@ function defineEvents(compat: DefineCase): void {
     return ids.map((id) => told(watch.received.filter(({ watchId }) => watchId === id)));
   });
 
-  compat('one response per revision, however many keys it changed', async (clients, base) => {
+  compat('sends one response per revision, however many keys it changed', async (clients, base) => {
     const watch = new WatchCall(clients);
     watch.create({ ...prefix('or/'), watchId: 1 });
     watch.create({ key: bytes('or/7'), watchId: 2 });

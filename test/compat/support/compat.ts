@@ -56,9 +56,10 @@ async function together(...all: unknown[]): Promise<unknown[]> {
 /** The cases in which database-backed nodes behave differently, with the reasons. */
 const OTHERWISE_ON_A_DATABASE = new Set([
   // Keys are limited to 2,600 bytes.
-  ...['range: long keys and values', 'keys of a megabyte'],
+  'range: returns a 20 kB key with a 500 kB value',
+  'reads, sorts and deletes keys of one megabyte as etcd does',
   // Nodes join and leave automatically and have no peer URLs.
-  'members, status, health, alarms, defragmentation',
+  'member list, endpoint, alarm list and defrag report a healthy member as on etcd',
   'memberAdd returns the learner and all members, and memberRemove returns the remaining ones',
   're-adding the URLs of a removed member creates a member with a new ID',
   ...['memberAdd rejects invalid URLs', 'memberAdd rejects URLs in use and a second learner'],

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { ETCD_RELEASE } from '../base/etcd-release.ts';
+import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import type { AuthToken } from './config/auth-token.ts';
 import { checkDatabaseUrl } from './config/database-url.ts';
 import { ConfigError } from './config/errors.ts';

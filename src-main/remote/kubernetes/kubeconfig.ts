@@ -5,8 +5,8 @@ import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
-import { errorMessage } from '../../base/errors.ts';
-import { tunnelMessage } from '../../messages/tunnels.ts';
+import { errorMessage } from '#base/errors.ts';
+import { tunnelMessage } from '#messages/tunnels.ts';
 import { kubeError } from './errors.ts';
 
 const text = z.string().nullish();

@@ -129,9 +129,12 @@ describe('appResponse', () => {
     ['app://other/index.html', 'GET', 403],
     ['file:///etc/passwd', 'GET', 403],
     [APP_URL, 'POST', 403],
-  ])('%s by %s: %i', async (url, method, status) => {
-    const response = await ask(url, method);
-    expect(response.status).toBe(status);
-    expect(response.headers.get('content-security-policy')).toContain("default-src 'none'");
-  });
+  ])(
+    'rejects %s by %s with status %i and a content security policy',
+    async (url, method, status) => {
+      const response = await ask(url, method);
+      expect(response.status).toBe(status);
+      expect(response.headers.get('content-security-policy')).toContain("default-src 'none'");
+    },
+  );
 });

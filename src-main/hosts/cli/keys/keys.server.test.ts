@@ -351,7 +351,7 @@ describe('usage errors', () => {
     ],
     [['list', '--endpoints', 'a b'], 1, '"a b" is not an endpoint', ''],
     [['list', '--endpoints', 'a:1', '--user', 'me'], 2, 'no password for me', 'set ETCDCTL_'],
-  ])('%j', async (args, exitCode, message, hint) => {
+  ])('%j exits with code %i, the error "%s" and a hint', async (args, exitCode, message, hint) => {
     const { code, stdout, stderr } = await said(['keys', ...args, '--data-dir', join(dir, 'none')]);
     expect({ code, stdout }).toEqual({ code: exitCode, stdout: '' });
     expect(stderr).toContain(message);

@@ -15,7 +15,7 @@ test.each([
   ['accepts a URL that is only in the log', 'http://a:2', true],
   ["rejects another member's URL in the log", 'http://b:2', false],
   ['rejects an unknown URL', 'http://a:3', false],
-])('%s', (_title, url, isOwn) => {
+])('the ownership check of a data folder %s', (_title, url, isOwn) => {
   const config = parseNodeFlags([`--initial-advertise-peer-urls=${url}`]) as NodeConfig;
   expect(whyForeign(config, undefined, 1n, STORED, LOGGED) === undefined).toBe(isOwn);
 });

@@ -64,7 +64,7 @@ describe('the examples of RFC 7541, appendix C', () => {
     ['C.2.2', '040c 2f73 616d 706c 652f 7061 7468', ':path: /sample/path'],
     ['C.2.3', '1008 7061 7373 776f 7264 0673 6563 7265 74', 'password: secret'],
     ['C.2.4', '82', ':method: GET'],
-  ])('%s, one field', (_section, block, field) => {
+  ])('decodes the single field of %s', (_section, block, field) => {
     expect(decode(new HpackDecoder(4096, 65_536), hex(block))).toEqual([field]);
   });
 
@@ -116,7 +116,7 @@ describe('the examples of RFC 7541, appendix C', () => {
       RESPONSES,
     ],
   ];
-  it.each(sequences)('%s', (_section, tableBytes, blocks, lists) => {
+  it.each(sequences)('decodes the header lists of %s', (_section, tableBytes, blocks, lists) => {
     const decoder = new HpackDecoder(tableBytes, 65_536);
     const flat = blocks.map((block) => hex(block));
     expect(flat.map((block) => decode(decoder, block))).toEqual(lists);

@@ -272,7 +272,7 @@ describe('invalid arguments', () => {
     [['clusters', 'stat', 'dev'], 2, "unknown command 'stat'", 'did you mean'],
     [['clusters', 'start'], 2, "missing required argument 'cluster'", 'see raftdeck clusters'],
     [['clusters', 'create', 'x', '--nodes', '2'], 2, 'one of 1, 3, 5, 7', 'see raftdeck clusters'],
-  ])('%s', async (args, exitCode, message, hint) => {
+  ])('%j exit with code %i, the error "%s" and a hint', async (args, exitCode, message, hint) => {
     const dir = await tempDir();
     const { code, stdout, stderr } = await raftdeck(args, { RAFTDECK_DATA_DIR: dir }).exit;
     expect({ code, stdout }).toEqual({ code: exitCode, stdout: '' });

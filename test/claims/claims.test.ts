@@ -43,7 +43,7 @@ for (const [system, isInstalled, start] of [
       writeFileSync(FILE, `${JSON.stringify(Object.assign(record, { [system]: run }), null, 2)}\n`);
     });
 
-    it.each(CLAIM_IDS)('%s', async (claim) => {
+    it.each(CLAIM_IDS)('behaves as recorded for the claim %s', async (claim) => {
       observations[claim] = await subject[claim]();
       if (!isRecording) expect(observations[claim]).toEqual(record[system].observations[claim]);
     });

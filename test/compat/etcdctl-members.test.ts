@@ -74,9 +74,12 @@ function shape(cluster: Cluster, { code, stdout, stderr }: Ran): unknown {
 type Case = (cluster: Cluster) => Promise<unknown>;
 
 const cases: [string, Case][] = [
-  ['member list', async (c) => shape(c, etcdctl(c.endpoints, 'member', 'list'))],
   [
-    'member list -w json',
+    'member list: prints the same members as on etcd',
+    async (c) => shape(c, etcdctl(c.endpoints, 'member', 'list')),
+  ],
+  [
+    'member list: prints the same JSON as on etcd',
     async (c) => {
       const { members } = JSON.parse(etcdctl(c.endpoints, 'member', 'list', '-w', 'json').stdout);
       return shape(c, {
@@ -89,7 +92,7 @@ const cases: [string, Case][] = [
     },
   ],
   [
-    'endpoint health --cluster through one member',
+    'endpoint health: --cluster reports the same members as on etcd through one endpoint',
     async (c) => shape(c, etcdctl(c.endpoints.slice(1, 2), 'endpoint', 'health', '--cluster')),
   ],
   [
@@ -123,7 +126,7 @@ const cases: [string, Case][] = [
     },
   ],
   [
-    'move-leader',
+    'move-leader: transfers the leadership, and fails as on etcd for an unknown member or on a follower',
     async (c) => {
       const leaderOf = async () => (await (c.nodes[0] as TestMember).client.status()).leader;
       const before = await leaderOf();
@@ -140,7 +143,7 @@ const cases: [string, Case][] = [
     },
   ],
   [
-    'member add, start, promote, update and remove',
+    'member: add, promote, update and remove print the same output as on etcd for a learner',
     async (c) => {
       const { spare } = c;
       // Only the member that made the change is guaranteed to have applied it.

@@ -216,7 +216,7 @@ async function mayBeClosed(scene: Scene): Promise<void> {
 export const KEY_CHECKS: readonly Check[] = [
   { title: 'writes, reads, lists and deletes keys', run: writesAndReads },
   { title: 'succeeds with every call, whichever member serves it', run: everyCallSucceeds },
-  { title: 'runs transactions', run: runsTransactions },
+  { title: 'runs the branch of a transaction that its comparison selects', run: runsTransactions },
   { title: 'shows and keeps leases', run: keepsLeases },
   { title: 'undoes bulk changes, including lease attachments', run: undoesBulkChanges },
   { title: 'imports a file and undoes it', run: importsAndUndoes },

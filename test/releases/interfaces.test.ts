@@ -42,7 +42,7 @@ describe('detection of narrowed inputs', () => {
     ['x: =b is refused', ['=a', '=b'], ['=a', '=c']],
     ['x: was each 1..9, is each 1..8', { 'each 1..9': 'string' }, { 'each 1..8': 'string' }],
     ['x[].k: was switch, is value', { each: { k: 'switch' } }, { each: { k: 'value' } }],
-  ])('%s', (problem, then, today) => {
+  ])('reports "%s"', (problem, then, today) => {
     expect(narrowed(then, today, 'x')).toBe(problem);
   });
 

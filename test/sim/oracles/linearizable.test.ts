@@ -85,7 +85,7 @@ const cas = (times: Times, expectedModRevision: number, revision: number, succee
     outcome: { ok: true, output: { revision, succeeded, kv: undefined } },
   }) satisfies KvOperation;
 
-describe('linearizability violations', () => {
+describe('the linearizability oracle reports', () => {
   test('a read that misses an acknowledged write', () => {
     const write = put(at(1, 0, 10), 'x', 2);
     expect(rules(write, get(at(2, 20, 30), 1, undefined))).toEqual(['stale read', 'search']);
@@ -157,7 +157,7 @@ describe('linearizability violations', () => {
     expect(origins).toContain('origin');
   });
 
-  describe('found from the writes that members applied', () => {
+  describe('from the writes that members applied', () => {
     const check = (operations: KvOperation[], ...applied: [string, string?][]) => {
       const history = withOperations(operations);
       history.writes = applied.map(([type, value = ''], i) => ({
@@ -275,7 +275,7 @@ describe('linearizability violations', () => {
     expect(rules(txn, range('b', 'a'))).toEqual(['answer']);
   });
 
-  test('are shown with the smallest window of operations', () => {
+  test('a violation with the smallest window of operations that shows it', () => {
     const before = Array.from({ length: 40 }, (_, i) =>
       put(at(i, 10 * i, 10 * i + 5), `v${i}`, i + 2),
     );

@@ -117,11 +117,11 @@ describe('leader completeness', () => {
 describe('state machine safety', () => {
   const other = { member: 'm1' };
   test.each<[string, Partial<AppliedEntry>, string[]]>([
-    ['the same entry', {}, []],
-    ['another index', { index: 6, digest: 9, revision: 4 }, []],
-    ['another term', { term: 3 }, ['state machine safety']],
-    ['other data', { digest: 8 }, ['state machine safety']],
-    ['another revision after it', { revision: 4 }, ['state machine safety']],
+    ['allows the same entry on two members', {}, []],
+    ['allows different entries at different indices', { index: 6, digest: 9, revision: 4 }, []],
+    ['reports different terms at one index', { term: 3 }, ['state machine safety']],
+    ['reports different data at one index', { digest: 8 }, ['state machine safety']],
+    ['reports different revisions after the same entry', { revision: 4 }, ['state machine safety']],
   ])('%s', (_, over, expected) => {
     expect(rules({ applied: [applied(), applied({ ...other, ...over })] })).toEqual(expected);
   });
@@ -162,22 +162,22 @@ describe('state machine safety', () => {
 
 describe('Raft counter checks', () => {
   test.each<[string, Partial<MemberObservation>, string[]]>([
-    ['in order', {}, []],
-    ['applied beyond commit', { applied: 8, revision: 5 }, ['order']],
-    ['commit beyond the log', { commit: 10 }, ['order']],
-    ['a decreasing term', { term: 2 }, ['never back']],
-    ['a term that decreases across a restart', { term: 2, incarnation: 2 }, []],
-    ['a decreasing commit index', { commit: 6 }, ['never back']],
-    ['a commit index that decreases across a restart', { commit: 6, incarnation: 2 }, []],
-    ['a decreasing applied index', { applied: 5, revision: 3 }, ['never back']],
+    ['allows applied, commit and last indices that are in order', {}, []],
+    ['reports an applied index beyond the commit index', { applied: 8, revision: 5 }, ['order']],
+    ['reports a commit index beyond the log', { commit: 10 }, ['order']],
+    ['reports a decreasing term', { term: 2 }, ['never back']],
+    ['allows a term that decreases across a restart', { term: 2, incarnation: 2 }, []],
+    ['reports a decreasing commit index', { commit: 6 }, ['never back']],
+    ['allows a commit index that decreases across a restart', { commit: 6, incarnation: 2 }, []],
+    ['reports a decreasing applied index', { applied: 5, revision: 3 }, ['never back']],
     [
-      'an applied index that decreases across a restart',
+      'allows an applied index that decreases across a restart',
       { applied: 5, revision: 3, incarnation: 2 },
       [],
     ],
-    ['a new member with the same name', { term: 1, memberId: 'b7' }, []],
-    ['a second vote in a term', { vote: 'a2' }, ['one vote']],
-    ['a vote in a new term', { vote: 'a2', term: 4 }, []],
+    ['allows a lower term on a new member with the same name', { term: 1, memberId: 'b7' }, []],
+    ['reports a second vote in a term', { vote: 'a2' }, ['one vote']],
+    ['allows a vote in a new term', { vote: 'a2', term: 4 }, []],
   ])('%s', (_, over, expected) => {
     const observations = [seen({ vote: 'a1' }), seen({ vote: 'a1', ...over, atMs: 10 })];
     expect(rules({ observations })).toEqual(expected);

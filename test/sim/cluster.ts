@@ -177,7 +177,7 @@ function configOf(
     `--pre-vote=${settings.preVote}`,
     `--strict-reconfig-check=${settings.strictReconfigCheck}`,
   ]);
-  if (config === undefined) throw new Error('the flags ask for nothing but help');
+  if (config === undefined) throw new Error('the flags only request the help text');
   return {
     ...config,
     heartbeatIntervalMs: settings.heartbeatIntervalMs,

@@ -19,7 +19,7 @@ import type {
   MemberObservation,
 } from './history.ts';
 import { LogMirror } from './log-mirror.ts';
-import { Promises } from './promises.ts';
+import { MessageInvariants } from './message-invariants.ts';
 import type { SimMember } from './sim-member.ts';
 import { describeError, type World } from './world.ts';
 
@@ -54,7 +54,7 @@ export class Recorder {
   readonly #applied: AppliedEntry[] = [];
   /** By index, the term of the member that applied the entry first. It was committed in that term or an earlier one. */
   readonly #appliedIn: number[] = [];
-  readonly #promises = new Promises();
+  readonly #invariants = new MessageInvariants();
   readonly #confChanges = new ConfChanges();
   /** Called when the first member applies a compaction. */
   onCompaction: () => void = () => {};
@@ -117,7 +117,7 @@ export class Recorder {
     this.logs.set(member, mirror);
     const { term, vote } = restore.hardState;
     const restored = { term, vote, lastIndex: mirror.lastIndex };
-    this.#promises.opened(member.memberId ?? 0n, restored, (property, detail) =>
+    this.#invariants.opened(member.memberId ?? 0n, restored, (property, detail) =>
       this.violation(property, member.name, detail),
     );
     const { process } = member;
@@ -169,7 +169,7 @@ export class Recorder {
   sent(member: SimMember, messages: readonly Message[]): void {
     const log = this.logs.get(member);
     if (log === undefined) return;
-    this.#promises.sent(messages, log, (property, detail) =>
+    this.#invariants.sent(messages, log, (property, detail) =>
       this.violation(property, member.name, detail),
     );
   }
@@ -181,7 +181,7 @@ export class Recorder {
       mirror.note(batch);
     }
     const term = member.node?.raftStatus().term ?? 0;
-    this.#promises.logged(member.memberId ?? 0n, term, mirror.lastIndex, (property, detail) =>
+    this.#invariants.logged(member.memberId ?? 0n, term, mirror.lastIndex, (property, detail) =>
       this.violation(property, member.name, detail),
     );
   }
@@ -395,7 +395,7 @@ export class Recorder {
     const before = this.#revisions.get(member);
     const { incarnation } = member;
     if (before?.incarnation === incarnation && revision < before.revision) {
-      this.violation('revision goes back', member.name, `${before.revision} to ${revision}`);
+      this.violation('revision decreases', member.name, `${before.revision} to ${revision}`);
     }
     this.#revisions.set(member, { incarnation, revision });
   }

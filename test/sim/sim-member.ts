@@ -116,7 +116,7 @@ export class SimMember {
     this.state.crash(isFlushed);
     if (power) this.disk.powerCut();
     // No protocol can compensate for a disk that lost acknowledged data, so the member must not return with it.
-    if (power && this.disk.hasLied) this.lose('its disk lied');
+    if (power && this.disk.hasLied) this.lose('its disk lost synced data');
     else this.#startLater();
   }
 

@@ -110,7 +110,7 @@ function checkAlive(
     const held = holdsUntil(earlier, operation.invokedMs, maxClockDrift);
     if (held === undefined || operation.returnedMs >= held.untilMs) continue;
     if (events.some(({ kind, atMs }) => kind === 'gone' && atMs <= operation.returnedMs)) continue;
-    const message = `it lives until ${held.untilMs} ms: ${describeOperation(held.refresh.operation)}; then ${describeOperation(operation)}`;
+    const message = `the lease is valid until ${held.untilMs} ms: ${describeOperation(held.refresh.operation)}; then ${describeOperation(operation)}`;
     findings.add('alive', message, [held.refresh.operation.id, operation.id]);
   }
 }
@@ -141,7 +141,7 @@ function checkDead(
     if (end === undefined || mayBeGrantedAgain(operations, events, end, operation.returnedMs)) {
       continue;
     }
-    findings.add('dead', `it was gone at ${end} ms: ${describeOperation(operation)}`, [
+    findings.add('dead', `the lease had ended at ${end} ms: ${describeOperation(operation)}`, [
       operation.id,
     ]);
   }
@@ -186,7 +186,7 @@ function checkEventually(
     fromMs +
     (ttlMs + electionTimeoutMs + EXPIRY_BOUND_MS) * ((1 + maxClockDrift) / (1 - maxClockDrift));
   if (final.atMs <= deadlineMs) return;
-  const message = `lease ${lease} is still there at ${final.atMs} ms; it should have ended by ${deadlineMs} ms`;
+  const message = `lease ${lease} still exists at ${final.atMs} ms; it should have ended by ${deadlineMs} ms`;
   findings.add(
     'eventually',
     message,
@@ -220,7 +220,10 @@ function checkKeys(gone: LeaseEvent, truth: Truth, findings: Findings): void {
     }
     if (!isTaken || isAttached || state === 'any') continue;
     if (typeof state !== 'string' && state.lease === undefined) continue;
-    findings.add('outlives', `lease ${lease} took ${JSON.stringify(key)}, which was not its own`);
+    findings.add(
+      'outlives',
+      `lease ${lease} deleted ${JSON.stringify(key)}, which was not attached to it`,
+    );
   }
 }
 
@@ -244,7 +247,7 @@ function checkAttachments(history: History, findings: Findings): void {
     if (leaseId(lease) === '0' || final?.leases.map(leaseId).includes(leaseId(lease))) continue;
     findings.add(
       'outlives',
-      `${JSON.stringify(key)} is there at the end and lease ${lease} is not`,
+      `${JSON.stringify(key)} exists at the end, but lease ${lease} does not`,
     );
   }
 }

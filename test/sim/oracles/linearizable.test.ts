@@ -89,7 +89,7 @@ describe('the linearizability oracle reports', () => {
   test('a read that misses an acknowledged write', () => {
     const write = put(at(1, 0, 10), 'x', 2);
     expect(rules(write, get(at(2, 20, 30), 1, undefined))).toEqual(['stale read', 'search']);
-    expect(rules(write, get(at(2, 20, 30), 2, undefined))).toEqual(['answer', 'search']);
+    expect(rules(write, get(at(2, 20, 30), 2, undefined))).toEqual(['response', 'search']);
     expect(rules(write, get(at(2, 5, 30), 1, undefined))).toEqual([]);
     expect(rules(write, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual([]);
   });
@@ -102,12 +102,12 @@ describe('the linearizability oracle reports', () => {
 
   test('two compare-and-swaps that both win', () => {
     const both = [cas(at(1, 0, 10), 0, 2, true), cas(at(2, 0, 10), 0, 3, true)];
-    expect(rules(...both)).toEqual(['answer', 'search']);
+    expect(rules(...both)).toEqual(['response', 'search']);
     expect(rules(cas(at(1, 0, 10), 0, 2, true), cas(at(2, 20, 30), 2, 3, true))).toEqual([]);
   });
 
   test('a compare-and-swap that loses although it should win', () => {
-    expect(rules(cas(at(1, 0, 10), 0, 1, false))).toEqual(['answer', 'search']);
+    expect(rules(cas(at(1, 0, 10), 0, 1, false))).toEqual(['response', 'search']);
   });
 
   test('a write with a lower revision than an earlier acknowledged write', () => {
@@ -117,7 +117,7 @@ describe('the linearizability oracle reports', () => {
 
   test('a rejected write that took effect', () => {
     const write = put(at(1, 0, 10), 'x', refused);
-    expect(rules(write, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual(['answer', 'search']);
+    expect(rules(write, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual(['response', 'search']);
     // A write without a response may take effect, even after its client gave up.
     const unsure = put(at(1, 0, 10), 'x', lost);
     expect(rules(unsure, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual([]);
@@ -199,7 +199,7 @@ describe('the linearizability oracle reports', () => {
       expect(check([unsure, put(at(3, 0, 55), 'y', 2), seen], ['put', 'y'])).toEqual([]);
       const stale = get(at(4, 80, 90), 2, kv('x', 2));
       expect(check([unsure, put(at(3, 0, 55), 'y', 2), stale], ['put', 'y'])).toEqual([
-        'answer',
+        'response',
         'search',
       ]);
     });
@@ -219,11 +219,11 @@ describe('the linearizability oracle reports', () => {
       },
       outcome: { ok: true, output: { revision: 2, succeeded: false, steps: [] } },
     } satisfies KvOperation;
-    expect(rules(put(at(1, 0, 10), 'x', 2), txn)).toEqual(['answer']);
+    expect(rules(put(at(1, 0, 10), 'x', 2), txn)).toEqual(['response']);
     // Only the revision order detects this, because each key alone would allow the transaction to fail.
     expect(rules(put(at(1, 0, 10), 'x', 2), put(at(2, 11, 12, 'b'), 'y', 3), txn)).toEqual([
       'stale read',
-      'answer',
+      'response',
     ]);
   });
 
@@ -239,8 +239,8 @@ describe('the linearizability oracle reports', () => {
     });
     const writes = [put(at(1, 0, 10), 'x', 2), put(at(2, 11, 12), 'y', 3)];
     expect(rules(...writes, txn(kv('x', 2)))).toEqual([]);
-    expect(rules(...writes, txn(kv('y', 3, 2, 2)))).toEqual(['answer']);
-    expect(rules(...writes, txn(undefined))).toEqual(['answer']);
+    expect(rules(...writes, txn(kv('y', 3, 2, 2)))).toEqual(['response']);
+    expect(rules(...writes, txn(undefined))).toEqual(['response']);
   });
 
   test('a range that shows one write of a transaction and not the other', () => {
@@ -271,8 +271,8 @@ describe('the linearizability oracle reports', () => {
       },
     });
     expect(rules(txn, range('a', 'b'))).toEqual([]);
-    expect(rules(txn, range('a'))).toEqual(['answer', 'search']);
-    expect(rules(txn, range('b', 'a'))).toEqual(['answer']);
+    expect(rules(txn, range('a'))).toEqual(['response', 'search']);
+    expect(rules(txn, range('b', 'a'))).toEqual(['response']);
   });
 
   test('a violation with the smallest window of operations that shows it', () => {

@@ -40,7 +40,7 @@ export function searchKeys(history: History, truth: Truth): Violation[] {
     const window = smallestWindow(calls, 'absent');
     const ids = window.calls.flatMap(({ operation }) => operation?.id ?? []);
     const lines = window.calls.map((call) => `\n  ${describeCall(call)}`).join('');
-    const from = window.initial === 'any' ? 'whatever it held before' : 'from no key';
+    const from = window.initial === 'any' ? 'from any initial state' : 'from no key';
     const message = `${name}: no order of these explains their responses, ${from}:${lines}`;
     findings.add('search', message, ids);
   }
@@ -48,7 +48,8 @@ export function searchKeys(history: History, truth: Truth): Violation[] {
 }
 
 function describeCall({ operation, complete, invoke }: KeyCall): string {
-  if (operation === undefined) return `a lease took it, by ${complete} ms, after ${invoke} ms`;
+  if (operation === undefined)
+    return `deleted with its lease between ${invoke} ms and ${complete} ms`;
   const optional = operation.outcome.ok && complete === NEVER ? ' (perhaps earlier)' : '';
   return `${describeOperation(operation)}${optional}`;
 }

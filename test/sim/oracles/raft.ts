@@ -111,7 +111,7 @@ function checkCompleteness({ logs }: History, findings: Findings): void {
       if (inTerm >= log.term || entry.index < first) continue;
       const held = log.entries[entry.index - first];
       if (held?.term === entry.term && held.digest === entry.digest) continue;
-      const has = held === undefined ? 'lacks it' : `has one of term ${held.term}`;
+      const has = held === undefined ? 'lacks it' : `has an entry of term ${held.term}`;
       const message = `entry ${entry.index} of term ${entry.term} was committed in term ${inTerm} (${where}); ${log.member}, leader of term ${log.term}, ${has} at ${log.atMs} ms`;
       findings.add('leader completeness', message);
       break;
@@ -181,7 +181,7 @@ function checkHashes({ observations, final }: History, findings: Findings): void
 
 /**
  * Checks that applied <= commit <= last index, and that term, commit and applied never decrease within one process. A
- * restart may lose state that was never sent to others, such as a term that is not durable yet. promises.ts checks the
+ * restart may lose state that was never sent to others, such as a term that is not durable yet. message-invariants.ts checks the
  * state that a member must not lose.
  */
 function checkCounters({ observations }: History, findings: Findings): void {
@@ -197,7 +197,7 @@ function checkCounters({ observations }: History, findings: Findings): void {
     lastOf.set(name, now);
     if (before === undefined) continue;
     const back = (what: string, is: number, was: number): void =>
-      findings.add('never back', `${member} at ${atMs} ms: ${what} ${is} after ${was}`);
+      findings.add('monotonic', `${member} at ${atMs} ms: ${what} ${is} after ${was}`);
     if (now.incarnation !== before.incarnation) continue;
     if (term < before.term) back('term', term, before.term);
     if (commit < before.commit) back('commit', commit, before.commit);

@@ -1,7 +1,7 @@
 import type { History, KvOperation } from '../history.ts';
-import { wrongResponse } from './answers.ts';
 import { describeOperation } from './describe.ts';
 import { effectsOf, isKv, isSerializable, possibleEffects } from './effects.ts';
+import { wrongResponse } from './responses.ts';
 import type { Truth } from './truth.ts';
 import { Findings, type Violation } from './violation.ts';
 
@@ -26,7 +26,7 @@ export function checkRevisionOrder(history: History, truth: Truth): Violation[] 
     if (isSerializable(operation)) continue;
     const wrong = wrongResponse(operation, truth);
     if (wrong !== undefined) {
-      findings.add('answer', `${wrong}: ${describeOperation(operation)}`, [operation.id]);
+      findings.add('response', `${wrong}: ${describeOperation(operation)}`, [operation.id]);
     }
   }
   checkOrigins(operations, truth, findings);

@@ -1,7 +1,7 @@
 import type { History, KvOperation } from '../history.ts';
-import { wrongRead } from './answers.ts';
 import { describeOperation } from './describe.ts';
 import { inRange, isKv, isSerializable, readRevision } from './effects.ts';
+import { wrongRead } from './responses.ts';
 import type { Truth } from './truth.ts';
 import { Findings, type Violation } from './violation.ts';
 

@@ -67,7 +67,7 @@ class Follower {
     }
     const { final } = this.#history;
     if (!this.#watch.settled || final === undefined || this.#compacted) return;
-    this.#expectAll(final.revision, 'reliable', 'never came');
+    this.#expectAll(final.revision, 'reliable', 'never arrived');
   }
 
   #add(rule: string, message: string): void {
@@ -94,7 +94,7 @@ class Follower {
     if (this.#covered === undefined || this.#covered < compactRevision) return;
     this.#add(
       'reliable',
-      `ended at ${atMs} ms for a compaction to ${compactRevision}, although all to ${this.#covered} had come`,
+      `ended at ${atMs} ms for a compaction to ${compactRevision}, although all revisions up to ${this.#covered} had arrived`,
     );
   }
 
@@ -104,12 +104,9 @@ class Follower {
       this.#add('bookmarkable', `progress ${revision} at ${atMs} ms amid a fragmented response`);
     }
     if (this.#covered !== undefined && revision < this.#covered) {
-      this.#add(
-        'bookmarkable',
-        `progress ${revision} goes back behind ${this.#covered} (${atMs} ms)`,
-      );
+      this.#add('bookmarkable', `progress ${revision} is lower than ${this.#covered} (${atMs} ms)`);
     }
-    this.#expectAll(revision, 'bookmarkable', `had not come with the progress ${revision}`);
+    this.#expectAll(revision, 'bookmarkable', `had not arrived before the progress ${revision}`);
     if (this.#findings.list.length === before && this.#covered === undefined) {
       this.#covered = revision;
     }
@@ -125,7 +122,7 @@ class Follower {
     for (const event of events) {
       const revision = event.kv.modRevision;
       if (revision < this.#last && !groups.has(revision)) {
-        this.#add('ordered', `revision ${revision} came after ${this.#last} (${item.atMs} ms)`);
+        this.#add('ordered', `revision ${revision} arrived after ${this.#last} (${item.atMs} ms)`);
       }
       this.#last = Math.max(this.#last, revision);
       const group = groups.get(revision);
@@ -147,10 +144,10 @@ class Follower {
       if (keys.has(kv.key)) {
         this.#add(
           this.#resumed ? 'resumable' : 'unique',
-          `${JSON.stringify(kv.key)} at ${revision} came twice (${atMs} ms)`,
+          `${JSON.stringify(kv.key)} at ${revision} arrived twice (${atMs} ms)`,
         );
       } else if (!isNew) {
-        const message = `revision ${revision} came in parts: ${JSON.stringify(kv.key)} at ${atMs} ms`;
+        const message = `revision ${revision} arrived in parts: ${JSON.stringify(kv.key)} at ${atMs} ms`;
         this.#add('atomic', message);
       }
       keys.add(kv.key);
@@ -163,15 +160,15 @@ class Follower {
   /** Checks that no earlier revision is missing, and that this one is not before the start. */
   #place(revision: number, atMs: number): void {
     if (revision <= this.#lastProgress) {
-      const message = `revision ${revision} came after the progress ${this.#lastProgress} (${atMs} ms)`;
+      const message = `revision ${revision} arrived after the progress ${this.#lastProgress} (${atMs} ms)`;
       this.#add('bookmarkable', message);
     } else if (this.#covered !== undefined && revision <= this.#covered) {
       const rule = this.#resumed ? 'resumable' : 'ordered';
-      const message = `revision ${revision} came, from before what was asked for, ${this.#covered + 1} (${atMs} ms)`;
+      const message = `revision ${revision} arrived, although the watch starts at ${this.#covered + 1} (${atMs} ms)`;
       if (this.#last === revision || this.#resumed) this.#add(rule, message);
     }
     const rule = this.#resumed ? 'resumable' : 'reliable';
-    this.#expectAll(revision - 1, rule, `had not come when ${revision} did`);
+    this.#expectAll(revision - 1, rule, `had not arrived before ${revision}`);
     this.#covered = Math.max(this.#covered ?? 0, revision);
     this.#resumed = false;
   }
@@ -211,7 +208,7 @@ class Follower {
       if (keys.has(key)) continue;
       this.#add(
         'atomic',
-        `revision ${revision} came without its ${type} of ${JSON.stringify(key)}`,
+        `revision ${revision} arrived without its ${type} of ${JSON.stringify(key)}`,
       );
     }
   }
@@ -221,14 +218,14 @@ class Follower {
     const what = `${type} of ${JSON.stringify(kv.key)} at ${kv.modRevision} (${atMs} ms)`;
     if (!inRange(kv.key, spec.key, spec.end)) this.#add('filter', `${what} is not in its range`);
     if (type === 'put' ? spec.noPut : spec.noDelete) {
-      this.#add('filter', `${what} was not asked for`);
+      this.#add('filter', `${what} should have been filtered out`);
     }
     const entry = this.#truth.revisions.get(kv.modRevision);
     const effect = entry?.effects.find(({ key }) => key === kv.key);
     if (effect === undefined || effect.type !== type || effect.value !== kv.value) {
       const is =
         effect === undefined ? 'nothing' : `${effect.type} ${JSON.stringify(effect.value)}`;
-      this.#add('reliable', `${what}, ${describeKv(kv)}, is not what happened: ${is}`);
+      this.#add('reliable', `${what}, ${describeKv(kv)}, differs from the applied write: ${is}`);
     }
     this.#creation(type, kv, what);
     this.#previous(kv, prevKv, what, atMs);
@@ -243,19 +240,19 @@ class Follower {
     const isCreate = kv.createRevision === kv.modRevision;
     const state = this.#truth.stateAt(kv.key, kv.modRevision);
     if (isCreate === (kv.version === 1) && (state === 'absent' || agrees(state, kv))) return;
-    this.#add('is-create', `${what} shows ${describeKv(kv)}, which is not how it came to be`);
+    this.#add('is-create', `${what} shows ${describeKv(kv)}, which contradicts the key's history`);
   }
 
   #previous(kv: KeyValue, prevKv: KeyValue | undefined, what: string, atMs: number): void {
     if (!this.#watch.spec.prevKv) {
       if (prevKv !== undefined)
-        this.#add('prev_kv', `${what} shows a value that was not asked for`);
+        this.#add('prev_kv', `${what} shows a value that was not requested`);
       return;
     }
     const before = this.#truth.stateAt(kv.key, kv.modRevision - 1);
     if (agrees(before, prevKv)) return;
     if (prevKv === undefined && this.#mayBeCompacted(kv.modRevision - 1, atMs)) return;
-    this.#add('prev_kv', `${what} shows ${describeKv(prevKv)} before it`);
+    this.#add('prev_kv', `${what} has the wrong previous value ${describeKv(prevKv)}`);
   }
 
   #mayBeCompacted(revision: number, atMs: number): boolean {

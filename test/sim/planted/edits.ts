@@ -7,8 +7,8 @@ export function applyEdits(what: string, source: string, edits: readonly Edit[])
     const parts = edited.split(find);
     if (parts.length !== 2) {
       throw new Error(
-        `${what}: the code has moved on, so the edit must be updated. ` +
-          `In ${file} this is there ${parts.length - 1} times:\n${find}`,
+        `${what}: the source has changed, so the edit must be updated. ` +
+          `In ${file} this text occurs ${parts.length - 1} times:\n${find}`,
       );
     }
     edited = parts.join(replace);

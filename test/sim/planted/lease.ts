@@ -105,7 +105,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     breaks: 'A key that moved to another lease is still deleted with the first one',
     violates: [
       'lease: outlives',
-      'linearizable: answer',
+      'linearizable: response',
       'linearizable: search',
       'linearizable: applied',
     ],
@@ -120,7 +120,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   {
     name: 'lease-leaves-a-key',
     breaks: 'Revoking a lease deletes only its first key',
-    violates: ['lease: outlives', 'linearizable: answer', 'linearizable: applied'],
+    violates: ['lease: outlives', 'linearizable: response', 'linearizable: applied'],
     edits: [
       {
         file: 'src-main/node/apply/lease.ts',

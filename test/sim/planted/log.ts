@@ -4,8 +4,8 @@ const WAL = 'src-main/node/wal';
 const SERVER = 'src-main/node/server';
 
 const LOST = [
-  'kept: acknowledged entries',
-  'kept: term',
+  'durable: acknowledged entries',
+  'durable: term',
   'one vote',
   'commitment',
   'bit rot',
@@ -16,10 +16,10 @@ const LOST = [
   'fatal',
   'refused',
   'linearizable: origin',
-  'linearizable: answer',
+  'linearizable: response',
   'linearizable: stale read',
   'linearizable: write order',
-  'raft: never back',
+  'raft: monotonic',
 ];
 
 /** The write-ahead log and the disk below it. */
@@ -99,7 +99,7 @@ export const LOG_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'last-record-not-written-anew',
+    name: 'last-record-not-rewritten',
     breaks: 'A restart acts upon a last record that only the page cache holds',
     violates: LOST,
     edits: [

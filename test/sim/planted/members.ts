@@ -121,7 +121,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     name: 'snapshot-racing-defragment',
     breaks:
       'A defragmentation during a snapshot import restores the old state (planted in the simulated store)',
-    violates: ['refused', 'state hash', 'state machine safety', 'fatal', 'revision goes back'],
+    violates: ['refused', 'state hash', 'state machine safety', 'fatal', 'revision decreases'],
     edits: [
       {
         file: 'test/sim/io/sim-store.ts',

@@ -37,7 +37,7 @@ const edit = (find: string) => [{ file: 'a.ts', find, replace: 'x' }];
 test('applyEdits throws if the text to replace is missing or occurs twice', () => {
   expect(applyEdits('bug', 'one two', edit('one'))).toBe('x two');
   expect(() => applyEdits('bug', 'one two', edit('three'))).toThrow(/bug: .*moved on.*\n.*three/s);
-  expect(() => applyEdits('bug', 'one one', edit('one'))).toThrow(/there 2 times/);
+  expect(() => applyEdits('bug', 'one one', edit('one'))).toThrow(/occurs 2 times/);
 });
 
 /** Allows for building bundles and running seeds on a busy machine. */
@@ -67,7 +67,7 @@ describe('the simulator', { ...inFull, timeout: TIMEOUT_MS }, () => {
     const gone = { file: 'src-main/node/raft/log.ts', find: 'nowhere to be found', replace: '' };
     const unused = { file: 'src-main/node/main.ts', find: 'EXIT_OK', replace: '' };
     const lost: PlantedBug = { ...rest, name: 'lost-edit', edits: [gone] };
-    await expect(buildPlanted(lost)).rejects.toThrow('lost-edit: the code has moved on');
+    await expect(buildPlanted(lost)).rejects.toThrow('lost-edit: the source has changed');
     const idle: PlantedBug = { ...rest, name: 'idle-edit', edits: [unused] };
     await expect(buildPlanted(idle)).rejects.toThrow('does not run src-main/node/main.ts');
     expect(existsSync('dist/sim-planted/lost-edit/search.js')).toBe(false);

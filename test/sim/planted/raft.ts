@@ -25,10 +25,10 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
     name: 'vote-not-persisted',
     breaks: 'A vote is sent before it and its term are durable',
     violates: [
-      'kept: term',
+      'durable: term',
       'one vote',
       'election safety',
-      'kept: acknowledged entries',
+      'durable: acknowledged entries',
       'leader completeness',
     ],
     edits: [
@@ -78,7 +78,12 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
   {
     name: 'truncation-on-stale-append',
     breaks: 'An append that comes late or twice cuts off the entries after its own',
-    violates: ['kept: acknowledged entries', 'commitment', 'leader completeness', 'log matching'],
+    violates: [
+      'durable: acknowledged entries',
+      'commitment',
+      'leader completeness',
+      'log matching',
+    ],
     edits: [
       {
         file: `${RAFT}/log.ts`,
@@ -150,9 +155,9 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
     name: 'snapshot-over-newer-state',
     breaks: 'A snapshot that comes late replaces a newer state',
     violates: [
-      'revision goes back',
+      'revision decreases',
       'state machine safety',
-      'raft: never back',
+      'raft: monotonic',
       'raft: apply order',
       'fatal',
     ],
@@ -183,7 +188,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
   {
     name: 'follower-acknowledges-before-sync',
     breaks: 'A follower acknowledges entries before they are on its disk',
-    violates: ['kept: acknowledged entries', 'commitment', 'leader completeness'],
+    violates: ['durable: acknowledged entries', 'commitment', 'leader completeness'],
     edits: [
       {
         file: `${RAFT}/core.ts`,
@@ -211,7 +216,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
     violates: [
       'commitment',
       'linearizable: origin',
-      'linearizable: answer',
+      'linearizable: response',
       'linearizable: search',
       'linearizable: stale read',
       'refused',

@@ -3,7 +3,7 @@ import type { PlantedBug } from './types.ts';
 const STALE = [
   'linearizable: stale read',
   'linearizable: search',
-  'linearizable: answer',
+  'linearizable: response',
   'revisions: client',
 ];
 
@@ -99,7 +99,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'late-answer-to-a-read-believed',
+    name: 'late-read-response-accepted',
     breaks: 'The response to an abandoned read round is accepted for the next round',
     violates: STALE,
     edits: [

@@ -4,8 +4,8 @@ const APPLY = 'src-main/node/apply';
 const MVCC = 'src-main/node/mvcc';
 const SERVER = 'src-main/node/server';
 
-const WRONG_ANSWER = [
-  'linearizable: answer',
+const WRONG_RESPONSE = [
+  'linearizable: response',
   'linearizable: search',
   'linearizable: origin',
   'linearizable: once',
@@ -17,7 +17,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   {
     name: 'applied-index-apart-from-data',
     breaks: 'The applied index reaches the disk in another transaction than the data (etcd 13766)',
-    violates: [...DIVERGED, ...WRONG_ANSWER],
+    violates: [...DIVERGED, ...WRONG_RESPONSE],
     edits: [
       {
         file: `${APPLY}/state-machine.ts`,
@@ -34,7 +34,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   {
     name: 'data-apart-from-applied-index',
     breaks: 'The applied index reaches the disk before its data (etcd 3.5.0 to 3.5.2)',
-    violates: [...DIVERGED, ...WRONG_ANSWER, 'revision goes back'],
+    violates: [...DIVERGED, ...WRONG_RESPONSE, 'revision decreases'],
     edits: [
       {
         file: `${APPLY}/state-machine.ts`,
@@ -83,7 +83,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     name: 'compaction-one-too-far',
     breaks: 'A compaction removes the version that is still to be read at its revision',
     violates: [
-      'linearizable: answer',
+      'linearizable: response',
       'serializable-reads: header',
       'state hash',
       'watch: prev_kv',
@@ -145,7 +145,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     name: 'compacted-read-in-txn-diverges',
     breaks:
       'Whether a transaction may read an old revision depends on how far this member has removed it',
-    violates: [...DIVERGED, 'linearizable: answer', 'revisions: compacted'],
+    violates: [...DIVERGED, 'linearizable: response', 'revisions: compacted'],
     edits: [
       {
         file: `${MVCC}/compaction.ts`,
@@ -193,7 +193,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   {
     name: 'cas-compares-wrong-revision',
     breaks: 'A compare of the modification revision uses the creation revision',
-    violates: WRONG_ANSWER,
+    violates: WRONG_RESPONSE,
     edits: [
       {
         file: `${APPLY}/compare.ts`,
@@ -205,7 +205,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   {
     name: 'serializable-read-mixes-revisions',
     breaks: 'A range is read in two parts, between which the state may move on',
-    violates: ['serializable-reads: mixed', 'serializable-reads: header', ...WRONG_ANSWER],
+    violates: ['serializable-reads: mixed', 'serializable-reads: header', ...WRONG_RESPONSE],
     edits: [
       {
         file: 'src-main/node/api/local-reads.ts',
@@ -233,7 +233,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     violates: [
       'linearizable: once',
       'linearizable: search',
-      'linearizable: answer',
+      'linearizable: response',
       'linearizable: origin',
     ],
     edits: [

@@ -21,7 +21,7 @@ export function describeCatches(
   catches: Readonly<Record<string, RecordedCatch>>,
 ): string {
   const rows = bugs.map(({ name, breaks, missed }) => {
-    const by = catches[name]?.property ?? `not caught: ${missed ?? 'to be looked into'}`;
+    const by = catches[name]?.property ?? `not caught: ${missed ?? 'not yet investigated'}`;
     return `| ${breaks.replace(ISSUE, '')} | ${by} | \`${name}\` |`;
   });
   return ['| bug | caught by | name |', '| --- | --- | --- |', ...rows].join('\n');

@@ -53,11 +53,11 @@ export function wrongRead(
     return mismatch(operation.key, operation.outcome.output.kv, truth, revision);
   }
   const { kvs, count } = operation.outcome.output;
-  if (count !== kvs.length) return `it counts ${count} and shows ${kvs.length}`;
+  if (count !== kvs.length) return `the response has a count of ${count} but ${kvs.length} rows`;
   const rows = new Map(kvs.map((kv) => [kv.key, kv]));
-  if (rows.size !== kvs.length) return 'it shows a key twice';
+  if (rows.size !== kvs.length) return 'the response contains a key twice';
   if (kvs.some((kv, i) => i > 0 && kv.key <= (kvs[i - 1] as KeyValue).key)) {
-    return 'its rows are not in the order of their keys';
+    return 'the rows are not sorted by key';
   }
   const held = keysAt(truth, operation.key, operation.input.end, revision);
   for (const key of new Set([...held, ...rows.keys()])) {
@@ -75,7 +75,7 @@ function wrongBranch(operation: KvOperation, truth: Truth, base: number): string
     guardHolds(truth.stateAt(key, base), modIs(modRevision)),
   );
   if (succeeded || !holds.every((one) => one === true)) return undefined;
-  return `it failed although every compare holds at revision ${base}`;
+  return `the transaction failed although every compare holds at revision ${base}`;
 }
 
 function wrongLease(operation: KvOperation, truth: Truth, base: number): string | undefined {
@@ -94,7 +94,8 @@ function mismatch(
   revision: number,
 ): string | undefined {
   const state = truth.stateAt(key, revision);
-  if (kv !== undefined && kv.key !== key) return `it shows ${name(kv.key)} for ${name(key)}`;
+  if (kv !== undefined && kv.key !== key)
+    return `the response has ${name(kv.key)} for ${name(key)}`;
   if (kv !== undefined && kv.modRevision > revision) {
     return `${name(key)} was modified at ${kv.modRevision}, after the revision read, ${revision}`;
   }

@@ -31,7 +31,7 @@ export interface SentFrom {
 export type Complaint = (property: string, detail: string) => void;
 
 /** Records the promises in the members' messages, and checks them after restarts (Raft thesis, figure 3.1). */
-export class Promises {
+export class MessageInvariants {
   readonly #members = new Map<bigint, Promised>();
 
   /** `log` is the sender's log, as far as it was passed to the disk. */
@@ -53,7 +53,10 @@ export class Promises {
   logged(member: bigint, term: number, lastIndex: number, complain: Complaint): void {
     const { inTerm, index } = this.#of(member).acknowledged;
     if (term !== inTerm || lastIndex >= index) return;
-    complain('kept: acknowledged entries', `it cut off ${index}, acknowledged in term ${term}`);
+    complain(
+      'durable: acknowledged entries',
+      `the member truncated ${index}, acknowledged in term ${term}`,
+    );
   }
 
   /** Checks the state that a restarted member has recovered. */
@@ -61,18 +64,24 @@ export class Promises {
     const promised = this.#members.get(member);
     if (promised === undefined) return;
     if (restored.term < promised.term) {
-      complain('kept: term', `it acted in term ${promised.term} and starts in ${restored.term}`);
+      complain(
+        'durable: term',
+        `the member acted in term ${promised.term} and starts in ${restored.term}`,
+      );
     }
     const voted = promised.votes.get(restored.term);
     if (voted !== undefined && voted !== restored.vote) {
-      complain('kept: vote', `it voted in term ${restored.term} and starts without that vote`);
+      complain(
+        'durable: vote',
+        `the member voted in term ${restored.term} and starts without that vote`,
+      );
     }
     const { inTerm, index } = promised.acknowledged;
     // A leader of a later term may have truncated the acknowledged entries.
     if (restored.term > inTerm || restored.lastIndex >= index) return;
     complain(
-      'kept: acknowledged entries',
-      `it acknowledged ${index} in term ${inTerm} and its log ends at ${restored.lastIndex}`,
+      'durable: acknowledged entries',
+      `the member acknowledged ${index} in term ${inTerm} and its log ends at ${restored.lastIndex}`,
     );
   }
 
@@ -109,7 +118,10 @@ function acknowledge(
   // could have been delayed in the network. It then commits nothing, because that leader's voters had the acknowledged
   // entries.
   if (index > log.lastIndex && term >= log.currentTerm) {
-    complain('kept: acknowledged entries', `it acknowledges ${index} and has ${log.lastIndex}`);
+    complain(
+      'durable: acknowledged entries',
+      `the member acknowledges ${index} and has ${log.lastIndex}`,
+    );
   }
   promised.term = Math.max(promised.term, term);
   const { inTerm, index: before } = promised.acknowledged;

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { Message, MessageType } from '#proto/raftdeck/raft.ts';
-import { Promises } from './promises.ts';
+import { MessageInvariants } from './message-invariants.ts';
 
 const { VOTE, VOTE_RESPONSE, APPEND, APPEND_RESPONSE } = MessageType;
 
 function listen() {
-  const promises = new Promises();
+  const invariants = new MessageInvariants();
   const broken: string[] = [];
   const complain = (property: string) => broken.push(property);
   const terms = [0, 1, 1, 2, 4];
@@ -14,11 +14,11 @@ function listen() {
     say: (type: MessageType, fields: Partial<Message>) => {
       const message = Message.fromPartial({ type, from: 1n, to: 2n, ...fields });
       const log = { lastIndex: 20, currentTerm: 3, term: (index: number) => terms[index] };
-      promises.sent([message], log, complain);
+      invariants.sent([message], log, complain);
     },
-    log: (term: number, lastIndex: number) => promises.logged(1n, term, lastIndex, complain),
+    log: (term: number, lastIndex: number) => invariants.logged(1n, term, lastIndex, complain),
     restart: (term: number, lastIndex: number, vote = 0n) =>
-      promises.opened(1n, { term, vote, lastIndex }, complain),
+      invariants.opened(1n, { term, vote, lastIndex }, complain),
   };
 }
 
@@ -44,7 +44,7 @@ test('reports a member that restarts in an earlier term than it acted in', () =>
   restart(4, 0);
   expect(broken).toEqual([]);
   restart(2, 0);
-  expect(broken).toEqual(['kept: term']);
+  expect(broken).toEqual(['durable: term']);
 });
 
 test('reports a member that loses or changes its vote across a restart', () => {
@@ -55,7 +55,7 @@ test('reports a member that loses or changes its vote across a restart', () => {
   expect(broken).toEqual([]);
   restart(3, 0);
   restart(3, 0, 2n);
-  expect(broken).toEqual(['kept: vote', 'kept: vote']);
+  expect(broken).toEqual(['durable: vote', 'durable: vote']);
 });
 
 test('reports acknowledged entries that are lost in a restart, unless a later leader truncated them', () => {
@@ -67,7 +67,7 @@ test('reports acknowledged entries that are lost in a restart, unless a later le
   restart(4, 5);
   expect(broken).toEqual([]);
   restart(3, 8);
-  expect(broken).toEqual(['kept: acknowledged entries']);
+  expect(broken).toEqual(['durable: acknowledged entries']);
   say(APPEND_RESPONSE, { term: 4, index: 6 });
   restart(4, 6);
   restart(4, 5);
@@ -83,7 +83,7 @@ test('reports a leader that truncates entries acknowledged in its own term', () 
   log(3, 8);
   say(APPEND_RESPONSE, { term: 2, index: 21 });
   say(APPEND_RESPONSE, { term: 3, index: 21 });
-  expect(broken).toEqual(['kept: acknowledged entries', 'kept: acknowledged entries']);
+  expect(broken).toEqual(['durable: acknowledged entries', 'durable: acknowledged entries']);
 });
 
 test('reports a leader that commits an entry of an earlier term by counting replicas', () => {

@@ -89,7 +89,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     const whole = await client.overviewWhere(
       id,
       ({ cluster }) => cluster.health === 'healthy' && cluster.upCount === 3,
-      'three nodes that answer',
+      'three nodes respond',
     );
     expect(whole.nodes.map(({ name }) => name)).toEqual(['n1', 'n2', 'n3']);
     expect(await written()).not.toContain(encodeURIComponent(PASSWORD));
@@ -121,7 +121,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
       const { id } = await create(first, 3);
       await put(id, 'first');
       const whole = () =>
-        client.overviewWhere(id, ({ cluster }) => cluster.upCount === 3, 'three nodes that answer');
+        client.overviewWhere(id, ({ cluster }) => cluster.upCount === 3, 'three nodes respond');
       const pids = async () => (await whole()).nodes.map(({ process }) => process?.pid);
       const before = await pids();
       const change = (url: string) => client.call('clusters.setDatabase', { clusterId: id, url });
@@ -147,7 +147,11 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     const [locked] = await client.call('clusters.list', {});
     expect(locked?.startFailure?.message).toBe("the password of the cluster's database is locked");
     await client.call('secrets.unlock', { passphrase });
-    await client.overviewWhere(id, ({ cluster }) => cluster.health === 'healthy', 'it serves');
+    await client.overviewWhere(
+      id,
+      ({ cluster }) => cluster.health === 'healthy',
+      'the cluster is healthy',
+    );
     expect(await readValue(id)).toBe('kept');
   });
 

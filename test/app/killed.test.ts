@@ -48,7 +48,7 @@ async function open(dataDir: string): Promise<App> {
   const process = raftdeck(['serve', '--no-open', '--data-dir', dataDir]);
   await process.firstLine();
   const client = await connectToApp(dataDir);
-  if (client === null) throw new Error('the app does not answer');
+  if (client === null) throw new Error('the app does not respond');
   return { client, process };
 }
 

@@ -94,7 +94,7 @@ describe('experiments on the bundled node', () => {
     // The experiment queries this node after 2.4 s.
     await setTimeout(6_000);
     supervisor?.resumeNode(cut);
-    await until('it ends', () => stream.ends.length > 0, END_MS);
+    await until('the experiment finishes', () => stream.ends.length > 0, END_MS);
     expect(stream.ends).toEqual([undefined]);
     expect(stream.items.at(-1)).toEqual({ kind: 'verdict', held: true });
   });
@@ -110,14 +110,20 @@ describe('experiments on the bundled node', () => {
   it('delete their cluster when stopped midway', async () => {
     const stream = client.open('notes.try', { clusterId: 'dev', experiment: 'quorum-reads' });
     const names = async () => (await client.call('clusters.list', {})).map(({ name }) => name);
-    await until('its cluster serves', () => stream.items.some((item) => item.kind === 'answer'));
+    await until('the first response of the experiment', () =>
+      stream.items.some((item) => item.kind === 'answer'),
+    );
     expect(await names()).toEqual(['dev', 'notes-experiment']);
     // Like any cluster, it gets the first free and unclaimed ports.
     const port = app.clusters.get('notes-experiment').supervisor?.definition.nodes[0]?.clientPort;
     expect(port).toBeGreaterThanOrEqual(APP_BASE_PORT);
     expect(port).toBeLessThan(APP_BASE_PORT + 200);
     stream.close();
-    await until('it is gone', async () => (await names()).length === 1, 40_000);
+    await until(
+      'the cluster of the experiment is deleted',
+      async () => (await names()).length === 1,
+      40_000,
+    );
     expect(await readdir(join(dir, 'data', 'clusters'))).toEqual(['dev']);
   });
 });
@@ -153,6 +159,6 @@ it('an experiment waits for nodes that start slowly', inFull, async () => {
     user.open('notes.try', { experiment: 'one-revision' }),
   );
   const areOver = () => streams.every(({ ends }) => ends.length > 0) || undefined;
-  await until('all end', areOver, 60_000).finally(() => slow.close());
+  await until('all experiments finish', areOver, 60_000).finally(() => slow.close());
   expect(streams.flatMap(({ ends }) => ends)).toEqual(streams.map(() => undefined));
 });

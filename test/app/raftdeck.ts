@@ -96,7 +96,7 @@ export function raftdeck(
         };
         look();
         child.stdout.on('data', look);
-        void exit.then((e) => reject(new Error(`it ended with ${e.code}: ${e.stderr}`)));
+        void exit.then((e) => reject(new Error(`raftdeck exited with ${e.code}: ${e.stderr}`)));
       }),
   };
 }

@@ -273,7 +273,7 @@ async function historyOf(client: Etcd3, key: string): Promise<string[]> {
   const { version, create_revision } = kvs[0] as NonNullable<(typeof kvs)[0]>;
   const watcher = client.watch().key(key).startRevision(create_revision).watcher();
   const events = eventsOf(watcher);
-  await until('the whole history', () => events.length >= Number(version) || undefined);
+  await until('all past events', () => events.length >= Number(version) || undefined);
   await watcher.cancel();
   return events;
 }

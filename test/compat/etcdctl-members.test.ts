@@ -166,7 +166,7 @@ const cases: [string, Case][] = [
           : undefined,
       );
       // On a busy machine, the new member takes seconds to learn that it is a learner.
-      const learner = await until('the learner says that it is one', () => {
+      const learner = await until('the learner responds to a read', () => {
         const ran = etcdctl([spare.clientUrl], 'get', 'key1');
         return ran.stderr.includes('deadline exceeded') ? undefined : ran;
       });

@@ -36,7 +36,7 @@ test('a follower cancels a watch that starts at a compacted revision', inFull, a
   const revision = (await leader.set('compacted', 'v')).header?.revision ?? 0;
   await leader.compact(revision);
   const old = { key: bytes('compacted'), revision: revision - 1, serializable: true };
-  await until('the follower has heard of it', () =>
+  await until('the follower has applied the compaction', () =>
     follower.range(old).then(
       () => undefined,
       () => true,
@@ -45,7 +45,7 @@ test('a follower cancels a watch that starts at a compacted revision', inFull, a
   const watch = new WatchCall(follower);
   watch.create({ key: bytes('compacted'), startRevision: revision - 1 });
   const cancelled = () => watch.received.find(({ canceled }) => canceled);
-  expect((await until('the watch ends', cancelled)).compactRevision).toBe(revision);
+  expect((await until('the watch is cancelled', cancelled)).compactRevision).toBe(revision);
   watch.close();
 });
 

@@ -25,7 +25,7 @@ compatSuite('leases over gRPC', ELECTIONS, (compat) => {
       stream.on('data', (answer: LeaseKeepAliveResponse) => answers.push(answer));
       const ask = (...ids: bigint[]) => ids.forEach((ID) => void stream.write({ ID }));
       ask(7411n, 7412n, 7411n, 9999n, 0n, -3n, 7413n);
-      await until('seven answers', () => answers.length === 7);
+      await until('seven responses', () => answers.length === 7);
       await clients.revoke(7412n);
       ask(7412n, 7413n, 7412n, 7411n);
       await until('four more', () => answers.length === 11);
@@ -226,7 +226,10 @@ function defineExpiry(compat: DefineCase): void {
       stream.on('error', () => {});
       const beat = setInterval(() => void stream.write({ ID: 7432n }), 300);
       try {
-        await until('the neighbour is gone', async () => !(await leases(clients)).includes('7433'));
+        await until(
+          'the other lease expires',
+          async () => !(await leases(clients)).includes('7433'),
+        );
         // Waits for two more TTLs.
         const gone = performance.now();
         await until('time passes', () => performance.now() - gone > 4_000);
@@ -257,12 +260,12 @@ function defineExpiry(compat: DefineCase): void {
       stream.on('error', () => {});
       // The first lease is certainly alive, the last has expired, and the others are about to expire.
       let asked = 0;
-      await until('all are asked for', () => {
+      await until('all keep-alives are sent', () => {
         const due = Math.max(1, Math.floor((performance.now() - started - 1_200) / 50));
         for (; asked < Math.min(due, COUNT); asked++) stream.write({ ID: ids[asked] as bigint });
         return asked === COUNT || undefined;
       });
-      await until('all are answered', () => reads.length === COUNT);
+      await until('all keep-alives have a response', () => reads.length === COUNT);
       const seen = await Promise.all(reads);
       stream.cancel();
       for (const [ttl, count] of seen) expect(count).toBe(ttl > 0 ? 1 : 0);

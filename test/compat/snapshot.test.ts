@@ -283,7 +283,9 @@ describe('the snapshot stream', () => {
         // The node serves other clients while the downloads are stalled.
         await clients.set('meanwhile', '1');
         for (const stream of streams) stream.cancel();
-        await until('nothing left', () => (leftovers(ours).length === 0 ? true : undefined));
+        await until('the temporary files are removed', () =>
+          leftovers(ours).length === 0 ? true : undefined,
+        );
       });
     },
   );

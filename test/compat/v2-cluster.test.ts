@@ -39,7 +39,10 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
     const value = 'x'.repeat(10 * 1024 * 1024 - 'value='.length);
     for (const client of clients) {
       // Retries, because a write this large can cause an election on a slow machine.
-      await until('it is taken', async () => (await client.send(['PUT', '/large', { value }])).ok);
+      await until(
+        'the large value is accepted',
+        async () => (await client.send(['PUT', '/large', { value }])).ok,
+      );
     }
   });
 
@@ -53,7 +56,7 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
     expect(JSON.parse((await lines)[0] ?? '')).toMatchObject({ action: 'expire' });
     await leader.start();
     const restarted = new V2Client(leader);
-    await until('it has heard of the end, too', async () => {
+    await until('the restarted member has expired the key', async () => {
       const { status } = await restarted.ask(['GET', '/short']);
       return status === 404;
     });

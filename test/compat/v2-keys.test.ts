@@ -338,7 +338,8 @@ compatSuite(
         };
         const sizes = [4_000_000, 10 * 1024 * 1024, 10 * 1024 * 1024 + 1];
         const answers: unknown[] = [];
-        for (const bytes of sizes) answers.push(await until('it answers', () => put(bytes)));
+        for (const bytes of sizes)
+          answers.push(await until('a response to the put', () => put(bytes)));
         // Other cases read the entire store.
         await client.ask(['DELETE', '/large']);
         return answers;

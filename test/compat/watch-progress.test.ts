@@ -36,9 +36,13 @@ async function notifications(clients: GrpcClients, base: number, kind: Engine) {
       ({ watchId, created, events, header }) =>
         watchId === id && !created && events.length === 0 && header?.revision === at,
     );
-  await until('two for each', () => [1, 4].every((id) => notified(id, revision).length >= 2));
+  await until('two notifications for each watcher', () =>
+    [1, 4].every((id) => notified(id, revision).length >= 2),
+  );
   const next = (await clients.set('pn/a', '2')).header?.revision as number;
-  await until('the next one', () => [1, 4].every((id) => notified(id, next).length >= 1));
+  await until('a notification with the next revision', () =>
+    [1, 4].every((id) => notified(id, next).length >= 1),
+  );
   watch.close();
 
   // The event comes before the progress that covers it.

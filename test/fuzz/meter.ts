@@ -39,10 +39,10 @@ export class Meter {
     await inTime(run());
     const { user, system } = process.cpuUsage(cpu);
     const cpuMs = (user + system) / 1000;
-    if (cpuMs > MAX_CPU_MS) throw new Finding(`it takes ${cpuMs.toFixed(0)} ms`);
+    if (cpuMs > MAX_CPU_MS) throw new Finding(`the input takes ${cpuMs.toFixed(0)} ms of CPU time`);
     const allowance = MAX_FACTOR * input.length;
     if (this.#bufferBytes > MAX_BUFFER_BYTES + allowance) {
-      throw new Finding(`it makes room for ${this.#bufferBytes} bytes`);
+      throw new Finding(`the input allocates ${this.#bufferBytes} bytes`);
     }
     const growth = heapBytes() - heap;
     if (growth > MAX_HEAP_GROWTH_BYTES + allowance)
@@ -59,7 +59,7 @@ async function inTime(run: void | Promise<void>): Promise<void> {
   if (run === undefined) return;
   let timer: NodeJS.Timeout | undefined;
   const tooLate = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Finding('it does not end')), MAX_WALL_MS);
+    timer = setTimeout(() => reject(new Finding('the target hangs')), MAX_WALL_MS);
   });
   await Promise.race([run, tooLate]).finally(() => clearTimeout(timer));
 }

@@ -58,7 +58,7 @@ export async function runTarget(make: MakeTarget, options: RunOptions): Promise<
       if (error === undefined) {
         const changed = await roundTrip(target, random);
         if (changed === undefined) continue;
-        const reason = `what is sound comes back changed: ${errorMessage(changed)}`;
+        const reason = `a valid value does not round-trip: ${errorMessage(changed)}`;
         const failure = { seed: options.seed, execution, input, reason, error: changed };
         return { executions: execution + 1, failure };
       }
@@ -72,7 +72,7 @@ export async function runTarget(make: MakeTarget, options: RunOptions): Promise<
     }
     const error = await watched.failureOf(target.seeds[0] as Buffer, true);
     if (error !== undefined) {
-      const reason = `what was fed in before shows: ${errorMessage(error)}`;
+      const reason = `earlier inputs made a valid input fail: ${errorMessage(error)}`;
       const input = target.seeds[0] as Buffer;
       const failure = { seed: options.seed, execution, input, reason, error };
       return { executions: execution, failure };

@@ -27,7 +27,11 @@ function overviewOf(scene: Scene): Promise<ClusterOverview> {
   // Some releases report their status, which includes the leader, only to root.
   const isRight = ({ cluster, leader, nodes }: ClusterOverview) =>
     cluster.health === health && (leader !== null || nodes.every((n) => n.reach === 'refuses'));
-  return scene.client.overviewWhere(scene.clusterId, isRight, `it is ${health} and has a leader`);
+  return scene.client.overviewWhere(
+    scene.clusterId,
+    isRight,
+    `the cluster is ${health} and has a leader`,
+  );
 }
 
 const reachesOf = ({ nodes }: ClusterOverview) =>
@@ -41,9 +45,13 @@ async function tellsHealth(scene: Scene): Promise<void> {
   await overviewOf(scene);
   // The cluster may be reported healthy before every member has been polled.
   const isAsked = (overview: ClusterOverview) => reach.test(reachesOf(overview));
-  await scene.client.overviewWhere(scene.clusterId, isAsked, `its members are ${reach}`);
+  await scene.client.overviewWhere(
+    scene.clusterId,
+    isAsked,
+    `the members' reachability matches ${reach}`,
+  );
   const stream = scene.open('cluster.overview', {});
-  const looks = await until('it was looked at several times', () =>
+  const looks = await until('several overviews arrive', () =>
     stream.items.length >= LOOKS ? stream.items : undefined,
   ).finally(stream.close);
   for (const look of looks) {
@@ -113,7 +121,10 @@ async function freesSpace(scene: Scene): Promise<void> {
     if (refusal !== null) {
       const said = () => defragment().then(String, ({ message }: Error) => message);
       // A proxy or gateway may still be reconnecting to the restarted member.
-      await until('it is refused', async () => refusal.test(await said()) || undefined);
+      await until(
+        'the defragmentation is refused',
+        async () => refusal.test(await said()) || undefined,
+      );
       continue;
     }
     // Compaction has finished on the member that got the request, but may still be running on the others.
@@ -142,14 +153,14 @@ const seenBy = ({ items }: Watch) =>
 /** If the app can reach several members, each watch uses a different one. */
 async function watchesOverRestart(scene: Scene): Promise<void> {
   const watches = scene.members.map(() => scene.open('watch.open', below('watched/')));
-  await until('they are open', () => watches.every(isOpen));
+  await until('the watches are open', () => watches.every(isOpen));
   await scene.put('watched/a', 'before');
   const [member] = scene.members as [TestMember];
   await member.kill();
   await member.start();
   await putAgain(scene, 'watched/a', 'after');
   for (const watch of watches) {
-    await until('the watch goes on', () => seenBy(watch).includes('after'));
+    await until('the watch resumes', () => seenBy(watch).includes('after'));
     expect([...new Set(seenBy(watch))]).toEqual(['before', 'after']);
     expect(watch.ends).toEqual([]);
     watch.close();
@@ -172,21 +183,21 @@ async function noticesRestore(scene: Scene): Promise<void> {
   await until('the watch is open', () => isOpen(watch) || undefined);
   await restoreData(member);
   const isTold = () => watch.items.some(({ kind }) => kind === 'replaced') || undefined;
-  await until('the watch tells that the store is an older one', isTold);
+  await until('the watch reports that the store was replaced', isTold);
   expect(text((await scene.get('life/a'))?.value)).toBe('first');
   // The same revision now holds a different value. An edit started before the restore must not overwrite it.
-  expect(await scene.put('life/a', 'anew')).toBe(begunAt);
+  expect(await scene.put('life/a', 'rewritten')).toBe(begunAt);
   const edit = { expectModRevision: begunAt, expectValue: bytes('lost') };
   const late = scene.call('keys.put', { key: bytes(`${ROOT}life/a`), value: bytes(''), ...edit });
   await expect(late).rejects.toMatchObject({ code: 'Conflict' });
-  const goesOn = () => seenBy(watch).includes('anew') || undefined;
-  await until('the watch tells what is written', goesOn);
+  const goesOn = () => seenBy(watch).includes('rewritten') || undefined;
+  await until('the watch reports the new write', goesOn);
   watch.close();
 }
 
 /** Retries a put, because the first calls after a restart may fail. */
 function putAgain(scene: Scene, key: string, value: string): Promise<number> {
-  return until('it writes again', () => scene.put(key, value).catch(() => undefined));
+  return until('a put succeeds again', () => scene.put(key, value).catch(() => undefined));
 }
 
 async function tellsWhatIsRefused(scene: Scene): Promise<void> {

@@ -142,7 +142,7 @@ async function looksThroughAll(scene: Scene): Promise<void> {
     const items = await scene.gather('keys.search', { ...where, ...what });
     return items.flatMap(({ hits }) => hits).length;
   };
-  await until('all members have them', async () => (await found()) === count);
+  await until('all members have the keys', async () => (await found()) === count);
   let isBusy = true;
   const write = async () => {
     for (let i = 0; isBusy; i++) await scene.put('newest', `${i}`);

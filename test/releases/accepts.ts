@@ -42,7 +42,7 @@ function narrowedFields(then: Fields, now: Fields, at: string): string | null {
   const lost = Object.entries(then).map(([name, value]) => {
     const fieldPath = `${at}.${plain(name)}`;
     const nameNow = byName.get(plain(name));
-    if (nameNow === undefined) return `${fieldPath}: is not taken any more`;
+    if (nameNow === undefined) return `${fieldPath}: is no longer accepted`;
     if (name.endsWith('?') && !nameNow.endsWith('?')) return `${fieldPath}: must be given now`;
     return narrowed(value, now[nameNow] as Accepted, fieldPath);
   });

@@ -16,7 +16,7 @@ beforeAll(async () => {
 function broken(then: Record<string, Accepted>, today: Record<string, Accepted>): string[] {
   return Object.entries(then).flatMap(([name, accepted]) => {
     const taken = today[name];
-    if (taken === undefined) return [`${name}: is gone`];
+    if (taken === undefined) return [`${name}: was removed`];
     return narrowed(accepted, taken, name) ?? [];
   });
 }
@@ -33,7 +33,7 @@ describe.each(RELEASES)('a client written against release %s', (name) => {
 
 describe('detection of narrowed inputs', () => {
   it.each<[string, Accepted, Accepted]>([
-    ['x.a: is not taken any more', { a: 'string' }, {}],
+    ['x.a: is no longer accepted', { a: 'string' }, {}],
     ['x.a: must be given now', { 'a?': 'string' }, { a: 'string' }],
     ['x.b: must be given now', {}, { b: 'string' }],
     ['x: was integer 0..5, is integer 1..5', 'integer 0..5', 'integer 1..5'],

@@ -17,7 +17,7 @@ import { TEST_SECRETS } from '#node/api/testing/secrets.ts';
 import { FLAGS } from '#node/config/flags.ts';
 import { createGateway } from '#node/gateway/gateway.ts';
 import type { Accepted } from './accepts.ts';
-import { schemaWords } from './schema-words.ts';
+import { schemaNotation } from './schema-notation.ts';
 
 export type PublicInterfaces = Record<
   'calls' | 'streams' | 'commands' | 'nodeFlags' | 'grpc' | 'http',
@@ -52,7 +52,7 @@ function tableOf(module: object, name: string, firstName: string): Table {
 function inputs(table: Table): Record<string, Accepted> {
   return Object.fromEntries(
     Object.entries(table).map(([name, declared]) => {
-      return [name, schemaWords('input' in declared ? declared.input : declared)];
+      return [name, schemaNotation('input' in declared ? declared.input : declared)];
     }),
   );
 }

@@ -86,7 +86,7 @@ export class AppProgram {
   ): Promise<Reply> {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      const overdue = () => reject(new Error(`${frame.name} was not answered`));
+      const overdue = () => reject(new Error(`${frame.name} got no response`));
       const timer = setTimeout(overdue, PATIENCE_MS);
       this.#waiting.set(id, (answer) => {
         const { error } = answer;
@@ -135,7 +135,7 @@ export async function startUp(checkout: string, args: string[]): Promise<Up> {
 function firstLine(child: ChildProcess, name: string): Promise<string> {
   return new Promise<string>((resolve, reject) => {
     createInterface(child.stdout as Readable).once('line', resolve);
-    child.once('exit', (code) => reject(new Error(`${name} ended with ${code}`)));
+    child.once('exit', (code) => reject(new Error(`${name} exited with ${code}`)));
     setTimeout(() => reject(new Error(`${name} did not start`)), PATIENCE_MS).unref();
   }).catch((error: unknown) => {
     child.kill('SIGKILL');

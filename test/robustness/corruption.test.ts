@@ -47,7 +47,9 @@ test(
     const victim = await threeWithOneStopped();
     const check = '--experimental-initial-corrupt-check';
     victim.run(check);
-    await until('a sound one passes', () => victim.client.status(500).catch(() => undefined));
+    await until('an intact member passes the check', () =>
+      victim.client.status(500).catch(() => undefined),
+    );
     expect(victim.log).toContain('"compared":2');
     await victim.kill('SIGTERM');
 
@@ -58,7 +60,7 @@ test(
     }
     expect(victim.log).toContain('this member');
     expect(victim.log).toContain('differs from that of');
-    await put(node(0), 'the others go on');
+    await put(node(0), 'the others continue');
   },
 );
 

@@ -33,7 +33,7 @@ describe.skipIf(!hasPostgres)('a database that fails', inFull, () => {
     postgres.sql(`BEGIN; ${back.join(';')}; COMMIT`);
     await process.says('the database has lost committed changes');
     await ended;
-    await until('an answer', () => client.put('new', '1').catch(() => undefined));
+    await until('a put succeeds', () => client.put('new', '1').catch(() => undefined));
     const { kvs } = await client.get('kept');
     expect(kvs.map(({ value }) => value.toString())).toEqual(['1']);
     expect((await client.get('lost')).kvs).toEqual([]);
@@ -46,6 +46,6 @@ describe.skipIf(!hasPostgres)('a database that fails', inFull, () => {
     await postgres.kill();
     expect([await statusOf('/livez'), await statusOf('/readyz')]).toEqual([200, 503]);
     await postgres.start();
-    await until('an answer', () => client.put('again', '1').catch(() => undefined));
+    await until('a put succeeds', () => client.put('again', '1').catch(() => undefined));
   });
 });

@@ -24,7 +24,7 @@ async function start(flags: string[]): Promise<{ leader: number; others: [number
 const leaderOf = async (among = ALL) =>
   cluster.members.indexOf(await cluster.leader(among.map((i) => cluster.at(i))));
 const inspect = (i: number, after = 0) =>
-  until('it can be inspected', () =>
+  until('the member can be inspected', () =>
     cluster
       .at(i)
       .client.inspect(after)
@@ -49,7 +49,7 @@ test(
   async () => {
     const { leader, others } = await start([]);
     await cluster.at(leader).client.put('k', 'v');
-    const seen = await until('both followers have all of it', async () => {
+    const seen = await until('both followers have caught up', async () => {
       const view = await inspect(leader);
       // The recentActive flags are reset once per election timeout, and then set again.
       const isHeard = view.progress.every(({ recentActive }) => recentActive);
@@ -66,7 +66,7 @@ test(
         seen.lastIndex + 1,
       ]);
     }
-    const measured = await until('heartbeats are answered', async () => {
+    const measured = await until('heartbeats are acknowledged', async () => {
       const { peers } = await inspect(leader);
       return peers.every(({ roundTripUs }) => roundTripUs > 0) ? peers : undefined;
     });
@@ -98,8 +98,8 @@ test(
     await cluster.at(next).client.put('k', 'of the majority');
     const refused = cluster.at(leader).client.get('k', false, 15_000);
     await expect(refused).rejects.toMatchObject({ code: grpcStatus.UNAVAILABLE });
-    await until('it has stepped down', async () => (await inspect(leader)).role !== Role.LEADER);
-    const back = await until('it follows', async () => {
+    await until('the leader steps down', async () => (await inspect(leader)).role !== Role.LEADER);
+    const back = await until('the old leader follows', async () => {
       const view = await inspect(leader);
       return view.leader === (await inspect(next)).leader && view.leader !== 0n ? view : undefined;
     });
@@ -128,7 +128,7 @@ test(
     expect(code).toBe(1);
     expect(stderr).toMatch(/EIO: i\/o error, fdatasync \(injected fault\)/);
     cluster.at(broken).run();
-    await until('it is back', async () => {
+    await until('the restarted member catches up', async () => {
       const there = cluster.at(broken).client.get('k', true);
       const { kvs } = await there.catch(() => ({ kvs: [] }));
       return kvs[0]?.value.toString() === 'without it';

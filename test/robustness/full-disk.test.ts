@@ -51,7 +51,7 @@ test(
       expect((await client.get(key)).kvs).toHaveLength(1);
 
     rmSync(filler);
-    await until('it is written again', () => client.put('after', 'x').catch(() => undefined));
+    await until('a put succeeds again', () => client.put('after', 'x').catch(() => undefined));
     await member.dispose();
   },
 );

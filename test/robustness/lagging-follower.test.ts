@@ -12,7 +12,7 @@ test('a member that missed compacted log entries catches up from a snapshot', in
   const [first, , lagging] = cluster.members as [TestMember, TestMember, TestMember];
   const put = (key: string, value: string) =>
     until(`put ${key}`, () => first.client.put(key, value, 2_000).catch(() => undefined));
-  await put('before', 'it fell');
+  await put('before', 'old');
   await lagging.kill();
   for (let i = 0; i < 260; i++) await put(`missed/${i}`, `v${i}`);
 
@@ -21,9 +21,9 @@ test('a member that missed compacted log entries catches up from a snapshot', in
   await until('the last key is there', async () => (await local('missed/259'))?.kvs[0]);
   // The state is readable while the log's snapshot mark is still being synced.
   const installed = () => lagging.log.includes('snapshot installed') || undefined;
-  await until('it came by a snapshot', installed);
+  await until('the follower installs a snapshot', installed);
   for (let i = 0; i < 260; i++) {
     expect((await local(`missed/${i}`))?.kvs[0]?.value.toString()).toBe(`v${i}`);
   }
-  expect((await local('before'))?.kvs[0]?.value.toString()).toBe('it fell');
+  expect((await local('before'))?.kvs[0]?.value.toString()).toBe('old');
 });

@@ -72,7 +72,7 @@ test('kill -9 of the leader during a stream of puts loses no acknowledged put', 
     await cluster.fail('leader-dies');
     await cluster.leader();
     const after = count();
-    await until('puts go on', () => count() > after + 100 || undefined);
+    await until('puts resume', () => count() > after + 100 || undefined);
     await cluster.heal();
   }
   await Promise.all(writers.map((writer) => writer.stop()));
@@ -81,7 +81,9 @@ test('kill -9 of the leader during a stream of puts loses no acknowledged put', 
   expect(expected.size).toBeGreaterThan(200);
   for (const member of members) {
     // Waits until the member's local state has all acknowledged puts.
-    await until('it knows its leader', () => member.get('/writer/').catch(() => undefined));
+    await until('the member serves a linearizable read', () =>
+      member.get('/writer/').catch(() => undefined),
+    );
     const found = await member.local('/writer/');
     expect([...expected].filter(([key, value]) => found.get(key) !== value)).toEqual([]);
   }
@@ -117,7 +119,7 @@ test('a cluster whose processes are all killed restarts with its data', async ()
   expect(second.endpoints).toEqual(first.endpoints);
   for (const member of connect(second)) {
     // Two running nodes are enough to elect a leader, so this one may still be starting.
-    await until('it serves', () => member.get('/kept/0').catch(() => undefined));
+    await until('the member serves a read', () => member.get('/kept/0').catch(() => undefined));
     for (let i = 0; i < 50; i += 7) {
       expect((await member.get(`/kept/${i}`)).kvs[0]?.value.toString()).toBe(`v${i}`);
     }

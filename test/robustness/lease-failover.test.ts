@@ -136,12 +136,12 @@ test.concurrent(
     const left = async () => (await clients.range(range)).count;
     const last = BigInt(7_700 + LEASES - 1);
     // A leader change does not shorten leases, so the last lease lives for at least two seconds.
-    await until('the last key goes', async () => {
+    await until('the last key expires', async () => {
       const { count } = await clients.range({ key: bytes(`kl/${LEASES - 1}`), serializable: true });
       return count === 0 || undefined;
     });
     expect(performance.now() - granted).toBeGreaterThan(2_000);
-    await until('all keys go', async () => (await left()) === 0 || undefined);
+    await until('all keys expire', async () => (await left()) === 0 || undefined);
     expect(await renew(clients, last)).toBe(0);
     expect(await countAt(others[0] as TestMember, 'kl-kept')).toBe(1);
   },
@@ -169,7 +169,9 @@ test.concurrent(
     await until('a checkpoint', async () => (await secondsLeft(first, 7800n)) < TTL - used);
     await first.kill();
     const second = await cluster.leader(cluster.others(first));
-    const left = await until('its TTL', () => secondsLeft(second, 7800n).catch(() => undefined));
+    const left = await until('the TTL of the lease', () =>
+      secondsLeft(second, 7800n).catch(() => undefined),
+    );
     expect(left).toBeLessThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
     expect(left).toBeGreaterThan(TTL - CHECKPOINT_SECONDS - 20 * SPEED);
 
@@ -179,7 +181,9 @@ test.concurrent(
     expect(await until('a renewal', renewed)).toBe(TTL);
     await second.kill();
     const third = await cluster.leader(cluster.others(second));
-    const after = await until('its TTL', () => secondsLeft(third, 7800n).catch(() => undefined));
+    const after = await until('the TTL of the lease', () =>
+      secondsLeft(third, 7800n).catch(() => undefined),
+    );
     expect(after).toBeGreaterThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
     expect(await countAt(third, 'long')).toBe(1);
   },

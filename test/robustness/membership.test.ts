@@ -70,7 +70,7 @@ describe.runIf(has('etcdctl'))('etcdctl member', inFull, () => {
       join(1, of(0, 1));
       await readsLocally(node(1), 'before/49');
       await until(
-        'the log says how',
+        'the learner logs the installed snapshot',
         () => node(1).log.includes('snapshot installed') || undefined,
       );
       const linearizable = etcdctl([node(1).clientUrl], 'get', 'before/0');

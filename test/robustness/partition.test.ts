@@ -30,7 +30,8 @@ async function start(): Promise<{ leader: number; followers: [number, number] }>
   const leader = await leaderOf();
   await cluster.at(leader).client.put('before', 'the cut');
   ids = await Promise.all(ALL.map(async (i) => (await up(i)).header?.memberId ?? 0n));
-  for (const i of ALL) await until('it is there', async () => (await local(i)).get('before'));
+  for (const i of ALL)
+    await until('every member has the key', async () => (await local(i)).get('before'));
   return { leader, followers: ALL.filter((i) => i !== leader) as [number, number] };
 }
 
@@ -70,7 +71,7 @@ const refusal = (call: Promise<unknown>): Promise<unknown> =>
 
 /** Waits until all three members have the same data, leader and term. */
 async function expectEqual(): Promise<{ leader: bigint; term: number }> {
-  return await until('all are equal', async () => {
+  return await until('all members agree', async () => {
     const states = await Promise.all(ALL.map(local));
     const [first, ...rest] = states.map((state) => JSON.stringify([...state]));
     if (rest.some((state) => state !== first)) return undefined;
@@ -92,7 +93,7 @@ test('a partitioned leader steps down, and the majority continues without it', i
   );
   const read = refusal(cluster.at(leader).client.get('before', false, 20_000));
   const isCutOff = async () => (await up(leader)).leader === 0n || undefined;
-  await until('it has stepped down', isCutOff);
+  await until('the leader steps down', isCutOff);
 
   const successor = await leaderOf(followers);
   const { raftTerm } = await up(successor);
@@ -124,7 +125,7 @@ test(
     const { raftTerm } = await up(leader);
     isolate(follower);
     await until(
-      'it misses its leader',
+      'the member has no leader',
       async () => (await up(follower)).leader === 0n || undefined,
     );
     const read = refusal(cluster.at(follower).client.get('before', false, 20_000));
@@ -146,7 +147,7 @@ test('a follower that can send but not receive does not disrupt the leader', inF
   const { raftTerm } = await up(leader);
   cutOneWay(leader, deaf);
   cutOneWay(other, deaf);
-  await until('it misses its leader', async () => (await up(deaf)).leader === 0n || undefined);
+  await until('the member has no leader', async () => (await up(deaf)).leader === 0n || undefined);
   await putFor(4 * ELECTION_MS, leader);
   expect(await up(leader)).toMatchObject({ leader: ids[leader], raftTerm });
   expect(await refusal(cluster.at(deaf).client.get('before'))).toMatchObject(NO_LEADER);
@@ -202,7 +203,7 @@ test('linearizable reads on followers do not fail during an election', inFull, a
   await cluster.at(leader).kill('SIGKILL');
   await leaderOf(followers);
   const before = reads;
-  await until('reads go on', () => reads > before + 20 || undefined);
+  await until('reads resume', () => reads > before + 20 || undefined);
   running = false;
   await Promise.all(readers);
   expect(failures).toEqual([]);

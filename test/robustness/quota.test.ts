@@ -52,7 +52,7 @@ async function crash(): Promise<void> {
   await cluster.kill();
   await cluster.start();
   for (const i of ALL)
-    await until('it serves', () =>
+    await until('the member serves requests', () =>
       cluster
         .at(i)
         .client.get('x')
@@ -86,7 +86,7 @@ async function expectFull(): Promise<void> {
 async function expectData(): Promise<void> {
   const revision = (await cluster.at(0).client.get('x')).header?.revision;
   for (const i of ALL) {
-    await until('it has caught up', async () => {
+    await until('the member catches up', async () => {
       const { header } = await cluster.at(i).client.get('x', true);
       return header?.revision === revision || undefined;
     });

@@ -68,7 +68,7 @@ test('a partitioned member serves only serializable reads', inFull, async () => 
     ({ nodes }) =>
       nodes.filter(({ role }) => role === 'follower').length === 2 &&
       nodes.every(({ memberId }) => memberId !== null),
-    'who follows, and whose id is whose',
+    'two followers and all member IDs are known',
   );
   const follower = nodes.find(({ role }) => role === 'follower')?.name ?? '';
   const cut = { cutOutgoing: true, cutIncoming: true };
@@ -87,7 +87,7 @@ test('a partitioned member serves only serializable reads', inFull, async () => 
       if (name === follower) return value === 'one' && 'error' in linearizable;
       return value === 'two' && !('error' in linearizable) && text(linearizable.value) === 'two';
     });
-  await until('both kinds differ where it is cut off', async () =>
+  await until('serializable and linearizable reads differ on the partitioned member', async () =>
     stream.items.some(isSplit) ? true : undefined,
   );
   stream.close();
@@ -166,7 +166,7 @@ describe('scenarios on a real cluster', inFull, () => {
 
   test('an unknown scenario is rejected with NotFound', async () => {
     const stream = client.open('scenarios.play', { clusterId, scenario: 'flood' });
-    await until('it is refused', async () => stream.ends.length > 0 || undefined);
+    await until('the scenario is rejected', async () => stream.ends.length > 0 || undefined);
     expect(stream.ends[0]).toMatchObject({
       code: 'NotFound',
       message: 'scenario flood does not exist',

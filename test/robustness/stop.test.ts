@@ -62,7 +62,7 @@ test(
       expect(await exit).toMatchObject({ code: 0, signal: null });
       const stoppedMs = performance.now() - asked;
       const seen = putters.map(({ puts }) => puts);
-      await until('puts go on', () => putters.every((p, i) => p.puts > (seen[i] ?? 0) + 20));
+      await until('puts resume', () => putters.every((p, i) => p.puts > (seen[i] ?? 0) + 20));
       await Promise.all(putters.map((putter) => putter.stop()));
       watch.cancel();
 
@@ -74,7 +74,7 @@ test(
       }
       await leader.start();
       // The member must rejoin, or the next leadership transfer has no target.
-      await until('it has caught up', async () => {
+      await until('the restarted member catches up', async () => {
         const key = `/${round}/${others[0]?.name}a/1`;
         const answer = await leader.client.get(key).catch(() => undefined);
         return answer?.kvs[0];

@@ -25,7 +25,7 @@ test(
     const begun = performance.now();
     for (let i = 0; i < 20; i++) await client.put('key', `v${i}`);
     const old = (await client.put('key', 'last')).header?.revision ?? 0;
-    const refused = await until('the history is gone', () =>
+    const refused = await until('the history is compacted', () =>
       client.at('key', old - 5).then(
         ({ kvs }) => void expect(kvs[0]?.value.toString()).toBe('v15'),
         (error: unknown) => error,

@@ -70,17 +70,29 @@ test(
         const range = i % 2 === 0 ? { key: bytes('one/key') } : prefix('one/');
         counter.call.create({ ...range, watchId: i + 1 });
       }
-      await until('all are created', () => counter.created === WATCHERS, CATCH_UP_TIMEOUT_MS);
+      await until(
+        'all watchers are created',
+        () => counter.created === WATCHERS,
+        CATCH_UP_TIMEOUT_MS,
+      );
     });
     await timed('one put seen by 10,000', async () => {
       await clients.set('one/key', '1');
-      await until('all have it', () => counter.events >= WATCHERS, CATCH_UP_TIMEOUT_MS);
+      await until(
+        'all watchers have the event',
+        () => counter.events >= WATCHERS,
+        CATCH_UP_TIMEOUT_MS,
+      );
     });
     const ROUNDS = 20;
     await timed(`${ROUNDS} puts seen by 10,000`, async () => {
       for (let i = 0; i < ROUNDS; i++) await clients.set('one/key', `${i}`);
       const all = WATCHERS * (ROUNDS + 1);
-      await until('all have all', () => counter.events >= all, CATCH_UP_TIMEOUT_MS);
+      await until(
+        'all watchers have every event',
+        () => counter.events >= all,
+        CATCH_UP_TIMEOUT_MS,
+      );
     });
     await clients.set('elsewhere', '');
     counter.call.requestProgress();
@@ -105,14 +117,18 @@ test('5,000 streams of two watchers each over one connection', inFull, async () 
       for (let i = 0; i < 2; i++) call.create({ key: bytes('many/key') });
     }
     await until(
-      'all are created',
+      'all watchers are created',
       () => sum((c) => c.created) === 2 * STREAMS,
       CATCH_UP_TIMEOUT_MS,
     );
   });
   await timed('one put seen in 5,000 streams', async () => {
     await clients.set('many/key', '1');
-    await until('all have it', () => sum((c) => c.events) === 2 * STREAMS, CATCH_UP_TIMEOUT_MS);
+    await until(
+      'all watchers have the event',
+      () => sum((c) => c.events) === 2 * STREAMS,
+      CATCH_UP_TIMEOUT_MS,
+    );
   });
   for (const { call } of counters) call.close();
   own.close();
@@ -209,7 +225,7 @@ test(
       const compacted = await clients.revision();
       await clients.compact(compacted, true);
       call.resume();
-      await until('the end', () => call.received.at(-1)?.canceled);
+      await until('the watch is cancelled', () => call.received.at(-1)?.canceled);
       expect(call.received.at(-1)).toMatchObject({ canceled: true, compactRevision: compacted });
       const events = call.received.flatMap((response) => response.events);
       expect(events.length).toBeLessThan(20);

@@ -37,7 +37,8 @@ export class PeerLink {
 
   get port(): number {
     const address = this.#server.address();
-    if (address === null || typeof address === 'string') throw new Error('it does not listen');
+    if (address === null || typeof address === 'string')
+      throw new Error('the link is not listening');
     return address.port;
   }
 

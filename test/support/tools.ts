@@ -66,7 +66,7 @@ export async function up(dataDir: string, args: string[] = []): Promise<Up> {
   });
   const line = await new Promise<string>((resolveLine, reject) => {
     createInterface({ input: child.stdout }).once('line', resolveLine);
-    child.once('exit', (code) => reject(new Error(`raftdeck up ended with ${code}: ${said}`)));
+    child.once('exit', (code) => reject(new Error(`raftdeck up exited with ${code}: ${said}`)));
   });
   const leaderMs = performance.now() - started;
   const parsed = JSON.parse(line) as { endpoints: string[]; nodes: UpNode[] };

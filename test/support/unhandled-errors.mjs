@@ -25,7 +25,7 @@ export default class UnhandledErrors {
     if (deaths.length > 0) {
       const open = modules.filter((module) => /queued|pending/.test(module.state()));
       const files = open.map((module) => module.relativeModuleId);
-      others.push(`a worker ended with ${deaths.join(', ')}; not finished: ${files.join(', ')}`);
+      others.push(`a worker exited with ${deaths.join(', ')}; not finished: ${files.join(', ')}`);
     }
     writeFileSync(process.env.UNHANDLED_ERRORS, JSON.stringify([...ofHooks, ...others]));
   }

@@ -69,7 +69,7 @@ export class TestServer {
 
   /** Waits until the log contains this text. */
   async says(text: string): Promise<void> {
-    await until(`it says "${text}"`, () => {
+    await until(`the log contains "${text}"`, () => {
       if (this.#stderr.includes(text)) return true;
       this.#assertRuns();
       return undefined;
@@ -86,7 +86,7 @@ export class TestServer {
       return leader === 0n ? undefined : leader;
     };
     try {
-      await until(`${url} answers`, ask, READY_MS);
+      await until(`${url} responds`, ask, READY_MS);
     } finally {
       connection.dispose();
     }

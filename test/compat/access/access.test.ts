@@ -25,10 +25,10 @@ const NEW_ETCD = builtEtcd('3.7.4');
 /** The intentional differences from etcd, with their reasons. */
 const DIFFERENCES: Readonly<Record<string, string>> = {
   '/etcdserverpb.Maintenance/Status ':
-    'who runs our nodes must see that they live; old etcds told it, too',
-  '/etcdserverpb.Cluster/MemberAdd ':
-    'etcd reads the URLs before it asks who it is that sends them',
-  '/etcdserverpb.Auth/Authenticate no password': 'etcd tells strangers that there is such a user',
+    'the app needs the status to monitor its nodes, and older etcd versions also allowed it',
+  '/etcdserverpb.Cluster/MemberAdd ': 'etcd validates the URLs before it authenticates the caller',
+  '/etcdserverpb.Auth/Authenticate no password':
+    'etcd reveals to anonymous callers that the user exists',
 };
 
 /** The outcome of each row for each principal, by row name. */

@@ -66,7 +66,7 @@ it('permissions survive a crash, no file or log contains a password, and no toke
   const key = bytes('leased');
   await caller.call(KVService.put, PutRequest.fromPartial({ key, lease: 5n }), token);
   const left = () => caller.call(KVService.range, RangeRequest.fromPartial({ key }), token);
-  await until('the lease ends', async () => (await left())?.count === 0 || undefined);
+  await until('the lease expires', async () => (await left())?.count === 0 || undefined);
   caller.close();
   const { stderr } = member.process;
   await member.kill();

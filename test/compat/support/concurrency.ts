@@ -92,7 +92,7 @@ export class ConcurrencyClients extends GrpcClients {
   /** Campaigns and waits until elected. */
   async elect(name: string, lease: bigint, value: string): Promise<LeaderKey> {
     const { leader } = await this.campaign(name, lease, value).answer;
-    if (leader === undefined) throw new Error('a campaign was answered without a leader');
+    if (leader === undefined) throw new Error('the response to a campaign has no leader key');
     return leader;
   }
 

@@ -116,7 +116,7 @@ export function defineElections(connect: Connect, cluster: () => TestCluster): v
     expect(await election.leader()).toBe('first');
     const next = election.campaign('second');
     const elected = next.wait();
-    await until('the next one stands', async () =>
+    await until('the second candidate campaigns', async () =>
       (await client.getAll().prefix('election/dead/').count()) === 2 ? true : undefined,
     );
     expect(await election.leader()).toBe('first');

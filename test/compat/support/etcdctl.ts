@@ -117,10 +117,11 @@ export class EtcdctlSession {
   /** Waits until `done` holds for the lines so far. */
   async until(done: (lines: string[]) => boolean): Promise<string[]> {
     await until(
-      'what etcdctl prints',
+      'the expected output of etcdctl',
       () => {
         if (done(this.lines)) return true;
-        if (this.#child.exitCode !== null) throw new Error(`it ended: ${this.lines.join('|')}`);
+        if (this.#child.exitCode !== null)
+          throw new Error(`etcdctl exited: ${this.lines.join('|')}`);
         return undefined;
       },
       CTL_TIMEOUT_MS,

@@ -144,7 +144,7 @@ export async function failure(answer: Promise<unknown>): Promise<GrpcFailure> {
     const { code, details } = error as ServiceError;
     return { code, message: details };
   }
-  throw new Error('the call succeeded, though it had to fail');
+  throw new Error('the call succeeded, but was expected to fail');
 }
 
 /**

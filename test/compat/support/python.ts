@@ -36,7 +36,7 @@ async function run(
   address: string,
   ...rest: string[]
 ): Promise<unknown> {
-  if (python === undefined) throw new Error(`no Python with what ${script} needs`);
+  if (python === undefined) throw new Error(`no Python has the packages that ${script} needs`);
   const port = address.split(':')[1] as string;
   const args = [join(import.meta.dirname, script), port, ...rest];
   const { stdout } = await promisify(execFile)(python, args, { timeout: SCRIPT_TIMEOUT_MS });

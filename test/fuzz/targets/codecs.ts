@@ -89,7 +89,7 @@ function check(codec: Codec, message: Buffer): void {
     throw error;
   }
   const again = codec.decode(Buffer.from(codec.encode(value as never).finish()));
-  if (!isDeepStrictEqual(again, value)) throw new Finding('what was decoded comes back changed');
+  if (!isDeepStrictEqual(again, value)) throw new Finding('a decoded message does not round-trip');
 }
 
 function groups(random: Random): Buffer {

@@ -35,7 +35,8 @@ const ARGUMENTS: readonly string[] = [
 /** Checks the invariants that the rest of the node relies on. */
 function checkConfig(config: NodeConfig): void {
   for (const value of Object.values(config)) {
-    if (typeof value === 'number' && !Number.isFinite(value)) throw new Finding(`it has ${value}`);
+    if (typeof value === 'number' && !Number.isFinite(value))
+      throw new Finding(`a setting is ${value}`);
   }
   const urls = [config.listenClientUrls, config.listenPeerUrls, config.initialAdvertisePeerUrls];
   for (const url of urls.flat()) parseUrl(url);
@@ -94,7 +95,7 @@ export function urlsTarget(): Target {
       // Every member must be able to parse a peer URL that passed validation.
       for (const url of checkPeerUrls([text]) ?? []) {
         const { host, port } = parseUrl(url);
-        if (host === '' || port > 65_535) throw new Finding('an address that is none');
+        if (host === '' || port > 65_535) throw new Finding('an invalid address was accepted');
       }
       try {
         const endpoint = parseEndpoint(text);
@@ -114,7 +115,7 @@ export function urlsTarget(): Target {
       for (const [name] of text.matchAll(/[A-Za-z_:][\w:]*/g)) {
         const value = metrics.value(name);
         if (value !== null && !Number.isFinite(value)) {
-          throw new Finding('a metric that is no number');
+          throw new Finding('a metric is not a number');
         }
       }
     },

@@ -77,7 +77,7 @@ function decodeAll(input: Buffer): void {
     const again = new HpackEncoder(TABLE_BYTES).encode(fields);
     const back = new HpackDecoder(TABLE_BYTES, MAX_LIST_BYTES).decode(again, 0, again.length);
     if (JSON.stringify(back.fields) !== JSON.stringify(fields)) {
-      throw new Finding('fields come back changed');
+      throw new Finding('the header fields do not round-trip');
     }
   }
 }

@@ -172,7 +172,8 @@ export async function http2Target(): Promise<Target> {
       client.request(1, 'are you well?');
       const { body } = await client.response(1);
       client.socket.destroy();
-      if (!body.includes('are you well?')) throw new Finding('the server answers something else');
+      if (!body.includes('are you well?'))
+        throw new Finding('the server does not echo a valid request');
     },
     close: () => running.server.stop(0),
   };
@@ -217,13 +218,14 @@ export async function http1Target(): Promise<Target> {
       const answer = await answerTo(running.port, [input], () => true);
       const isHttp = answer.length === 0 || answer.subarray(0, 7).toString() === 'HTTP/1.';
       const isH2 = input[0] === CLIENT_PREFACE[0];
-      if (!isHttp && !isH2) throw new Finding('an answer that is no HTTP/1');
+      if (!isHttp && !isH2) throw new Finding('the response is neither HTTP/1 nor HTTP/2');
       checkErrors(running);
     },
     async check() {
       const response = await fetch(`http://127.0.0.1:${running.port}/version`);
       await response.text();
-      if (response.status !== 200) throw new Finding(`it answers ${response.status}`);
+      if (response.status !== 200)
+        throw new Finding(`the server responds with status ${response.status}`);
     },
     close: () => running.server.stop(0),
   };

@@ -120,7 +120,7 @@ async function runSession(values: readonly unknown[]): Promise<void> {
     const answers = sent.filter(
       (one) => (one.t === 'result' || one.t === 'error') && one.id === id,
     );
-    if (answers.length === 0) throw new Finding('a call without an answer');
+    if (answers.length === 0) throw new Finding('a call got no response');
   }
   session.dispose();
   if (complaints[0] !== undefined) throw new Finding(complaints[0]);
@@ -187,7 +187,7 @@ export function ipcTarget(random: Random): Target {
     roundTrip(chance) {
       const bytes = Buffer.from(encode(frame(chance), { ignoreUndefined: true }));
       if (!bytes.equals(encode(decodeFrame(bytes), { ignoreUndefined: true }))) {
-        throw new Finding('a frame comes back changed');
+        throw new Finding('a frame does not round-trip');
       }
     },
     async run(input) {

@@ -36,7 +36,7 @@ const MAX_HELLO_BYTES = 4096;
 const DEFECT = /Cannot read|is not a function|is not iterable|undefined|Assertion/;
 
 /** The role that the input plays: the peer that dials, or the peer that is dialled and responds. */
-const ROLES = ['dials', 'answers askMembers', 'answers sendSnapshot'] as const;
+const ROLES = ['dials', 'responds to askMembers', 'responds to sendSnapshot'] as const;
 
 function frames(...payloads: Uint8Array[]): Buffer {
   return Buffer.concat(payloads.map(frame));
@@ -171,7 +171,7 @@ export async function peersTarget(): Promise<Target> {
       if (role === 'dials') {
         const socket = connect(port, '127.0.0.1');
         await drained(socket, bytes);
-      } else if (role === 'answers askMembers') {
+      } else if (role === 'responds to askMembers') {
         await answering(bytes, (at) => askMembers(address(at), SELF));
       } else {
         const header = SnapshotHeader.fromPartial({});

@@ -80,7 +80,7 @@ function runRow(kind: number, bytes: Buffer): void {
   const back = meta.encodeApplied({ ...meta.decodeApplied(bytes), index, term, revision });
   // Skip the first byte: it is the layout version, and older versions are also accepted.
   if (!back.subarray(1).equals(bytes.subarray(1)))
-    throw new Finding('what is applied is read as something else');
+    throw new Finding('the applied state does not round-trip');
 }
 
 const DIR = '/data';

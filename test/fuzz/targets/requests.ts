@@ -39,7 +39,8 @@ class CodecBackend extends LiveBackend {
       principal: undefined,
     });
     const decoded = fatalUnless(() => InternalRequest.decode(entry.finish()).request);
-    if (decoded?.$case !== request.$case) throw new Finding('an entry comes back as another');
+    if (decoded?.$case !== request.$case)
+      throw new Finding('an entry is decoded as another kind of request');
     const same = decoded as Extract<InternalRequestBody, { $case: K }>;
     return super.propose(same).catch((error: unknown) => {
       if (error instanceof Error && error.name === 'CodedError') throw error;
@@ -162,7 +163,8 @@ async function runCall(input: Buffer): Promise<void> {
   call.catch(() => {});
   if (!(await settles(call, backend))) {
     client.abort();
-    if (!(await settles(call, backend))) throw new Finding('it goes on when its client has left');
+    if (!(await settles(call, backend)))
+      throw new Finding('the call continues after its client has disconnected');
   }
   await call.then(() => {}, checkRefusal);
 }

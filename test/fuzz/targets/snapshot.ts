@@ -64,7 +64,8 @@ export function stateSnapshotTarget(random: Random): Target {
     roundTrip(chance) {
       const rows = someRows(chance);
       const back = rowsOf(streamOf(rows), 1 + chance.below(300));
-      if (asText(back).join() !== asText(rows).join()) throw new Finding('rows come back changed');
+      if (asText(back).join() !== asText(rows).join())
+        throw new Finding('the rows do not round-trip');
     },
     run(input) {
       const results = [1, 7, 1000, Math.max(1, input.length)].map((chunkBytes) => {
@@ -75,11 +76,11 @@ export function stateSnapshotTarget(random: Random): Target {
           return undefined;
         }
       });
-      if (new Set(results).size > 1) throw new Finding('it depends on how the stream is cut');
+      if (new Set(results).size > 1) throw new Finding('the result depends on the chunk size');
       const [result] = results;
       const isResummed = resummed(input).equals(input);
       if (result !== undefined && !isResummed && !sound.has(result)) {
-        throw new Finding('rows of a stream whose sum is wrong');
+        throw new Finding('rows were accepted from a stream with a wrong checksum');
       }
     },
   };

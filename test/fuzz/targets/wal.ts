@@ -55,7 +55,8 @@ function checkEntries({ groups }: WalRecovery): void {
   for (const { entries, snapshot } of groups.values()) {
     for (const [i, found] of entries.entries()) {
       const expected = entry(snapshot.index + 1 + i, found.term);
-      if (!isSame(found, expected)) throw new Finding(`entry ${expected.index} is another one`);
+      if (!isSame(found, expected))
+        throw new Finding(`entry ${expected.index} differs from the written entry`);
     }
   }
 }
@@ -78,7 +79,7 @@ async function recoverOnce(files: MemoryFiles): Promise<WalRecovery | undefined>
 function checkSame(first: WalRecovery, second: WalRecovery | undefined): void {
   const plain = (recovery: WalRecovery | undefined) =>
     JSON.stringify([...(recovery?.groups ?? [])], (_, v) => (typeof v === 'bigint' ? `${v}` : v));
-  if (plain(first) !== plain(second)) throw new Finding('a second recovery finds something else');
+  if (plain(first) !== plain(second)) throw new Finding('a second recovery gives a different log');
   if (second?.tornBytes !== 0) throw new Finding('a torn tail is found again');
 }
 

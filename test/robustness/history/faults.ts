@@ -89,8 +89,8 @@ function harmsOf(scene: Scene): Harm[] {
     return [kill, ...engineHarms(cluster.database, recorder, random), stop, killAll];
   }
   const ours: Harm[] = [
-    (i) => silently('mute: nothing from it', i, false),
-    (i) => silently('isolate: nothing from it or to it', i, true),
+    (i) => silently('mute: outgoing traffic blocked', i, false),
+    (i) => silently('isolate: all traffic of one member blocked', i, true),
     (i) => fillDisk(scene, i),
   ];
   const [mute, isolate, full] = ours as [Harm, Harm, Harm];
@@ -106,7 +106,7 @@ function harmsOf(scene: Scene): Harm[] {
     stop,
     (i) =>
       forAWhile(
-        'deaf: nothing to it',
+        'deaf: incoming traffic blocked',
         i,
         () => proxies[i]?.cut(),
         () => {},
@@ -117,14 +117,17 @@ function harmsOf(scene: Scene): Harm[] {
     (i) => replaceMember(scene, i),
     (i) =>
       forAWhile(
-        'stall: late to it',
+        'stall: incoming traffic delayed',
         i,
         () => proxies[i]?.stall(),
         () => {},
       ),
     killAll,
-    () => everywhere('slow: all late', (proxy) => proxy.slow(() => random.below(MAX_DELAY_MS))),
-    () => everywhere('apart: nothing to anybody', (proxy) => proxy.cut()),
+    () =>
+      everywhere('slow: all traffic delayed', (proxy) =>
+        proxy.slow(() => random.below(MAX_DELAY_MS)),
+      ),
+    () => everywhere('partition: all traffic blocked', (proxy) => proxy.cut()),
     mute,
     () => everywhere('lossy: links break', (proxy) => proxy.lose(() => random.below(LOSS) === 0)),
     () => fillQuota(scene),
@@ -158,10 +161,10 @@ async function answers(cluster: TestCluster): Promise<void> {
   for (const { name, client, process } of cluster.members) {
     const asks = () => client.get('any', false, 1_000).catch(() => undefined);
     try {
-      await until(`${name} answers after all is mended`, asks, HEAL_MS);
+      await until(`${name} responds after all faults are healed`, asks, HEAL_MS);
     } catch (error) {
       const { hasEnded, stderr } = process;
-      const state = hasEnded ? 'it ended' : 'it runs';
+      const state = hasEnded ? 'the process has exited' : 'the process is running';
       throw new Error(`${errorMessage(error)}; ${state}: ${stderr.slice(-SAID_CHARACTERS)}`);
     }
   }
@@ -178,7 +181,7 @@ async function fillDisk({ recorder, cluster, random }: Scene, i: number): Promis
   if (set.status !== 0 && !node.hasEnded) throw new Error(`prlimit: ${set.stderr}`);
   const full = recorder.fault('disk full', [`m${i}`], `no file beyond ${limit} bytes`);
   await Promise.race([node.exit, sleep(NOTICE_MS)]);
-  full.detail += node.hasEnded ? ': it stopped' : ': it went on';
+  full.detail += node.hasEnded ? ': the member exited' : ': the member kept running';
   await member.kill();
   member.run();
 }

@@ -35,7 +35,7 @@ export async function fillQuota({ recorder, cluster, random }: Scene): Promise<v
     const put = await calls.put(to, `q${i % FILL_KEYS}`, value);
     if (put === undefined && (await alarmsOf(to)).length > 0) break;
   }
-  await until('there is room again', () => makeRoom(recorder, calls, targets), MAKE_ROOM_MS);
+  await until('space is freed', () => makeRoom(recorder, calls, targets), MAKE_ROOM_MS);
 }
 
 async function makeRoom(

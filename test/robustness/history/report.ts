@@ -66,7 +66,7 @@ export function describeReport(report: Report): string {
     ...shown.map(({ oracle, rule, message }) =>
       `  ${oracle}, ${rule}: ${message}`.slice(0, MAX_SHOWN_CHARACTERS),
     ),
-    ...(failure === undefined ? [] : [`  not in time: ${failure}`]),
+    ...(failure === undefined ? [] : [`  timed out: ${failure}`]),
   ];
   return lines.join('\n');
 }
@@ -91,7 +91,7 @@ export function describeReports(reports: readonly Report[]): string {
   return [
     `${reports.length} rounds: ${describeCounts(counts)};`,
     `  ${describeFaults(faults)}, ${describeHeal(slowest)};`,
-    `  ${sum(({ violations }) => violations.length)} violations, ${late} rounds not in time`,
+    `  ${sum(({ violations }) => violations.length)} violations, ${late} rounds timed out`,
   ].join('\n');
 }
 
@@ -104,7 +104,7 @@ function describeCounts(counts: Counts): string {
   const { operations, acknowledged, unknown, events, progress, resumptions } = counts;
   return (
     `${operations} operations, ${acknowledged} acknowledged, ${unknown} unknown; ` +
-    `${events} events and ${progress} progress notifications at watches that went on ` +
+    `${events} events and ${progress} progress notifications at watches that resumed ` +
     `${resumptions} times`
   );
 }
@@ -115,4 +115,5 @@ function describeFaults(faults: ReadonlyMap<string, number>): string {
   return `${total} faults (${kinds.sort().join(', ')})`;
 }
 
-const describeHeal = (ms: number) => `all answered again within ${(ms / 1_000).toFixed(1)} s`;
+const describeHeal = (ms: number) =>
+  `all members responded again within ${(ms / 1_000).toFixed(1)} s`;

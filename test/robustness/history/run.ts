@@ -146,7 +146,7 @@ async function finish(
   const gone = async () => ((await leases()).length === 0 ? true : undefined);
   await until('no leases', () => gone().catch(() => undefined), FINISH_MS);
   const calls = new Calls(recorder, LAST_CLIENT);
-  const end = await until('an end for the watches', () => markEnd(calls, first, recorder.nowMs));
+  const end = await until('the end marker is written', () => markEnd(calls, first, recorder.nowMs));
   for (const serializable of [true, false]) {
     for (const target of targets) {
       await until(`all of ${target.name}`, () => calls.range(target, '\0', '\0', serializable));
@@ -159,7 +159,7 @@ async function finish(
     const last = watcher.watch.spec.noDelete ? end.put : end.deletion;
     const isThere = () => (watcher.seenRevision >= last ? true : undefined);
     // The oracle reports a watch that never catches up.
-    await until('the end of a watch', isThere, FINISH_MS).catch(() => undefined);
+    await until('a watch reaches the end marker', isThere, FINISH_MS).catch(() => undefined);
     watcher.watch.settled = true;
     watcher.stop();
   }

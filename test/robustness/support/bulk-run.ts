@@ -80,7 +80,7 @@ export class BulkTrial {
       const stopAgain = this.#writeMeanwhile([...plan.before.keys()]);
       const back = await this.#finish((sink) => this.#bulk.undo({ id }, sink));
       await stopAgain();
-      if (back.left !== 0) this.#wrong(`the undoing has ${back.left} left`);
+      if (back.left !== 0) this.#wrong(`the undo skipped ${back.left} keys`);
       await this.#checkKeys(plan, 'undone');
     } finally {
       await stop();
@@ -108,7 +108,8 @@ export class BulkTrial {
     await failing;
     if (failing !== undefined && trouble === 'app') this.#openAgain();
     for (let tries = 0; last.ended !== 'done'; tries++) {
-      if (tries === 5) throw new Error(`seed ${this.seed}: it does not end, after ${trouble}`);
+      if (tries === 5)
+        throw new Error(`seed ${this.seed}: the operation does not finish after ${trouble}`);
       const { id } = last;
       last = await this.#follow((sink) => this.#bulk.resume({ id }, sink));
     }
@@ -302,7 +303,8 @@ export class BulkTrial {
       });
     });
     for (const key of left) {
-      if (!this.#others.has(key)) this.#wrong(`${key} was left alone, though nobody touched it`);
+      if (!this.#others.has(key))
+        this.#wrong(`${key} was skipped, although no other client changed it`);
     }
     const changes = steps.flatMap((step) =>
       [...step].filter(([key, next]) => next !== before.get(key)),
@@ -313,7 +315,7 @@ export class BulkTrial {
     });
     const changed = operation?.progress.changed;
     if (this.#others.size === 0 && changed !== changes.length) {
-      this.#wrong(`it says that it changed ${changed} keys, not ${changes.length}`);
+      this.#wrong(`the operation reports that it changed ${changed} keys, not ${changes.length}`);
     }
   }
 }

@@ -7,7 +7,7 @@ const BYTES_TRIED = [0, 1, 64 * 1024, 1024 * 1024, 1.5 * 1024 * 1024, 4 * 1024 *
 
 type JsonSchema = z.core.JSONSchema.BaseSchema;
 
-export function schemaWords(schema: z.ZodType): Accepted {
+export function schemaNotation(schema: z.ZodType): Accepted {
   const json = z.toJSONSchema(schema, {
     io: 'input',
     unrepresentable: 'any',
@@ -17,33 +17,34 @@ export function schemaWords(schema: z.ZodType): Accepted {
       Object.assign(jsonSchema, { title: bytesTaken(zodSchema as unknown as z.ZodType) });
     },
   });
-  return words(json);
+  return notation(json);
 }
 
 function bytesTaken(schema: z.ZodType): string {
   const taken = BYTES_TRIED.filter((size) => schema.safeParse(new Uint8Array(size)).success);
-  if (taken.length === 0) throw new Error('a check of its own that takes no bytes: teach it here');
+  if (taken.length === 0)
+    throw new Error('A custom check accepts no bytes. Add support for it here.');
   const [least = 0] = taken;
   const most = taken.at(-1) === BYTES_TRIED.at(-1) ? '' : taken.at(-1);
   return `bytes ${least === 0 ? '' : least}..${most}`;
 }
 
-function words(schema: JsonSchema): Accepted {
+function notation(schema: JsonSchema): Accepted {
   const { type, title, anyOf, oneOf, items, properties, required = [] } = schema;
   const choices = anyOf ?? oneOf;
   if (title !== undefined) return title;
-  if (choices !== undefined) return choices.map((one) => words(one as JsonSchema));
+  if (choices !== undefined) return choices.map((one) => notation(one as JsonSchema));
   if (schema.const !== undefined) return `=${schema.const}`;
   if (schema.enum !== undefined) return schema.enum.map((one) => `=${one}`);
   if (type === 'array') {
     const size = span(schema.minItems, schema.maxItems);
-    return { [`each${size}`]: words(items as JsonSchema) };
+    return { [`each${size}`]: notation(items as JsonSchema) };
   }
   if (type === 'object') {
     return Object.fromEntries(
       Object.entries(properties ?? {}).map(([name, value]) => [
         required.includes(name) ? name : `${name}?`,
-        words(value as JsonSchema),
+        notation(value as JsonSchema),
       ]),
     );
   }

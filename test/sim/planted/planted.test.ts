@@ -36,7 +36,9 @@ const edit = (find: string) => [{ file: 'a.ts', find, replace: 'x' }];
 
 test('applyEdits throws if the text to replace is missing or occurs twice', () => {
   expect(applyEdits('bug', 'one two', edit('one'))).toBe('x two');
-  expect(() => applyEdits('bug', 'one two', edit('three'))).toThrow(/bug: .*moved on.*\n.*three/s);
+  expect(() => applyEdits('bug', 'one two', edit('three'))).toThrow(
+    /bug: .*has changed.*\n.*three/s,
+  );
   expect(() => applyEdits('bug', 'one one', edit('one'))).toThrow(/occurs 2 times/);
 });
 

@@ -176,9 +176,9 @@ describe('flags', () => {
     [['---name', 'x'], /unexpected argument "---name"/],
     [['--constructor', 'x'], /unknown flag --constructor/],
   ])('%j are rejected with a one-line message', (args, message) => {
-    const { message: said } = refusal(() => parse(...args));
-    expect(said).toMatch(message);
-    expect(said).not.toContain('\n');
+    const { message: actual } = refusal(() => parse(...args));
+    expect(actual).toMatch(message);
+    expect(actual).not.toContain('\n');
   });
 
   test.each([

@@ -344,35 +344,35 @@ describe('EtcdConnection during an election', () => {
   /** Starts a member that rejects the first `refusals` calls. */
   async function electing(refusals: number, details = 'etcdserver: no leader') {
     const member = { refusals, calls: 0, endpoint: '' };
-    const answer = (response: object) => (_call: unknown, done: sendUnaryData<object>) => {
+    const reply = (response: object) => (_call: unknown, done: sendUnaryData<object>) => {
       member.calls += 1;
       if (member.refusals-- > 0) done({ code: GrpcStatus.UNAVAILABLE, details });
       else done(null, response);
     };
     const server = new Server();
-    const calls = { range: answer(RangeResponse.create()), put: answer(PutResponse.create()) };
+    const calls = { range: reply(RangeResponse.create()), put: reply(PutResponse.create()) };
     server.addService(KVService, calls);
     member.endpoint = await listen(server);
     return member;
   }
-  const patient = { electionWaitMs: 30_000, timeoutMs: 60_000 };
+  const longTimeouts = { electionWaitMs: 30_000, timeoutMs: 60_000 };
 
   it.each(['range', 'put'] as const)('retries a %s until a leader is elected', async (call) => {
     const member = await electing(2);
-    await connect([await closedEndpoint(), member.endpoint], patient)[call]({ key });
+    await connect([await closedEndpoint(), member.endpoint], longTimeouts)[call]({ key });
     expect(member.calls).toBe(3);
   });
 
   it('does not retry a write that the former leader may have accepted', async () => {
     const member = await electing(1, 'etcdserver: leader changed');
-    const put = connect([member.endpoint], patient).put({ key });
+    const put = connect([member.endpoint], longTimeouts).put({ key });
     await expect(put).rejects.toMatchObject({ code: 'NoLeader', outcome: 'unknown' });
     expect(member.calls).toBe(1);
   });
 
   it('stops waiting for a leader after one wait has failed, until a call succeeds', async () => {
     const member = await electing(Number.POSITIVE_INFINITY);
-    const connection = connect([member.endpoint], { ...patient, electionWaitMs: 300 });
+    const connection = connect([member.endpoint], { ...longTimeouts, electionWaitMs: 300 });
     const refused = { code: 'NoLeader', outcome: 'unsent' };
     await expect(connection.put({ key })).rejects.toMatchObject(refused);
     Object.assign(member, { calls: 0, refusals: 2 });
@@ -387,7 +387,7 @@ describe('EtcdConnection during an election', () => {
 
   it.each(['cancelled', 'closed'])('stops retrying once it is %s', async (how) => {
     const member = await electing(Number.POSITIVE_INFINITY);
-    const connection = connect([member.endpoint], patient);
+    const connection = connect([member.endpoint], longTimeouts);
     const abort = new AbortController();
     const [channel] = connection.candidates() as [EndpointChannel];
     const unary = channel.unary.bind(channel);

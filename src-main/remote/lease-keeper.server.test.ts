@@ -78,10 +78,10 @@ async function leaseServer(silentStreams: number): Promise<string> {
   const server = new Server();
   const { leaseKeepAlive } = LeaseService;
   const renew: handleBidiStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> = (call) => {
-    const answers = streams++ >= silentStreams;
+    const responses = streams++ >= silentStreams;
     call.on('error', () => {});
     call.on('data', ({ ID }: LeaseKeepAliveRequest) => {
-      if (answers) call.write({ ...LeaseKeepAliveResponse.create(), ID, TTL: 7 });
+      if (responses) call.write({ ...LeaseKeepAliveResponse.create(), ID, TTL: 7 });
     });
   };
   server.addService({ leaseKeepAlive }, { leaseKeepAlive: renew });

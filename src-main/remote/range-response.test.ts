@@ -17,7 +17,7 @@ const kv = (key: string, more: Partial<KeyValue> = {}): KeyValue => ({
 
 describe('the RangeResponse decoder', () => {
   it('round-trips responses without loss', () => {
-    const answers: Partial<RangeResponse>[] = [
+    const responses: Partial<RangeResponse>[] = [
       {},
       { header: { ...ResponseHeader.create(), ...header }, count: 3_000_000_000, more: true },
       {
@@ -33,8 +33,8 @@ describe('the RangeResponse decoder', () => {
         kvs: [1n, 127n, 128n, 2n ** 63n - 1n, -1n, -(2n ** 63n)].map((lease) => kv('l', { lease })),
       },
     ];
-    for (const answer of answers) {
-      const bytes = Buffer.from(RangeResponse.encode(RangeResponse.fromPartial(answer)).finish());
+    for (const response of responses) {
+      const bytes = Buffer.from(RangeResponse.encode(RangeResponse.fromPartial(response)).finish());
       expect(bytes.equals(RangeResponse.encode(decode(bytes)).finish())).toBe(true);
     }
   });

@@ -15,7 +15,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 
 let dir = '';
 const at = (...path: string[]) => join(dir, ...path);
-const say = (word: string) =>
+const printing = (word: string) =>
   writeFileSync(at('program', 'word.js'), `exports.word = () => '${word}';`);
 const start = (...flags: string[]) =>
   execFileSync(process.execPath, [...flags, at('start.mjs')], { encoding: 'utf8' }).trim();
@@ -34,7 +34,7 @@ beforeEach(async () => {
     at('program', 'main.js'),
     "exports.said = require('./word.js').word() + require('node:path').extname(__filename); // end",
   );
-  say('one');
+  printing('one');
 });
 afterEach(() => rmSync(dir, { recursive: true }));
 
@@ -48,7 +48,7 @@ test('a second start reuses the cache, and different V8 flags get separate cache
 
 test('a changed source file invalidates the cache even if its length is the same', () => {
   start();
-  say('two');
+  printing('two');
   expect(start()).toBe('two.js');
 });
 

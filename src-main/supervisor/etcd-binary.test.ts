@@ -10,10 +10,10 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-async function script(folder: string, says: string, mode = 0o755): Promise<string> {
+async function script(folder: string, output: string, mode = 0o755): Promise<string> {
   const path = join(dir, folder, 'etcd');
   await mkdir(join(dir, folder), { recursive: true });
-  await writeFile(path, `#!/bin/sh\n${says}\n`);
+  await writeFile(path, `#!/bin/sh\n${output}\n`);
   await chmod(path, mode);
   return path;
 }
@@ -38,8 +38,8 @@ describe.skipIf(process.platform === 'win32')('an installed etcd binary', () => 
     ['another program', 'echo "GNU tar 1.35"', 'is not etcd'],
     ['one that is too old', 'echo "etcd Version: 3.3.25"', 'is etcd 3.3.25; 3.4 or newer'],
     ['one that does not know the question', 'exit 3', 'is not etcd'],
-  ])('is rejected if it is %s', async (_, says, message) => {
-    const path = await script('a', says);
+  ])('is rejected if it is %s', async (_, output, message) => {
+    const path = await script('a', output);
     await expect(inspectEtcd(path)).rejects.toMatchObject({
       code: 'EngineUnusable',
       message: expect.stringContaining(message),

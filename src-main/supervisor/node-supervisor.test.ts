@@ -162,8 +162,8 @@ describe('a supervised node', () => {
     'separates the JSON log of a binary from its crash output on stderr',
     async () => {
       const path = join(await tempDir(), 'etcd');
-      const said = `echo '{"level":"info","ts":"2026-01-02T03:04:05Z","msg":"begins"}' >&2`;
-      await writeFile(path, `#!/bin/sh\n${said}\necho 'panic: disk on fire' >&2\nexit 7\n`);
+      const logCommand = `echo '{"level":"info","ts":"2026-01-02T03:04:05Z","msg":"begins"}' >&2`;
+      await writeFile(path, `#!/bin/sh\n${logCommand}\necho 'panic: disk on fire' >&2\nexit 7\n`);
       await chmod(path, 0o700);
       const { open } = await rig('serve', { kind: 'binary', path });
       const supervisor = await open();

@@ -63,7 +63,7 @@ test.runIf(has('etcdctl'))(
       ETCD_SERVICE_HOST: '127.0.0.1',
     };
     const started = node(['--max-request-bytes=1000'], env);
-    await started.says('serving clients');
+    await started.waitForLog('serving clients');
     expect(existsSync(join(dir, 'data/member'))).toBe(true);
     expect(started.stderr).toMatch(/ETCD_SERVICE_HOST.*unrecognized environment variable/);
     const client = connect(base);
@@ -82,15 +82,15 @@ test('idle watchers get progress notifications when the interval flag is set', a
   const flags = ['--data-dir', join(dir, 'data'), '--listen-client-urls', url(base)];
   flags.push('--listen-peer-urls', url(base + 1));
   flags.push('--experimental-watch-progress-notify-interval=150ms');
-  await node(flags).says('serving clients');
+  await node(flags).waitForLog('serving clients');
   const client = connect(base);
   await client.put('seen', 'v');
-  let told = 0;
+  let reported = 0;
   const stream = client.watch({ key: 'nothing', progressNotify: true }, (response) => {
-    if (!response.created && response.events.length === 0) told++;
+    if (!response.created && response.events.length === 0) reported++;
   });
   onTestFinished(() => stream.cancel());
-  await expect.poll(() => told, { timeout: 60_000 }).toBeGreaterThanOrEqual(3);
+  await expect.poll(() => reported, { timeout: 60_000 }).toBeGreaterThanOrEqual(3);
 });
 
 test.runIf(has('etcdctl'))(

@@ -106,7 +106,7 @@ async function outcomeOf(command: Command, setup: Setup): Promise<object | 'reje
   const variables = filled(setup.env ?? '').match(/\S+/g) ?? [];
   const server = workplace.start(['env', ...variables, ...command], flags);
   if (setup.isRejected) return (await server.exit).code === 0 ? {} : 'rejected';
-  await server.says(READY);
+  await server.waitForLog(READY);
   const { members } = await workplace.call(url(CLIENT), '/v3/cluster/member/list', {});
   const { dbSizeQuota } = await workplace.call(url(CLIENT), '/v3/maintenance/status', {});
   await server.kill();
@@ -143,7 +143,7 @@ test.runIf(has('etcdctl'))(
       [program, '--import', 'data:text/javascript,setInterval(()=>{},1e6)', ...args],
       `--listen-client-urls ${client} --listen-peer-urls ${peer}`,
     );
-    await server.says(READY);
+    await server.waitForLog(READY);
     expect(etcdctl([client], 'lease', 'grant', String(30 * 86_400)).code).toBe(0);
     const { code, stderr } = await server.kill('SIGTERM');
     expect(code).toBe(0);

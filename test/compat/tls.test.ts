@@ -194,8 +194,8 @@ describe('members with peer TLS', () => {
     await last.kill();
     certFlags('peer-', makeCertificate(LOCAL), 'own-');
     last.run(...own);
-    await cluster.at(0).process.says('its certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE');
-    await last.process.says('peer unreachable');
+    await cluster.at(0).process.waitForLog('its certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE');
+    await last.process.waitForLog('peer unreachable');
   });
 });
 

@@ -31,7 +31,7 @@ for (const [title, found, tier] of SERVERS) {
       const workplace = new Workplace();
       await workplace
         .start(command, `${flagsOf('a', `${plain},${secure}`, peer)} --auto-tls`)
-        .says(READY);
+        .waitForLog(READY);
       expect(etcdctl([plain], 'put', 'k', 'v').stdout).toBe('OK\n');
       const overTls = ['--insecure-skip-tls-verify', '--insecure-transport=false'];
       expect(etcdctl([secure], ...overTls, 'get', 'k').stdout).toBe('k\nv\n');
@@ -47,12 +47,12 @@ for (const [title, found, tier] of SERVERS) {
         const socket = join(workplace.dir, 'client.sock');
         const flags = flagsOf('a', `unix://${socket}`, 'unix://localhost:1');
         const first = workplace.start(command, flags);
-        await first.says(READY);
+        await first.waitForLog(READY);
         expect(etcdctl([`unix://${socket}`], 'put', 'k', 'v').stdout).toBe('OK\n');
         await first.kill();
         expect(existsSync(socket)).toBe(true);
         const second = workplace.start(command, flags);
-        await second.says(READY);
+        await second.waitForLog(READY);
         expect(etcdctl([`unix://${socket}`], 'get', 'k').stdout).toBe('k\nv\n');
         await second.kill('SIGTERM');
         expect([socket, join(workplace.dir, 'localhost:1')].filter(existsSync)).toEqual([]);
@@ -68,14 +68,14 @@ for (const [title, found, tier] of SERVERS) {
       const tls = scheme === 'unixs' ? '--auto-tls --peer-auto-tls' : '';
       await workplace
         .start(command, `${flagsOf('a', `${at(1)},${url(port)}`, at(2), at(1))} ${tls}`)
-        .says(READY);
+        .waitForLog(READY);
       await workplace.call(url(port), '/v3/kv/put', { key: 'aw==', value: 'dg==' });
       await workplace.call(url(port), '/v3/cluster/member/add', {
         peerURLs: [at(4)],
         isLearner: true,
       });
       const joins = `--initial-cluster a=${at(2)},b=${at(4)} --initial-cluster-state existing ${tls}`;
-      await workplace.start(command, `${flagsOf('b', at(3), at(4))} ${joins}`).says(READY);
+      await workplace.start(command, `${flagsOf('b', at(3), at(4))} ${joins}`).waitForLog(READY);
       const read = () => workplace.call(at(3), '/v3/kv/range', { key: 'aw==', serializable: true });
       await expect.poll(read).toMatchObject({ kvs: [{ value: 'dg==' }] });
 

@@ -20,13 +20,13 @@ describe.skipIf(!canUnshare)('containers on one volume', inFull, () => {
   test.each(['box1', 'box2'])('%s starts only after box1 has crashed', async (host) => {
     const workplace = new Workplace();
     const first = container(workplace, 'box1', 'first');
-    await first.says(READY);
+    await first.waitForLog(READY);
     const { code, stderr } = await container(workplace, host, 'second').exit;
     expect(stderr).toContain('is in use by process 1');
     expect(code).toBe(2);
     await workplace.call('unix://first', '/v3/kv/put', { key: 'aw==', value: 'dg==' });
     await first.kill();
-    await container(workplace, host, 'second').says(READY);
+    await container(workplace, host, 'second').waitForLog(READY);
     expect(await workplace.call('unix://second', '/v3/kv/range', { key: 'aw==' })).toMatchObject({
       kvs: [{ value: 'dg==' }],
     });

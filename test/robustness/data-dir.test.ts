@@ -27,7 +27,7 @@ beforeAll(async () => {
   dir = tempDir();
   base = await freeBasePort(4);
   const first = start(join(dir, 'made'));
-  await first.says('serving clients');
+  await first.waitForLog('serving clients');
   const client = new TestClient(url(base));
   await until('a put', () => client.put('some', 'data').catch(() => undefined));
   client.close();
@@ -75,7 +75,7 @@ async function refused(dataDir: string, flags: string[] = []): Promise<string> {
   return stderr;
 }
 
-const says = (stderr: string, message: RegExp, hint: RegExp) => {
+const expectError = (stderr: string, message: RegExp, hint: RegExp) => {
   const lines = stderr.trimEnd().split('\n');
   expect(lines.at(-2)).toMatch(/^raftdeck node: /);
   expect(lines.at(-2)).toMatch(message);
@@ -85,16 +85,20 @@ const says = (stderr: string, message: RegExp, hint: RegExp) => {
 test('a second process cannot use a locked data folder until the first is killed', async () => {
   const folder = copy('locked');
   const first = start(folder);
-  await first.says('serving clients');
+  await first.waitForLog('serving clients');
   const flags = ['--initial-advertise-peer-urls', url(base + 1)];
   const second = start(folder, flags, base + 2);
   const { code, stderr } = await second.exit;
   expect(code).toBe(2);
-  says(stderr, new RegExp(`in use by process ${first.pid}$`), /Stop process \d+, or use another/);
+  expectError(
+    stderr,
+    new RegExp(`in use by process ${first.pid}$`),
+    /Stop process \d+, or use another/,
+  );
   expect(first.hasEnded).toBe(false);
 
   await first.kill('SIGKILL');
-  await start(folder, flags, base + 2).says('serving clients');
+  await start(folder, flags, base + 2).waitForLog('serving clients');
 });
 
 test('exactly one of two nodes started concurrently on a new folder runs', async () => {
@@ -105,7 +109,7 @@ test('exactly one of two nodes started concurrently on a new folder runs', async
   expect(loser.code).toBe(2);
   expect(loser.stderr).toMatch(/is in use by process|is being locked by another process/);
   const winner = nodes.find((node) => !node.hasEnded);
-  await winner?.says('serving clients');
+  await winner?.waitForLog('serving clients');
 });
 
 test.skipIf(process.platform === 'win32')(
@@ -116,7 +120,7 @@ test.skipIf(process.platform === 'win32')(
     const before = process.umask(0);
     const node = start(folder);
     process.umask(before);
-    await node.says('serving clients');
+    await node.waitForLog('serving clients');
     const folders = readdirSync(folder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .map((entry) => join(entry.parentPath, entry.name));
@@ -133,7 +137,7 @@ test.skipIf(process.platform === 'win32')(
     chmodSync(folder, 0o755);
     chmodSync(join(folder, 'member', 'wal'), 0o750);
     const node = start(folder);
-    await node.says('serving clients');
+    await node.waitForLog('serving clients');
     for (const path of [folder, join(folder, 'member/wal')]) {
       expect(node.stderr).toMatch(new RegExp(`"level":"warn".*"path":"${path}"`));
     }
@@ -143,12 +147,16 @@ test.skipIf(process.platform === 'win32')(
 
 test('rejects the data folder of another member', async () => {
   const flags = ['--initial-advertise-peer-urls', url(base + 3)];
-  says(await refused(copy('other-member'), flags), /belongs to member [0-9a-f]+/, /--data-dir/);
+  expectError(
+    await refused(copy('other-member'), flags),
+    /belongs to member [0-9a-f]+/,
+    /--data-dir/,
+  );
 });
 
 test('rejects the data folder of another cluster', async () => {
   const flags = ['--initial-cluster-token', 'another'];
-  says(await refused(copy('other-cluster'), flags), /belongs to member/, /cluster token/);
+  expectError(await refused(copy('other-cluster'), flags), /belongs to member/, /cluster token/);
 });
 
 test('rejects a data folder whose marker has a newer format', async () => {
@@ -156,7 +164,7 @@ test('rejects a data folder whose marker has a newer format', async () => {
   const marker = join(folder, 'raftdeck-node.json');
   const text = readFileSync(marker, 'utf8').replace('"format": 1', '"format": 2');
   writeFileSync(marker, text);
-  says(await refused(folder), /format 2 is not 1/, /newer version/);
+  expectError(await refused(folder), /format 2 is not 1/, /newer version/);
 });
 
 test('rejects a write-ahead log with a newer format', async () => {
@@ -167,7 +175,11 @@ test('rejects a write-ahead log with a newer format', async () => {
   content.writeUInt32LE(2, 8);
   content.writeUInt32LE(crc32(content.subarray(0, 24)), 24);
   writeFileSync(segment, content);
-  says(await refused(folder), /is of version 2, this node reads 1/, /Start the newer version/);
+  expectError(
+    await refused(folder),
+    /is of version 2, this node reads 1/,
+    /Start the newer version/,
+  );
 });
 
 test('rejects a state file with a newer format', async () => {
@@ -181,7 +193,7 @@ test('rejects a state file with a newer format', async () => {
   row[0] = 9;
   await meta.put(key, row);
   await root.close();
-  says(
+  expectError(
     await refused(folder),
     /state uses format 9, but this version supports format \d$/,
     /version that wrote it/,
@@ -192,13 +204,13 @@ test('rejects a folder with unrelated files, an etcd data folder, and a path tha
   const thesis = join(dir, 'thesis');
   mkdirSync(thesis);
   writeFileSync(join(thesis, 'thesis.tex'), 'x');
-  says(await refused(thesis), /unrelated files \(thesis\.tex\)/, /Nothing was changed/);
+  expectError(await refused(thesis), /unrelated files \(thesis\.tex\)/, /Nothing was changed/);
   const etcd = join(dir, 'etcd');
   mkdirSync(join(etcd, 'member', 'snap'), { recursive: true });
-  says(await refused(etcd), /belongs to an etcd server/, /Start etcd on it/);
+  expectError(await refused(etcd), /belongs to an etcd server/, /Start etcd on it/);
   const file = join(thesis, 'thesis.tex');
-  says(await refused(file), /data folder .*thesis\.tex/, /choose a folder/);
-  says(await refused(join(file, 'below')), /data folder .*below/, /choose a folder/);
+  expectError(await refused(file), /data folder .*thesis\.tex/, /choose a folder/);
+  expectError(await refused(join(file, 'below')), /data folder .*below/, /choose a folder/);
 });
 
 test.skipIf(process.platform === 'win32')('rejects a read-only data folder', async () => {
@@ -214,7 +226,11 @@ test.skipIf(process.platform === 'win32')('rejects a read-only data folder', asy
     processes.push(node);
     const { code, stderr } = await node.exit;
     expect(code).toBe(2);
-    says(stderr, /permission denied/, /--data-dir to choose a folder that this user can write to/);
+    expectError(
+      stderr,
+      /permission denied/,
+      /--data-dir to choose a folder that this user can write to/,
+    );
   }
   expect(readdirSync(folder)).toEqual([]);
 });
@@ -222,7 +238,7 @@ test.skipIf(process.platform === 'win32')('rejects a read-only data folder', asy
 test('rejects a data folder without its write-ahead log instead of reinitializing it', async () => {
   const folder = copy('no-log');
   rmSync(join(folder, 'member', 'wal'), { recursive: true });
-  says(await refused(folder), /no write-ahead log/, /add it again/);
+  expectError(await refused(folder), /no write-ahead log/, /add it again/);
 });
 
 test('removes the temporary files of a crash at startup', async () => {
@@ -236,7 +252,7 @@ test('removes the temporary files of a crash at startup', async () => {
   ];
   for (const name of left) writeFileSync(join(folder, name), 'half');
   const node = start(folder);
-  await node.says('serving clients');
+  await node.waitForLog('serving clients');
   const names = readdirSync(folder, { recursive: true });
   for (const name of left) expect(names).not.toContain(name);
 });

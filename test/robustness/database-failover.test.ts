@@ -70,13 +70,13 @@ async function ownerAt({ client }: TestMember): Promise<[value: string, revision
 describe.skipIf(!hasPostgres || !has('etcdctl'))('an asynchronous standby', inFull, () => {
   test('causes a warning, is rejected as the database, and is used after a lossless promotion', async () => {
     const { standby, standbyUrl, a, proxies, promote } = await startScene();
-    await a.process.says('the database has an asynchronous standby');
+    await a.process.waitForLog('the database has an asynchronous standby');
 
     const { code, stderr } = await runNode(['--database-url', standbyUrl]).exit;
     expect([code, stderr]).toEqual([1, expect.stringContaining('the server is a standby')]);
     proxies[0].switchTo(standby.port);
     await expect(a.client.get('owner')).rejects.toThrow();
-    await a.process.says('the server is a standby');
+    await a.process.waitForLog('the server is a standby');
 
     await promote();
     proxies[0].switchTo(standby.port);

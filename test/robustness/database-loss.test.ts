@@ -31,7 +31,7 @@ describe.skipIf(!hasPostgres)('a database that fails', inFull, () => {
       (table) => `DELETE FROM ${table}; INSERT INTO ${table} TABLE old_${table}`,
     );
     postgres.sql(`BEGIN; ${back.join(';')}; COMMIT`);
-    await process.says('the database has lost committed changes');
+    await process.waitForLog('the database has lost committed changes');
     await ended;
     await until('a put succeeds', () => client.put('new', '1').catch(() => undefined));
     const { kvs } = await client.get('kept');

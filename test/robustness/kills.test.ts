@@ -32,7 +32,9 @@ async function prepare(server: ClusterOptions, count: number): Promise<TestClust
 }
 
 async function start(...members: TestMember[]): Promise<void> {
-  await Promise.all(members.map((member) => member.run().process.says('ready to serve client')));
+  await Promise.all(
+    members.map((member) => member.run().process.waitForLog('ready to serve client')),
+  );
   // A client that was connected to the previous process fails until it has reconnected.
   for (const member of members)
     await until(
@@ -86,7 +88,7 @@ for (const { name, server, isMissing } of SERVERS) {
       const request = { peerURLs: [second.peerUrl], isLearner: true };
       const ID = (await call(first, ClusterService.memberAdd, request))?.member?.ID ?? 0n;
       await killAndStart(first);
-      await second.run().process.says('ready to serve client');
+      await second.run().process.waitForLog('ready to serve client');
       await until(
         'the promotion',
         passes(() => call(first, ClusterService.memberPromote, { ID })),

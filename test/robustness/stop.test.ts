@@ -76,8 +76,8 @@ test(
       // The member must rejoin, or the next leadership transfer has no target.
       await until('the restarted member catches up', async () => {
         const key = `/${round}/${others[0]?.name}a/1`;
-        const answer = await leader.client.get(key).catch(() => undefined);
-        return answer?.kvs[0];
+        const response = await leader.client.get(key).catch(() => undefined);
+        return response?.kvs[0];
       });
     }
   },
@@ -123,7 +123,7 @@ test('a second signal makes a stopping node exit immediately', inFull, async () 
     // The leader waits for a successor that does not respond.
     for (const other of others) other.signal('SIGSTOP');
     void leader.kill('SIGTERM');
-    await leader.process.says('"stopping"');
+    await leader.process.waitForLog('"stopping"');
     // Signals that are closer together count as the same Ctrl-C.
     await new Promise((resolve) => setTimeout(resolve, 150));
     const exit = await leader.kill(second);
@@ -134,8 +134,8 @@ test('a second signal makes a stopping node exit immediately', inFull, async () 
     await leader.start();
     // The channel fails calls until it has reconnected.
     const kept = await until('the key', async () => {
-      const answer = await leader.client.get(second).catch(() => undefined);
-      return answer?.kvs[0];
+      const response = await leader.client.get(second).catch(() => undefined);
+      return response?.kvs[0];
     });
     expect(kept.value.toString()).toBe('v');
   }

@@ -43,7 +43,7 @@ export class TestKine {
   /** `database` is the URL of another database than SQLite. */
   static async start(database?: string): Promise<TestKine> {
     const kine = new TestKine(database);
-    await kine.#server.says('Kine available at');
+    await kine.#server.waitForLog('Kine available at');
     await until('kine responds', () => kine.#modRevision(Buffer.from('/')).catch(() => undefined));
     return kine;
   }

@@ -25,14 +25,14 @@ let server: BrowserServer;
 let url: URL;
 let cookie: string;
 
-interface Answer {
+interface Reply {
   status: number;
   headers: IncomingHttpHeaders;
   body: string;
 }
 
 /** Avoids fetch, which would normalize the paths and headers under test. */
-function get(path: string, headers: Record<string, string> = {}, method = 'GET'): Promise<Answer> {
+function get(path: string, headers: Record<string, string> = {}, method = 'GET'): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const options = { host: '127.0.0.1', port: url.port, path, method, headers };
     const outgoing = request(options, (response) => {
@@ -88,9 +88,9 @@ describe('access control', () => {
   });
 
   it('exchanges the token for an HttpOnly, SameSite=Strict cookie', async () => {
-    const answer = await get(`/${url.search}`);
-    expect(answer.status).toBe(200);
-    const [header = ''] = answer.headers['set-cookie'] ?? [];
+    const response = await get(`/${url.search}`);
+    expect(response.status).toBe(200);
+    const [header = ''] = response.headers['set-cookie'] ?? [];
     expect(header).toMatch(/; HttpOnly; SameSite=Strict; Path=\/$/);
     expect(header).not.toContain(url.searchParams.get('token'));
   });
@@ -132,10 +132,10 @@ describe('access control', () => {
   it.each(['/', '/?token=', '/?token=wrong', '/index.html', '/assets/app.js'])(
     'rejects %s without a valid token, and explains why',
     async (path) => {
-      const answer = await get(path);
-      expect(answer.status).toBe(401);
-      expect(answer.body).toContain('token');
-      expect(answer.headers['set-cookie']).toBeUndefined();
+      const response = await get(path);
+      expect(response.status).toBe(401);
+      expect(response.body).toContain('token');
+      expect(response.headers['set-cookie']).toBeUndefined();
     },
   );
 
@@ -175,8 +175,8 @@ describe('the static file server', () => {
     ['/assets/app.js', 'text/javascript; charset=utf-8'],
     ['/assets/font.woff2', 'font/woff2'],
   ])('serves %s as %s', async (path, type) => {
-    const answer = await page(path);
-    expect([answer.status, answer.headers['content-type']]).toEqual([200, type]);
+    const response = await page(path);
+    expect([response.status, response.headers['content-type']]).toEqual([200, type]);
   });
 
   it.each([
@@ -197,9 +197,9 @@ describe('the static file server', () => {
     '/%',
     '/index.html/',
   ])('does not serve %s', async (path) => {
-    const answer = await page(path);
-    expect(answer.status).toBe(404);
-    expect(answer.body).not.toContain('secret');
+    const response = await page(path);
+    expect(response.status).toBe(404);
+    expect(response.body).not.toContain('secret');
   });
 
   it('supports HEAD and rejects POST', async () => {
@@ -252,9 +252,9 @@ async function refusal(socket: WebSocket): Promise<number> {
 }
 
 async function ask(socket: WebSocket, frame: unknown): Promise<ServerFrame> {
-  const answer = once(socket, 'message');
+  const response = once(socket, 'message');
   socket.send(encode(frame));
-  const [data] = (await answer) as [Buffer];
+  const [data] = (await response) as [Buffer];
   return decode(data) as ServerFrame;
 }
 
@@ -347,8 +347,8 @@ describe('listen', () => {
     const address = new URL(await empty.listen(0));
     const entered = await fetch(address);
     const own = (entered.headers.get('set-cookie') ?? '').split(';')[0] ?? '';
-    const answer = await fetch(address.origin, { headers: { cookie: own } });
-    expect([answer.status, await answer.text()]).toEqual([
+    const response = await fetch(address.origin, { headers: { cookie: own } });
+    expect([response.status, await response.text()]).toEqual([
       503,
       expect.stringContaining('npm run build'),
     ]);

@@ -57,11 +57,11 @@ describe('the control server', () => {
   it('has a starting app wait for a command that holds the folder, but not for another app', async () => {
     const options = { dataDir: await folder(), logger: silentLogger };
     const command = await createApp({ ...options, hostKind: 'cli' });
-    const told: string[] = [];
-    const onBusy = (message: string) => told.push(message) < 3;
+    const received: string[] = [];
+    const onBusy = (message: string) => received.push(message) < 3;
     const browser = { ...options, hostKind: 'browser', onBusy } as const;
     await expect(createApp(browser)).rejects.toMatchObject({ code: 'DataDirBusy' });
-    expect(told[0]).toMatch(/is in use by raftdeck.*, process \d+$/);
+    expect(received[0]).toMatch(/is in use by raftdeck.*, process \d+$/);
     const waiting = createApp({ ...browser, onBusy: () => true });
     await command.close();
     const app = await waiting;

@@ -31,7 +31,7 @@ export interface ContextMenuOptions {
 
 /** Returns an empty list if there is nothing to offer. */
 export function contextMenu(options: ContextMenuOptions): MenuItem[] {
-  const groups = [spelling(options), lookingUp(options), link(options), editing(options)];
+  const groups = [spelling(options), lookUpItems(options), link(options), editing(options)];
   return groups
     .filter((group) => group.length > 0)
     .flatMap((group, index) => (index === 0 ? group : [SEPARATOR, ...group]));
@@ -51,7 +51,7 @@ function spelling({ messages, target, replace, learn }: ContextMenuOptions): Men
   ];
 }
 
-function lookingUp({ messages, isMac, target, lookUp }: ContextMenuOptions): MenuItem[] {
+function lookUpItems({ messages, isMac, target, lookUp }: ContextMenuOptions): MenuItem[] {
   return isMac && target.selectionText.trim() !== ''
     ? [{ label: messages.lookUp, click: () => lookUp() }]
     : [];

@@ -7,8 +7,8 @@ it('keeps running after a write to the log stream fails with EPIPE', async () =>
   const isClosed = new Promise((resolve) => closed.on('close', resolve));
   const logger = streamLogger('warn', closed);
   // Without the logger's error listener, a stream error would crash the process.
-  logger.warn('said to nobody');
+  logger.warn('an unread warning');
   await isClosed;
-  logger.error('said to nobody, either');
+  logger.error('an unread error');
   expect(closed.errored?.message).toBe('EPIPE');
 });

@@ -51,11 +51,11 @@ export function authService(
   const auth = new AuthApi(backend, authenticator, passwords);
   const read = <Request, Response>(
     descriptor: UnaryDescriptor<Request, Response>,
-    answer: (request: Request, context: CallContext) => Response,
+    respond: (request: Request, context: CallContext) => Response,
   ): MethodImplementation =>
     unary(
       descriptor,
-      guard.unary(async (request, context) => answer(request, context)),
+      guard.unary(async (request, context) => respond(request, context)),
     );
   /** Defines a method whose request is proposed unchanged. */
   const change = <K extends ChangeKind>(

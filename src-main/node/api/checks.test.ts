@@ -209,7 +209,7 @@ describe('the request size check', () => {
     for (let i = 0; i < 2000; i++) {
       const [request, size] = [randomTxn(0), checkTxnSize] as const;
       const bytesOf = TxnRequest.encode(request).finish().length;
-      const answers = [
+      const responses = [
         [bytesOf, codeOf(() => size(request, encodedLimit))] as const,
         ...[randomPut()].map((value) => {
           const length = PutRequest.encode(value).finish().length;
@@ -220,7 +220,7 @@ describe('the request size check', () => {
           return [length, codeOf(() => checkDeleteRangeSize(value, 700))] as const;
         }),
       ];
-      answers.forEach(([length, code], index) => {
+      responses.forEach(([length, code], index) => {
         const limit = index === 0 ? encodedLimit : 700;
         if (length > limit) expect(code).toBe('RequestTooLarge');
         if (length + 64 < limit) expect(code).toBeUndefined();

@@ -131,8 +131,8 @@ function readsAfter({ success, failure }: TxnRequest, revision: number): boolean
   );
 }
 
-function costOfRange(answer: RangeResponse | EncodedRange): number {
-  return answer instanceof EncodedRange ? costOfBytes(answer) : costOf(answer.kvs);
+function costOfRange(response: RangeResponse | EncodedRange): number {
+  return response instanceof EncodedRange ? costOfBytes(response) : costOf(response.kvs);
 }
 
 function costOfTxn({ responses }: TxnResponse): number {

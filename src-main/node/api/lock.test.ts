@@ -18,12 +18,12 @@ function setUp(leases: bigint[] = []) {
   const lock = (lease: bigint, name = 'l', metadata = {}) => {
     const abort = new AbortController();
     const request = { name: Buffer.from(name), lease };
-    const answer = caller.unary(LockService.lock, request, metadata, abort.signal);
-    answer.then(
+    const response = caller.unary(LockService.lock, request, metadata, abort.signal);
+    response.then(
       () => acquired.push(lease),
       () => {},
     );
-    return { answer, cancel: () => abort.abort() };
+    return { response, cancel: () => abort.abort() };
   };
   const unlock = (key: string) => caller.unary(LockService.unlock, { key: Buffer.from(key) });
   return { backend, caller, lock, unlock, acquired, stopping };
@@ -32,7 +32,7 @@ function setUp(leases: bigint[] = []) {
 describe('a lock', () => {
   it('is a key built from its name and lease, created without a read barrier', async () => {
     const { backend, lock, unlock } = setUp([0x1abn]);
-    const { header, key } = await lock(0x1abn).answer;
+    const { header, key } = await lock(0x1abn).response;
     expect(key.toString()).toBe('l/1ab');
     expect(header).toMatchObject({ revision: 2, memberId: 22n });
     expect(backend.machine.range('l/', 'l0').kvs[0]).toMatchObject({ lease: 0x1abn });
@@ -43,7 +43,7 @@ describe('a lock', () => {
 
   it('gets a 60-second lease if the caller passes none', async () => {
     const { backend, lock } = setUp();
-    const { key } = await lock(0n).answer;
+    const { key } = await lock(0n).response;
     const [lease] = backend.state.leases();
     expect(lease?.ttl).toBe(60);
     expect(key.toString()).toBe(`l/${lease?.id.toString(16)}`);
@@ -51,8 +51,8 @@ describe('a lock', () => {
 
   it('is acquired again immediately by the lease that holds it', async () => {
     const { lock } = setUp([1n]);
-    const first = await lock(1n).answer;
-    expect(await lock(1n).answer).toEqual(first);
+    const first = await lock(1n).response;
+    expect(await lock(1n).response).toEqual(first);
   });
 
   it('is handed over in the order of arrival, waking one candidate each time', async () => {
@@ -95,30 +95,30 @@ describe('a lock', () => {
     const { backend, lock } = setUp([1n]);
     const call = lock(1n);
     backend.beforeApply = () => call.cancel();
-    await expect(call.answer).rejects.toMatchObject({ status: RpcStatus.CANCELLED });
+    await expect(call.response).rejects.toMatchObject({ status: RpcStatus.CANCELLED });
     expect(backend.machine.read('l/', 'l0')).toEqual([]);
   });
 
   it('stays with its holder when the holder cancels a repeated call', async () => {
     const { backend, lock } = setUp([1n]);
-    await lock(1n).answer;
+    await lock(1n).response;
     const again = lock(1n);
     backend.beforeApply = () => again.cancel();
-    await again.answer;
+    await again.response;
     expect(backend.machine.read('l/', 'l0')).toEqual(['l/1=']);
   });
 
   it('fails for a waiter whose lease was revoked, even if the ID is granted again', async () => {
     const { backend, lock, unlock } = setUp([1n, 2n]);
-    await lock(1n).answer;
-    const { answer } = lock(2n);
+    await lock(1n).response;
+    const { response } = lock(2n);
     await settle();
     backend.machine.do('leaseRevoke', { ID: 2n });
     // A new lease with the same ID does not restore the old position in the queue.
     backend.machine.grant(2n);
     backend.machine.put('l/2', '', { lease: 2n });
     await unlock('l/1');
-    await expect(answer).rejects.toMatchObject({
+    await expect(response).rejects.toMatchObject({
       status: RpcStatus.UNKNOWN,
       message: 'mutex: session is expired',
     });
@@ -126,9 +126,9 @@ describe('a lock', () => {
 
   it('removes a waiter whose read of the queue fails', async () => {
     const { backend, lock } = setUp([1n, 2n]);
-    await lock(1n).answer;
+    await lock(1n).response;
     backend.readFailure = nodeError('Timeout');
-    await expect(lock(2n).answer).rejects.toMatchObject({
+    await expect(lock(2n).response).rejects.toMatchObject({
       status: RpcStatus.UNKNOWN,
       message: 'etcdserver: request timed out',
     });
@@ -137,30 +137,30 @@ describe('a lock', () => {
 
   it('fails its waiters and removes their keys when the server stops', async () => {
     const { backend, lock, stopping } = setUp([1n, 2n, 3n]);
-    await lock(1n).answer;
+    await lock(1n).response;
     const waiting = lock(2n);
     await settle();
     stopping.abort();
     const stopped = { status: RpcStatus.UNAVAILABLE, message: 'etcdserver: server stopped' };
-    await expect(waiting.answer).rejects.toMatchObject(stopped);
-    await expect(lock(3n).answer).rejects.toMatchObject(stopped);
+    await expect(waiting.response).rejects.toMatchObject(stopped);
+    await expect(lock(3n).response).rejects.toMatchObject(stopped);
     expect(backend.machine.read('l/', 'l0')).toEqual(['l/1=']);
   });
 
   it('rejects an unknown lease, an empty key and an oversized name', async () => {
     const { backend, lock, unlock } = setUp();
-    const refused = async (answer: Promise<unknown>, message: string) =>
-      expect(answer).rejects.toMatchObject({ status: RpcStatus.UNKNOWN, message });
-    await refused(lock(77n).answer, 'etcdserver: requested lease not found');
+    const refused = async (response: Promise<unknown>, message: string) =>
+      expect(response).rejects.toMatchObject({ status: RpcStatus.UNKNOWN, message });
+    await refused(lock(77n).response, 'etcdserver: requested lease not found');
     await refused(unlock(''), 'etcdserver: key is not provided');
     const name = 'x'.repeat(backend.limits.maxRequestBytes);
-    await refused(lock(1n, name).answer, 'etcdserver: request is too large');
+    await refused(lock(1n, name).response, 'etcdserver: request is too large');
   });
 
   it('is rejected without a Raft leader if the client requires one', async () => {
     const { backend, lock } = setUp([1n]);
     backend.status = () => ({ ...LiveBackend.prototype.status.call(backend), leader: 0n });
-    await expect(lock(1n, 'l', { hasleader: 'true' }).answer).rejects.toMatchObject({
+    await expect(lock(1n, 'l', { hasleader: 'true' }).response).rejects.toMatchObject({
       status: RpcStatus.UNAVAILABLE,
       message: 'etcdserver: no leader',
     });

@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 
 function ask(peer: string, bytes = LARGE_BYTES, state = { aborted: false, isCongested: false }) {
-  const answer = turns.take(
+  const response = turns.take(
     {
       peer,
       ...state,
@@ -37,7 +37,7 @@ function ask(peer: string, bytes = LARGE_BYTES, state = { aborted: false, isCong
     },
     () => bytes,
   );
-  return { answer: Promise.resolve(answer).catch(String), state };
+  return { response: Promise.resolve(response).catch(String), state };
 }
 
 /** Simulates one event-loop tick. */
@@ -59,7 +59,7 @@ test('runs one large read per event-loop tick, alternating between clients', asy
   expect(read).toEqual(['a', 'a', 'b']);
   for (let turn = 0; turn < 3; turn++) nextTurn();
   expect(read).toEqual(['a', 'a', 'b', 'a', 'b']);
-  expect(await last?.answer).toBe('b');
+  expect(await last?.response).toBe('b');
 });
 
 test('delays the reads of a congested client without delaying other clients', () => {
@@ -73,10 +73,10 @@ test('delays the reads of a congested client without delaying other clients', ()
 });
 
 test('skips the queued read of a cancelled call', async () => {
-  const { answer, state } = ask('a', 100, { aborted: false, isCongested: true });
+  const { response, state } = ask('a', 100, { aborted: false, isCongested: true });
   state.aborted = true;
   nextTurn();
-  expect(await answer).toContain('context canceled');
+  expect(await response).toContain('context canceled');
   expect(read).toEqual([]);
 });
 
@@ -94,7 +94,7 @@ test('fails only the call whose read throws', async () => {
   const next = ask('c', 100);
   nextTurn();
   await failure;
-  expect(await next.answer).toBe('c');
+  expect(await next.response).toBe('c');
 });
 
 test('the cost of a response grows with its entries and their values', () => {

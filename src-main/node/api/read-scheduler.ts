@@ -42,16 +42,16 @@ export class ReadScheduler {
   }
 
   /** Runs `read` now or in a later tick. `bytesOf` returns the cost of its result; see `costOf`. */
-  take<Answer>(
+  take<Result>(
     reader: Reader,
-    read: () => Answer,
-    bytesOf: (answer: Answer) => number,
-  ): Answer | Promise<Answer> {
+    read: () => Result,
+    bytesOf: (result: Result) => number,
+  ): Result | Promise<Result> {
     const counted = () => {
-      const answer = read();
-      const bytes = bytesOf(answer);
+      const result = read();
+      const bytes = bytesOf(result);
       if (bytes >= SMALL_BYTES) this.#spend(bytes);
-      return answer;
+      return result;
     };
     if (this.#leftBytes > 0 && reader.isCongested !== true) return counted();
     return new Promise((resolve, reject) => {

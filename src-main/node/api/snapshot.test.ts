@@ -120,11 +120,11 @@ describe('Hash and HashKV', () => {
     });
     const ask = (revision: number) =>
       caller.unary(MaintenanceService.hashKv, HashKVRequest.fromPartial({ revision }));
-    const answer = { header: { revision: 10 }, hash: 77, hashRevision: 10 };
+    const response = { header: { revision: 10 }, hash: 77, hashRevision: 10 };
     // etcd reports -1 for "never compacted".
-    expect(await ask(0)).toMatchObject({ ...answer, compactRevision: -1 });
+    expect(await ask(0)).toMatchObject({ ...response, compactRevision: -1 });
     backend.kvHash = { ...backend.kvHash, compactRevision: 4 };
-    expect(await ask(7)).toMatchObject({ ...answer, compactRevision: 4 });
+    expect(await ask(7)).toMatchObject({ ...response, compactRevision: 4 });
     expect(backend.asked).toEqual(
       ['hash', 'hashKv 0', 'hashKv 7'].flatMap((call) => ['linearizableRead', call]),
     );

@@ -192,10 +192,10 @@ it('replaces the permission of a range when the same range is granted again', ()
 
 it('notifies listeners of logins and of invalidated tokens', () => {
   secure();
-  const heard: string[] = [];
+  const notified: string[] = [];
   machine.state.users.onLogins({
-    loggedIn: (user, token) => heard.push(`${user} ${token}`),
-    loggedOut: (user = 'all') => heard.push(`out ${user}`),
+    loggedIn: (user, token) => notified.push(`${user} ${token}`),
+    loggedOut: (user = 'all') => notified.push(`out ${user}`),
   });
   const authRevision = machine.state.users.revision;
   const login = { user: 'ann', authRevision, tokenPrefix: 'x' };
@@ -205,7 +205,7 @@ it('notifies listeners of logins and of invalidated tokens', () => {
   // The login may have been verified against the old password.
   expect(machine.refused('login', login)).toBe('AuthOldRevision');
   machine.do('authDisable', {});
-  expect(heard).toEqual([`ann ${token}`, 'out ann', 'out all']);
+  expect(notified).toEqual([`ann ${token}`, 'out ann', 'out all']);
 });
 
 describe('a rejected change to users or roles', () => {

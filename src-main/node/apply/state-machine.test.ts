@@ -92,18 +92,18 @@ for (const kind of STORE_KINDS) {
       });
 
       it('notify the expiry clock of grants and checkpoints after the commit', async () => {
-        const heard: unknown[] = [];
+        const notified: unknown[] = [];
         machine.state.onLeaseEvents({
-          granted: (lease) => heard.push(['granted', lease, machine.state.lease(lease.id)]),
-          revoked: (id) => heard.push(['revoked', id, machine.state.lease(id)]),
-          checkpointed: (lease) => heard.push(['checkpointed', lease.remainingTtl]),
+          granted: (lease) => notified.push(['granted', lease, machine.state.lease(lease.id)]),
+          revoked: (id) => notified.push(['revoked', id, machine.state.lease(id)]),
+          checkpointed: (lease) => notified.push(['checkpointed', lease.remainingTtl]),
         });
         machine.grant(5n, 600);
         const lease = { id: 5n, ttl: 600, remainingTtl: 0 };
         const checkpoints = [9n, 5n].map((ID) => ({ ID, remainingTTL: 250 }));
         machine.do('leaseCheckpoint', { checkpoints });
         machine.refused('leaseGrant', { ID: 5n, TTL: 1 });
-        expect(heard).toEqual([
+        expect(notified).toEqual([
           ['granted', lease, lease],
           ['checkpointed', 250],
         ]);

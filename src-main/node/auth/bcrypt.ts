@@ -66,17 +66,17 @@ export class Bcrypt implements Passwords {
     const attempt = createHmac('sha256', this.#attemptKey)
       .update(JSON.stringify([user, encoded, password]))
       .digest('base64');
-    let answer = this.#attempts.get(attempt);
-    if (answer === undefined) {
-      answer = this.#compare(password, encoded);
-      this.#attempts.set(attempt, answer);
+    let result = this.#attempts.get(attempt);
+    if (result === undefined) {
+      result = this.#compare(password, encoded);
+      this.#attempts.set(attempt, result);
       const forget = () => this.#attempts.delete(attempt);
-      answer.then((isRight) => {
+      result.then((isRight) => {
         if (isRight && this.#attempts.size <= MAX_KNOWN) setTimeout(forget, KNOWN_MS).unref();
         else forget();
       }, forget);
     }
-    return answer;
+    return result;
   }
 
   async #compare(password: string, encoded: string): Promise<boolean> {

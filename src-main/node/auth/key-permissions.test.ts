@@ -6,7 +6,7 @@ const { READ, WRITE, READWRITE } = Permission_Type;
 type Grant = [type: Permission_Type, key: string, rangeEnd?: string];
 const bytes = (text: string) => Buffer.from(text, 'latin1');
 
-function rights(...grants: Grant[]): KeyPermissions {
+function permissionsOf(...grants: Grant[]): KeyPermissions {
   const keyPermission = grants.map(([permType, key, rangeEnd = '']) => ({
     permType,
     key: bytes(key),
@@ -16,7 +16,7 @@ function rights(...grants: Grant[]): KeyPermissions {
 }
 
 const mayRead = (grants: Grant[], key: string, rangeEnd = '') =>
-  rights(...grants).read.cover(bytes(key), bytes(rangeEnd));
+  permissionsOf(...grants).read.cover(bytes(key), bytes(rangeEnd));
 
 it('covers a key in a granted range, and a range only if all of it is granted', () => {
   const range: Grant[] = [[READ, 'b', 'd']];
@@ -49,8 +49,8 @@ it('merges adjacent and overlapping permissions given in any order', () => {
   expect(mayRead(grants, 'a', 'd')).toBe(true);
   expect(mayRead(grants, 'a', 'g')).toBe(false);
   expect(mayRead(grants, 'f', 'k')).toBe(true);
-  expect(rights(...grants).write.cover(bytes('a'), bytes('c'))).toBe(true);
-  expect(rights(...grants).write.cover(bytes('c'), bytes(''))).toBe(false);
+  expect(permissionsOf(...grants).write.cover(bytes('a'), bytes('c'))).toBe(true);
+  expect(permissionsOf(...grants).write.cover(bytes('c'), bytes(''))).toBe(false);
 });
 
 it('grants no read access for an empty or reversed range, or a type other than read', () => {

@@ -15,7 +15,7 @@ import { openNode, readRange } from './testing/nodes.ts';
 
 const NODES = 3;
 /** The number of concurrent transactions per node, and the number of rounds. */
-const AT_ONCE = 15;
+const CONCURRENCY = 15;
 const ROUNDS = 6;
 const KEYS = ['a', 'a\0', 'a\0\0b', 'a\x01', 'ab', 'b', 'b\xff', 'b\xff\xff', 'c', '\0', '\xff'];
 const ENDS = [...KEYS, '\0', 'b\0', 'e'];
@@ -62,25 +62,25 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       let value = 0;
       for (let round = 0; round < ROUNDS; round++) {
         const revision = node(0).state.revision;
-        const requests = Array.from({ length: NODES * AT_ONCE }, () =>
+        const requests = Array.from({ length: NODES * CONCURRENCY }, () =>
           randomTxn(random, KEYS, ENDS, revision, () => `v${value++}`),
         );
         // Rounds alternate between all nodes concurrently and one node with a few requests at a time.
         const isAlone = round % 2 > 0;
-        const atOnce = isAlone ? 3 : requests.length;
-        for (let from = 0; from < requests.length; from += atOnce) {
-          const some = requests.slice(from, from + atOnce);
+        const concurrency = isAlone ? 3 : requests.length;
+        for (let from = 0; from < requests.length; from += concurrency) {
+          const some = requests.slice(from, from + concurrency);
           await Promise.all(
             some.map(async (request, i) => {
               const writer = node(isAlone ? round : i);
-              const answer = await writer.propose<'txn'>({ $case: 'txn', value: request });
-              done.push({ request, ...answer });
+              const response = await writer.propose<'txn'>({ $case: 'txn', value: request });
+              done.push({ request, ...response });
             }),
           );
         }
       }
       const model = replay(done);
-      expect(model.revision).toBeGreaterThan(ROUNDS * AT_ONCE);
+      expect(model.revision).toBeGreaterThan(ROUNDS * CONCURRENCY);
       for (const sink of sinks) {
         await until('all events', () => sink.events.length >= model.events.length || undefined);
         const seen = sink.events.map(({ compactRevision: _, ...event }) => event);
@@ -137,13 +137,13 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
         }),
       );
       const found = requests.map((request, i) => node(i).reads.keys(request, () => MEMBER));
-      const answers = requests.map((request, i) => readRange(node(i), request));
+      const responses = requests.map((request, i) => readRange(node(i), request));
       for (const [i, { kvs }] of (await Promise.all(found)).entries()) {
         const request = requests[i] as (typeof requests)[0];
         const expected = model.range(request);
         expect(kvs.map(plain)).toEqual(expected.kvs);
-        const answer = (await answers[i]) as RangeResponse;
-        expect({ ...answer, kvs: answer.kvs.map(plain) }).toMatchObject(expected);
+        const response = (await responses[i]) as RangeResponse;
+        expect({ ...response, kvs: response.kvs.map(plain) }).toMatchObject(expected);
       }
     }
 
@@ -248,13 +248,13 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
         async () => (await node(0).openSnapshot(new AbortController().signal)).close(),
       ];
       for (const ask of asked) {
-        const answers = Promise.all([ask(), ask()]);
+        const responses = Promise.all([ask(), ask()]);
         for (let i = 0; i < 3; i++) {
           // Gives the node time to send a statement.
           await new Promise((resolve) => setTimeout(resolve, 5));
           endConnections();
         }
-        await answers;
+        await responses;
       }
     });
 

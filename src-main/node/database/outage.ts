@@ -15,17 +15,17 @@ export class Outage {
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #reasons = new Set<string>();
-  #heardAtMs: number;
+  #lastResponseMs: number;
 
   constructor(logger: Logger, clock: Clock) {
     this.#logger = logger;
     this.#clock = clock;
-    this.#heardAtMs = clock.nowMs();
+    this.#lastResponseMs = clock.nowMs();
   }
 
   /** True if the outage has lasted long enough that clients should try another node. */
   get isLong(): boolean {
-    return this.#clock.nowMs() - this.#heardAtMs > LONG_MS;
+    return this.#clock.nowMs() - this.#lastResponseMs > LONG_MS;
   }
 
   /** True if the last periodic query succeeded. */
@@ -45,7 +45,7 @@ export class Outage {
 
   /** Records a successful query. */
   over(): void {
-    this.#heardAtMs = this.#clock.nowMs();
+    this.#lastResponseMs = this.#clock.nowMs();
     if (!this.isOver) this.#logger.info('the database is responding again');
     this.#reasons.clear();
   }

@@ -7,7 +7,7 @@ import { serve, stopAll } from '../rpc/testing/harness.ts';
 import { JsonCalls } from './calls.ts';
 
 const MAX_RECEIVE_BYTES = 10_000;
-const BIG_ANSWER = Buffer.concat([Buffer.of(0x1a, 0x80, 0x80, 0x04), Buffer.alloc(65_536)]);
+const BIG_RESPONSE = Buffer.concat([Buffer.of(0x1a, 0x80, 0x80, 0x04), Buffer.alloc(65_536)]);
 
 let port: number;
 let stopping: AbortController;
@@ -28,13 +28,13 @@ beforeEach(async () => {
     {
       kind: 'serverStream',
       path: '/etcdserverpb.Maintenance/Snapshot',
-      invoke: (_, answers, { signal }) =>
+      invoke: (_, responses, { signal }) =>
         new Promise((resolve) => {
           const write = () => {
             do written++;
-            while (!signal.aborted && answers.write(BIG_ANSWER));
+            while (!signal.aborted && responses.write(BIG_RESPONSE));
           };
-          answers.onDrain(write);
+          responses.onDrain(write);
           signal.addEventListener('abort', () => {
             onAbort();
             resolve();

@@ -36,14 +36,14 @@ afterEach(async () => {
   await new Promise((resolve) => server.close(resolve));
 });
 
-interface Answer {
+interface Reply {
   status: number;
   type: string;
   allow: string | undefined;
   body: string;
 }
 
-function ask(path: string, method = 'GET', headers = {}): Promise<Answer> {
+function ask(path: string, method = 'GET', headers = {}): Promise<Reply> {
   const { port } = server.address() as AddressInfo;
   return new Promise((resolve, reject) => {
     const call = request({ host: '127.0.0.1', port, path, method, headers }, (response) => {
@@ -109,24 +109,24 @@ describe('/livez and /readyz', () => {
 
 describe('browser requests', () => {
   const own = () => `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const answerTo = async (headers: Record<string, string>) =>
+  const responseTo = async (headers: Record<string, string>) =>
     (await ask('/version', 'GET', headers)).status;
 
   it('from other origins are rejected, including through DNS rebinding', async () => {
-    expect(await answerTo({ origin: 'http://evil.example' })).toBe(403);
-    expect(await answerTo({ origin: 'null' })).toBe(403);
-    expect(await answerTo({ host: 'evil.example', origin: 'http://evil.example' })).toBe(403);
-    expect(await answerTo({ origin: `http://${own()}` })).toBe(200);
+    expect(await responseTo({ origin: 'http://evil.example' })).toBe(403);
+    expect(await responseTo({ origin: 'null' })).toBe(403);
+    expect(await responseTo({ host: 'evil.example', origin: 'http://evil.example' })).toBe(403);
+    expect(await responseTo({ origin: `http://${own()}` })).toBe(200);
     // A request without an Origin header is not from a browser.
-    expect(await answerTo({ host: 'member.example' })).toBe(200);
+    expect(await responseTo({ host: 'member.example' })).toBe(200);
   });
 
   it('are allowed by --cors and --host-whitelist', async () => {
     access.origins = new Set(['http://ui.example']);
     access.hosts = new Set(['member.example']);
-    expect(await answerTo({ host: 'member.example', origin: 'http://ui.example' })).toBe(200);
-    expect(await answerTo({ host: 'member.example', origin: 'http://member.example' })).toBe(200);
-    expect(await answerTo({ host: 'other.example' })).toBe(421);
+    expect(await responseTo({ host: 'member.example', origin: 'http://ui.example' })).toBe(200);
+    expect(await responseTo({ host: 'member.example', origin: 'http://member.example' })).toBe(200);
+    expect(await responseTo({ host: 'other.example' })).toBe(421);
   });
 });
 

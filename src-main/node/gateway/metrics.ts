@@ -186,11 +186,11 @@ function addCallTimes(text: MetricsText, { calls, callTimes }: NodeCounters): vo
 function addCallMetrics(text: MetricsText, { methods }: CallCounts): void {
   const total = (of: (count: MethodCount) => number) =>
     methods.reduce((sum, count) => sum + of(count), 0);
-  const bytes = (way: string, value: number) =>
+  const bytes = (direction: string, value: number) =>
     text.add(
-      `etcd_network_client_grpc_${way}_bytes_total`,
+      `etcd_network_client_grpc_${direction}_bytes_total`,
       'counter',
-      `Bytes of messages ${way === 'sent' ? 'to' : 'from'} clients.`,
+      `Bytes of messages ${direction === 'sent' ? 'to' : 'from'} clients.`,
       value,
     );
   bytes(

@@ -23,7 +23,7 @@ export class PeerDialer {
   async dial(
     address: PeerAddress,
     kind: ConnectionKind,
-  ): Promise<{ socket: Socket; answer: PeerHello }> {
+  ): Promise<{ socket: Socket; reply: PeerHello }> {
     const socket = this.#connect(address);
     // Node leaves a socket open after a TLS error. The socket's user reports the error.
     socket.on('error', (error) => socket.destroy(error));
@@ -39,12 +39,12 @@ export class PeerDialer {
       });
       socket.setTimeout(0);
       socket.write(hello(this.#self, address.id, kind));
-      const answer: PeerHello = await readHello(socket);
-      if (answer.refuse !== '') {
-        const known = answer.removed && answer.clusterId === this.#self.clusterId;
-        throw new CodedError(known ? 'PeerRemovedUs' : 'PeerRefused', answer.refuse);
+      const reply: PeerHello = await readHello(socket);
+      if (reply.refuse !== '') {
+        const known = reply.removed && reply.clusterId === this.#self.clusterId;
+        throw new CodedError(known ? 'PeerRemovedUs' : 'PeerRefused', reply.refuse);
       }
-      return { socket, answer };
+      return { socket, reply };
     } catch (error) {
       socket.destroy();
       throw error;

@@ -24,7 +24,7 @@ export interface PeerSenderEvents {
   unreachable(): void;
   /** The peer was connected before, and its port now refuses connections. */
   refused(): void;
-  connected(socket: Socket, answer: PeerHello): void;
+  connected(socket: Socket, hello: PeerHello): void;
   /** The peer reports that this member was removed. */
   removed(): void;
 }
@@ -121,7 +121,7 @@ export class PeerSender {
     this.#dialing = true;
     const address = this.addresses.current;
     try {
-      const { socket, answer } = await this.#dialer.dial(address, 'raft');
+      const { socket, reply } = await this.#dialer.dial(address, 'raft');
       if (this.#closed || address !== this.addresses.current) {
         socket.destroy();
         this.#retryLater();
@@ -135,7 +135,7 @@ export class PeerSender {
       socket.once('close', () => this.#lost(socket.errored?.message ?? 'closed by the peer'));
       this.#stallDetector = new StallDetector(socket, systemClock, this.#stallTimeoutMs);
       this.#logger.info('peer connected', { peer: this.#peer });
-      this.#events.connected(socket, answer);
+      this.#events.connected(socket, reply);
     } catch (error) {
       this.#report(address, errorMessage(error));
       this.addresses.failed(address);

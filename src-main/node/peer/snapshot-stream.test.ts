@@ -10,7 +10,7 @@ import type { PeerHandler } from './types.ts';
 
 function sendOver(socket: Socket): Promise<void> {
   return sendSnapshot(
-    { dial: async () => ({ socket, answer: PeerHello.fromPartial({}) }) },
+    { dial: async () => ({ socket, reply: PeerHello.fromPartial({}) }) },
     { id: 2n, host: '', port: 0 },
     SnapshotHeader.fromPartial({}),
     Readable.from([Buffer.from('state')]),

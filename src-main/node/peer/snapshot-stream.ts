@@ -63,10 +63,10 @@ export async function sendSnapshot(
   address: PeerAddress,
   header: SnapshotHeader,
   chunks: AsyncIterable<Buffer>,
-  connected: (socket: Socket, answer: PeerHello) => void,
+  connected: (socket: Socket, response: PeerHello) => void,
 ): Promise<void> {
-  const { socket, answer } = await dialer.dial(address, 'snapshot');
-  connected(socket, answer);
+  const { socket, reply } = await dialer.dial(address, 'snapshot');
+  connected(socket, reply);
   try {
     giveUpWhenIdle(socket);
     const write = async (payload: Uint8Array) => {

@@ -214,11 +214,11 @@ describe('snapshots', () => {
     const back = await member(2n, address.port, {}, NON_MEMBER.startMs + 1);
     back.transport.setPeers([a.address]);
     expect(await sent).toContain('has restarted');
-    const sendAndLook = () => {
+    const sendAndCheck = () => {
       a.transport.send(0, [message(1n, 2n, 1)]);
       return back.seen.messages;
     };
-    await expect.poll(sendAndLook).not.toEqual([]);
+    await expect.poll(sendAndCheck).not.toEqual([]);
     for (const socket of sockets) socket.destroy();
   });
 
@@ -253,8 +253,8 @@ describe('the peer listener', () => {
     const b = await member(2n, await port());
     const socket = connect({ host: '127.0.0.1', port: b.address.port });
     socket.write(hello({ ...NON_MEMBER, clusterId, memberId: from }, to, 'raft'));
-    const answer = await new Promise<Buffer>((resolve) => socket.once('data', resolve));
-    expect(answer.toString('latin1')).toMatch(/is not|this is member|was removed/);
+    const response = await new Promise<Buffer>((resolve) => socket.once('data', resolve));
+    expect(response.toString('latin1')).toMatch(/is not|this is member|was removed/);
     socket.destroy();
   });
 
@@ -274,9 +274,9 @@ describe('the peer listener', () => {
     await expect.poll(() => b.transport.isReachable(9n)).toBe(true);
     await joined.transport.stop();
     await expect.poll(() => b.transport.isConnected(9n)).toBe(false);
-    const answers = b.seen.unreachable.length;
+    const responses = b.seen.unreachable.length;
     b.transport.send(0, [message(2n, 9n, 3)]);
-    expect(b.seen.unreachable).toHaveLength(answers);
+    expect(b.seen.unreachable).toHaveLength(responses);
   });
 
   test('tracks at most MAX_UNKNOWN_PEERS unknown members', async () => {
@@ -367,8 +367,8 @@ describe('membership', () => {
 
   test('a non-member can request the member list', async () => {
     const b = await member(2n, await port());
-    const answer = await askMembers(b.address, { version: 'x', apiVersion: '3.5.0' });
-    expect(answer).toMatchObject({ clusterId: CLUSTER, members: [{ ID: 2n, name: 'it' }] });
+    const response = await askMembers(b.address, { version: 'x', apiVersion: '3.5.0' });
+    expect(response).toMatchObject({ clusterId: CLUSTER, members: [{ ID: 2n, name: 'it' }] });
   });
 
   test('requesting the member list from a closed port fails', async () => {

@@ -132,8 +132,8 @@ export class PeerTransport implements PeerNetwork {
   ): Promise<void> {
     const peer = this.#senders.get(to);
     if (peer === undefined) throw new CodedError('PeerUnknown', 'no such peer');
-    await sendSnapshot(this.#dialer, peer.addresses.current, header, chunks, (socket, answer) =>
-      this.#staleConnections.register(socket, answer),
+    await sendSnapshot(this.#dialer, peer.addresses.current, header, chunks, (socket, hello) =>
+      this.#staleConnections.register(socket, hello),
     );
   }
 
@@ -172,7 +172,7 @@ export class PeerTransport implements PeerNetwork {
       refused: () => {
         if (![...this.#incoming.values()].includes(id)) this.#handler.ended(id);
       },
-      connected: (socket, answer) => this.#connected(socket, answer),
+      connected: (socket, hello) => this.#connected(socket, hello),
       removed: () => this.#handler.removed(),
     });
     this.#senders.set(id, sender);

@@ -49,15 +49,15 @@ describe('elections', () => {
   it('grant one vote per term, even across a restart', () => {
     const cluster = new Cluster();
     const node = cluster.node(1);
-    const answers: Message[] = [];
+    const responses: Message[] = [];
     cluster.filter = (message) => {
-      if (message.type === MessageType.VOTE_RESPONSE) answers.push(message);
+      if (message.type === MessageType.VOTE_RESPONSE) responses.push(message);
       return true;
     };
     const vote = (from: bigint) => {
       node.act((raft) => raft.step(request(MessageType.VOTE, { from, term: 1 })));
       // The vote is not sent until it is durable.
-      if (answers.length === 0) expect(cluster.packets).toEqual([]);
+      if (responses.length === 0) expect(cluster.packets).toEqual([]);
       node.sync();
       cluster.settle();
     };
@@ -67,7 +67,7 @@ describe('elections', () => {
     node.start();
     vote(3n);
     vote(2n);
-    expect(answers.map((m) => [m.to, m.reject])).toEqual([
+    expect(responses.map((m) => [m.to, m.reject])).toEqual([
       [2n, false],
       [3n, true],
       [3n, true],
@@ -167,12 +167,12 @@ describe('PreVote', () => {
     cluster.node(1).act((raft) => raft.step({ ...ask, from: 3n }));
     expect(cluster.raft(1).status()).toEqual(before);
     cluster.node(1).sync();
-    const answers = cluster.packets.map(({ message }) => [
+    const responses = cluster.packets.map(({ message }) => [
       message.to,
       message.reject,
       message.term,
     ]);
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       [2n, false, 1],
       [3n, false, 1],
     ]);
@@ -297,10 +297,10 @@ describe('message handling', () => {
   it('does not let a response from a non-member depose the leader', () => {
     const cluster = new Cluster();
     cluster.elect(1);
-    const answer = request(MessageType.APPEND_RESPONSE, { from: 77n, term: 50, reject: true });
-    cluster.node(1).act((raft) => raft.step(answer));
+    const response = request(MessageType.APPEND_RESPONSE, { from: 77n, term: 50, reject: true });
+    cluster.node(1).act((raft) => raft.step(response));
     expect(cluster.raft(1)).toMatchObject({ isLeader: true, term: 1 });
-    cluster.node(1).act((raft) => raft.step({ ...answer, from: 2n }));
+    cluster.node(1).act((raft) => raft.step({ ...response, from: 2n }));
     expect(cluster.raft(1)).toMatchObject({ isLeader: false, term: 50 });
   });
 

@@ -19,8 +19,8 @@ function setup() {
     return seen;
   };
   /** Runs until all members have responded to a heartbeat, which shows whether they support the idle interval. */
-  const calmDown = () => beats(2);
-  return { cluster, beats, calmDown };
+  const becomeIdle = () => beats(2);
+  return { cluster, beats, calmDown: becomeIdle };
 }
 
 const usual = (ticks: number) => Array.from({ length: ticks / 2 }, (_, i) => 2 * (i + 1));
@@ -28,14 +28,14 @@ const usual = (ticks: number) => Array.from({ length: ticks / 2 }, (_, i) => 2 *
 test('an idle leader sends few heartbeats, and checks its quorum with one of them', () => {
   const { cluster, beats, calmDown } = setup();
   calmDown();
-  let answers = 0;
+  let responses = 0;
   cluster.filter = ({ type }) => {
-    if (type === MessageType.HEARTBEAT_RESPONSE) answers++;
+    if (type === MessageType.HEARTBEAT_RESPONSE) responses++;
     return false;
   };
   expect(beats(4 * 17)).toEqual([17, 34, 51, 66]);
   expect(beats(4 * 17)).toEqual([15, 32, 49, 66]);
-  expect(answers).toBe(4);
+  expect(responses).toBe(4);
 });
 
 test('followers of an idle leader extend their timeouts by different amounts', () => {
@@ -43,8 +43,8 @@ test('followers of an idle leader extend their timeouts by different amounts', (
   calmDown();
   beats(17);
   cluster.crash(1);
-  const patience = [2, 3].map((id) => cluster.raft(id).ticksAhead);
-  expect(patience).toEqual([30, 40]);
+  const timeouts = [2, 3].map((id) => cluster.raft(id).ticksAhead);
+  expect(timeouts).toEqual([30, 40]);
 });
 
 test('a busy leader uses the normal heartbeat interval', () => {

@@ -21,13 +21,13 @@ function member(terms: readonly number[], term: number) {
     return texts;
   };
   /** Delivers a message, completes the resulting writes and applies, and returns the messages sent. */
-  const tell = (message: Partial<Message>): string[] => {
+  const deliver = (message: Partial<Message>): string[] => {
     node.act((raft) => raft.step({ ...localMessage(MessageType.APPEND, 2n), to: 1n, ...message }));
     if (node.writes.length > 0) node.sync();
     if (node.toApply.length > 0) node.apply();
     return sent();
   };
-  return { node, raft: node.up, tell, sent };
+  return { node, raft: node.up, tell: deliver, sent };
 }
 
 const entry = (index: number, term: number): Entry => {
@@ -120,8 +120,8 @@ describe('RequestVote, as the receiver', () => {
     ['a newer last term, however short', { index: 1, logTerm: 4 }, true],
   ])('2. compares logs: %s (5.4.1)', (_, log, granted) => {
     const { tell } = member([1, 3], 5);
-    const answer = `1>2 VOTE_RESPONSE term 6${granted ? '' : ', refused'}`;
-    expect(tell({ ...vote, term: 6, ...log })).toEqual([answer]);
+    const response = `1>2 VOTE_RESPONSE term 6${granted ? '' : ', refused'}`;
+    expect(tell({ ...vote, term: 6, ...log })).toEqual([response]);
   });
 });
 

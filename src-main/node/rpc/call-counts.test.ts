@@ -47,8 +47,8 @@ test('counts every message of a stream, and a client cancellation as CANCELLED',
   );
   const { call, failure } = chat(client);
   const answered = new Promise<void>((resolve) => {
-    let answers = 0;
-    call.on('data', () => ++answers === 2 && resolve());
+    let responses = 0;
+    call.on('data', () => ++responses === 2 && resolve());
   });
   call.write('a');
   call.write('bc');

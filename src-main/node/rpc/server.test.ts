@@ -32,9 +32,9 @@ describe('the listener', () => {
       for (const byte of Buffer.from(text)) {
         await new Promise<void>((done) => socket.write(Buffer.of(byte), () => done()));
       }
-      const [answer] = (await once(socket, 'data')) as [Buffer];
+      const [response] = (await once(socket, 'data')) as [Buffer];
       socket.destroy();
-      return answer;
+      return response;
     };
     expect((await talk('GET / HTTP/1.1\r\nhost: x\r\n\r\n')).toString()).toMatch(/^HTTP\/1.1 200/);
     // A server's first frame is SETTINGS (type 4).
@@ -137,7 +137,7 @@ describe('stop', () => {
         return new Promise(() => {});
       }),
     ]);
-    const answer = say(client, 'slow');
+    const response = say(client, 'slow');
     const { call, failure } = chat(client);
     call.resume();
     call.write('x');
@@ -148,7 +148,7 @@ describe('stop', () => {
     const [error] = (await once(refused, 'error')) as [NodeJS.ErrnoException];
     expect(error.code).toBe('ECONNREFUSED');
     release.resolve();
-    expect(await answer).toBe('slow');
+    expect(await response).toBe('slow');
     await stopped;
   });
 
@@ -160,8 +160,8 @@ describe('stop', () => {
         return new Promise(() => {});
       }),
     ]);
-    const answer = say(client, 'stuck');
-    const rejection = expect(answer).rejects.toMatchObject({ code: expect.any(Number) });
+    const response = say(client, 'stuck');
+    const rejection = expect(response).rejects.toMatchObject({ code: expect.any(Number) });
     const { signal } = await started.promise;
     await server.stop(50);
     await rejection;

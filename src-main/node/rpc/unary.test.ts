@@ -84,8 +84,8 @@ describe('a unary call', () => {
     const { client } = await serve([unary(Say, async (text) => text.repeat(100))], {
       maxReceiveBytes: 100_000,
     });
-    const answer = await say(client, 'x'.repeat(100_000));
-    expect(answer.length).toBe(10_000_000);
+    const response = await say(client, 'x'.repeat(100_000));
+    expect(response.length).toBe(10_000_000);
     await expect(say(client, 'x'.repeat(100_001))).rejects.toMatchObject({
       code: status.RESOURCE_EXHAUSTED,
     });
@@ -115,8 +115,8 @@ describe('a unary call', () => {
         return new Promise(() => {});
       }),
     ]);
-    const answer = say(client, 'x', { deadline: Date.now() + 300 });
-    const rejection = expect(answer).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });
+    const response = say(client, 'x', { deadline: Date.now() + 300 });
+    const rejection = expect(response).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });
     const { signal } = await started.promise;
     if (!signal.aborted) await once(signal, 'abort');
     await rejection;

@@ -139,10 +139,10 @@ describe('state hashes', () => {
     const asked = Array.from({ length: 60 }, () =>
       hashes.kv(0).catch((error: { code: string }) => error.code),
     );
-    const answers = await Promise.all(asked);
-    const refused = answers.filter((answer) => answer === 'TooManyRequests');
+    const responses = await Promise.all(asked);
+    const refused = responses.filter((response) => response === 'TooManyRequests');
     const sums = new Set(
-      answers.flatMap((answer) => (typeof answer === 'string' ? [] : answer.hash)),
+      responses.flatMap((response) => (typeof response === 'string' ? [] : response.hash)),
     );
     expect(sums.size).toBe(1);
     expect(refused.length).toBeGreaterThan(0);

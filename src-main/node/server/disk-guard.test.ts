@@ -9,20 +9,20 @@ const MIB = 1024 * 1024;
 function setup(disk: DiskSpace) {
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, setTimer: () => () => {} };
-  const said: string[] = [];
-  const say = (msg: string) => void said.push(msg);
-  const logger = { debug: say, info: say, warn: say, error: say };
+  const logged: string[] = [];
+  const log = (msg: string) => void logged.push(msg);
+  const logger = { debug: log, info: log, warn: log, error: log };
   const room = new DiskGuard({ clock, logger, space: () => disk });
   const admits = (bytes = 1) => {
     nowMs += 1_000;
     return room.admits(bytes);
   };
-  return { room, said, admits };
+  return { room, logged, admits };
 }
 
 it('rejects writes before the disk is full, logs once, and recovers when space is freed', () => {
   const disk = { freeBytes: 10_000 * MIB, totalBytes: 100_000 * MIB };
-  const { said, admits } = setup(disk);
+  const { logged, admits } = setup(disk);
   expect(admits()).toBe(true);
   disk.freeBytes = 300 * MIB;
   expect(admits()).toBe(true);
@@ -31,7 +31,7 @@ it('rejects writes before the disk is full, logs once, and recovers when space i
   expect(admits()).toBe(false);
   disk.freeBytes = 600 * MIB;
   expect(admits()).toBe(true);
-  expect(said).toEqual([
+  expect(logged).toEqual([
     'the disk is nearly full',
     'the disk is full: writes are rejected until space is freed',
     'the disk has free space again',

@@ -45,7 +45,7 @@ export type MemberParts = Core & LocalParts & Duties;
 
 /** Creates the components of one member and wires them together, without starting them. */
 export function createParts(deps: MemberDeps, onLeadership: OnLeadership): MemberParts {
-  const core = createCore(deps, onLeadership, (call) => answer(duties, call));
+  const core = createCore(deps, onLeadership, (call) => dispatchPeerCall(duties, call));
   const local = createLocalParts(deps, core);
   const duties = createDuties(deps, core);
   return { ...core, ...local, ...duties };
@@ -55,7 +55,7 @@ export function createParts(deps: MemberDeps, onLeadership: OnLeadership): Membe
 function createCore(
   deps: MemberDeps,
   onLeadership: OnLeadership,
-  answerPeer: (call: PeerCall) => Promise<PeerReply>,
+  replyToPeer: (call: PeerCall) => Promise<PeerReply>,
 ) {
   const { opened, faults } = deps;
   const { state, identity, wal } = opened;
@@ -69,7 +69,7 @@ function createCore(
     received: (from, messages) => inspector.received(from, messages),
     membersChanged: () =>
       inspector.events.add(EventKind.CONF_CHANGE, { index: state.appliedIndex }),
-    answer: answerPeer,
+    handlePeerCall: replyToPeer,
     propose: (request) => group.propose(request, MEMBER),
   });
   const { transport } = peers;
@@ -215,13 +215,16 @@ function createAutoCompactor(
 }
 
 /** Dispatches a request from another member. */
-function answer({ membership, corruption, leases }: Duties, call: PeerCall): Promise<PeerReply> {
+function dispatchPeerCall(
+  { membership, corruption, leases }: Duties,
+  call: PeerCall,
+): Promise<PeerReply> {
   switch (call.kind) {
     case PeerCall_Kind.MEMBER_PROMOTE:
-      return membership.answer(call);
+      return membership.handlePeerCall(call);
     case PeerCall_Kind.HASH_KV:
-      return corruption.answer(call);
+      return corruption.handlePeerCall(call);
     default:
-      return leases.answer(call);
+      return leases.handlePeerCall(call);
   }
 }

@@ -30,7 +30,7 @@ async function reopen(options: LmdbStoreOptions = {}): Promise<void> {
 }
 
 /** Simulates a crash by opening a copy of the folder. */
-async function afterCrash<T>(look: (copy: LmdbStateStore) => T): Promise<T> {
+async function afterCrash<T>(inspect: (copy: LmdbStateStore) => T): Promise<T> {
   const copyDir = await mkdtemp(join(tmpdir(), 'raftdeck-crash-'));
   try {
     // Copies within one tick. A running flush may commit meanwhile, but a second one, which could reuse pages, cannot.
@@ -40,7 +40,7 @@ async function afterCrash<T>(look: (copy: LmdbStateStore) => T): Promise<T> {
     }
     const copy = await LmdbStateStore.open(copyDir);
     try {
-      return look(copy);
+      return inspect(copy);
     } finally {
       await copy.close();
     }

@@ -26,11 +26,11 @@ it('forEach visits the newest value of each key last', () => {
     overlay.set(Buffer.from(key), value === undefined ? TOMBSTONE : Buffer.from(value));
     model.set(key, value);
   }
-  const told = new Map<string, string | undefined>();
+  const expected = new Map<string, string | undefined>();
   overlay.forEach((key, value) => {
-    told.set(String(key), value?.toString());
+    expected.set(String(key), value?.toString());
   });
-  expect(told).toEqual(model);
+  expect(expected).toEqual(model);
   // The size counts every write until the first scan, and each key once afterwards.
   expect(overlay.size).toBeGreaterThan(model.size);
   expect(overlay.scan({}).next()).toBeDefined();

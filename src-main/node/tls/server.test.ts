@@ -75,10 +75,10 @@ async function serve(tls: TlsOptions, more: Partial<SecureServerOptions> = {}) {
 async function ask(port: number, who?: MadeCertificate, more: ConnectionOptions = {}) {
   const identity = who && { cert: who.certPem, key: who.keyPem };
   const socket = connect({ port, host: '127.0.0.1', ca: authority.certPem, ...identity, ...more });
-  return answerOf(socket);
+  return responseOf(socket);
 }
 
-async function answerOf(socket: TLSSocket): Promise<string | undefined> {
+async function responseOf(socket: TLSSocket): Promise<string | undefined> {
   let text = '';
   socket.on('data', (part: Buffer) => {
     text += part.toString();
@@ -136,7 +136,7 @@ test('rejects a newly revoked certificate, even with a resumed session', async (
     socket.on('session', (one: Buffer) => {
       session = one;
     });
-    expect(await answerOf(socket)).toBe('hello alice');
+    expect(await responseOf(socket)).toBe('hello alice');
     writeFileSync(list.path, revocationList(authority, [node.serial, alice.serial]));
     expect(await ask(port, alice, { maxVersion, ...(session && { session }) })).toBeUndefined();
     expect(await ask(port, issued({ commonName: 'bob' }), { maxVersion })).toBe('hello bob');
@@ -182,7 +182,7 @@ test('reloads changed files for the next connection, but keeps the old pair on a
     const socket = connect({ port, host: '127.0.0.1', ca: authority.certPem });
     await once(socket, 'secureConnect');
     const { serialNumber } = socket.getPeerCertificate();
-    await answerOf(socket);
+    await responseOf(socket);
     return serialNumber.toLowerCase();
   };
   expect(await shown()).toBe(node.serial.toString('hex'));
@@ -215,7 +215,7 @@ test('closes a connection after a damaged record, and logs the reason', async ()
   const socket = Duplex.from({ readable: plain, writable: plain });
   connect({ socket, rejectUnauthorized: false }).on('error', () => {});
   const [served] = (await accepted) as [TLSSocket];
-  const closed = answerOf(served);
+  const closed = responseOf(served);
   plain.write(Buffer.concat([Buffer.from([23, 3, 3, 0, 32]), Buffer.alloc(32)]));
   await closed;
   expect(reasons).toEqual([expect.stringContaining('bad record mac')]);

@@ -94,9 +94,9 @@ async function recoverWith(
   } catch (error) {
     const { code, message } = error as CodedError;
     const path = `${DIR}/${log.name}`;
-    const isTold = message.includes(`${path} is corrupt at byte `) || code === 'WalForeign';
+    const isReported = message.includes(`${path} is corrupt at byte `) || code === 'WalForeign';
     const isUnchanged = files.get(DIR, log.name) === content;
-    if (isTold && message.includes(path) && isUnchanged) return undefined;
+    if (isReported && message.includes(path) && isUnchanged) return undefined;
     throw error;
   }
   return textOf(recovery);
@@ -115,7 +115,7 @@ function flipped(content: Buffer, bit: number): Buffer {
 }
 
 /** Checks that repeated recovery gives the same result, and that the log accepts further appends. */
-async function goesOnAfter(log: Log, content: Buffer, index: number): Promise<void> {
+async function appendsAfter(log: Log, content: Buffer, index: number): Promise<void> {
   const files = log.files.copy();
   files.put(DIR, log.name, content);
   const found = textOf({ ...(await recover(files)), tornBytes: 0 });
@@ -135,7 +135,7 @@ describe.each(Object.entries(LAST))('a last record with %s', inFull, (_, last) =
         const content = log.content.subarray(0, length);
         const tornBytes = tornIn(content, log.start);
         expect(await recoverWith(log, content)).toBe(textOf({ ...log.before, tornBytes }));
-        if (length % 5 === 0) await goesOnAfter(log, content, 5);
+        if (length % 5 === 0) await appendsAfter(log, content, 5);
       }
       expect(await recoverWith(log, log.content)).toBe(textOf(log.after));
     });

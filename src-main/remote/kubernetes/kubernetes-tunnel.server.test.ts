@@ -70,10 +70,10 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
   /** Opens a connection that lasts until the end of the test. */
   function connect(
     { namespace, labels, endpoints }: KubeEtcd,
-    tls: (way: KubernetesTunnel) => Omit<TlsSettings, 'skipVerify'>,
+    tls: (tunnel: KubernetesTunnel) => Omit<TlsSettings, 'skipVerify'>,
   ) {
-    const way = new KubernetesTunnel({ kind: 'kubernetes', ...kubeTarget(), namespace, labels });
-    const access = new Access({ tls: { ...tls(way), skipVerify: false }, tunnel: way });
+    const tunnel = new KubernetesTunnel({ kind: 'kubernetes', ...kubeTarget(), namespace, labels });
+    const access = new Access({ tls: { ...tls(tunnel), skipVerify: false }, tunnel: tunnel });
     const connection = new EtcdConnection(endpoints, { access });
     return {
       revision: async () => {
@@ -126,8 +126,8 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
     });
     kubernetes.kubelet.cut();
     await until('the pod is missed', async () => {
-      const said = await calls.revision().then(String, errorMessage);
-      return said.includes('no etcd in the namespace kube-system') || undefined;
+      const outcome = await calls.revision().then(String, errorMessage);
+      return outcome.includes('no etcd in the namespace kube-system') || undefined;
     });
     pod.metadata.name = 'etcd-control-1b';
     kubernetes.kubelet.ports.set('kube-system/etcd-control-1b:2379', port);
@@ -157,10 +157,10 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
     if (ca === null || cert === null || key === null) return;
     const foreign = await certificates(new Authority(kubernetes.dir, 'foreign'));
     await kubernetes.ask('PATCH', `${TEAM}/secrets/dev-certs`, { data: foreign });
-    using calls = connect(cluster, (way) => ({
-      ca: way.secret(ca),
-      cert: way.secret(cert),
-      key: way.secret(key),
+    using calls = connect(cluster, (tunnel) => ({
+      ca: tunnel.secret(ca),
+      cert: tunnel.secret(cert),
+      key: tunnel.secret(key),
     }));
     await expect(calls.revision()).rejects.toThrow();
     const data = await certificates(etcd.authority);
@@ -168,10 +168,10 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
     await until('the new files are used', () => calls.revision().catch(() => undefined));
 
     await kubernetes.ask('PATCH', `${TEAM}/secrets/dev-certs`, { data: { [key.key]: null } });
-    using later = connect(cluster, (way) => ({
-      ca: way.secret(ca),
-      cert: way.secret(cert),
-      key: way.secret(key),
+    using later = connect(cluster, (tunnel) => ({
+      ca: tunnel.secret(ca),
+      cert: tunnel.secret(cert),
+      key: tunnel.secret(key),
     }));
     await expect(later.revision()).rejects.toThrow(`is not in the Secret dev-certs/${key.key}`);
     await kubernetes.ask('PATCH', `${TEAM}/secrets/dev-certs`, { data });

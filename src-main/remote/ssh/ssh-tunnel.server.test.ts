@@ -102,9 +102,9 @@ describe.skipIf(!hasSshd)('SshTunnel', () => {
 
   it('carries several concurrent connections to a member', async () => {
     const ssh = new Ssh();
-    const way = new SshTunnel('bastion', ssh);
+    const tunnel = new SshTunnel('bastion', ssh);
     const port = Number(new URL(etcd.clientUrl).port);
-    const streams = await Promise.all([1, 2, 3].map(() => way.open('127.0.0.1', port)));
+    const streams = await Promise.all([1, 2, 3].map(() => tunnel.open('127.0.0.1', port)));
     for (const stream of streams) {
       stream.write('GET /version HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n');
       await until('it answers', () => /etcdserver/.test(String(stream.read() ?? '')) || undefined);

@@ -138,10 +138,10 @@ export class TestKubernetes {
       },
     });
     return new Promise((resolve, reject) => {
-      asking.once('error', reject).once('response', async (answer) => {
-        const said = await textOf(answer);
-        if ((answer.statusCode ?? 0) < 300) resolve(said);
-        else reject(new Error(`${method} ${path}: ${said}`));
+      asking.once('error', reject).once('response', async (response) => {
+        const text = await textOf(response);
+        if ((response.statusCode ?? 0) < 300) resolve(text);
+        else reject(new Error(`${method} ${path}: ${text}`));
       });
       asking.end(text);
     });

@@ -10,7 +10,7 @@ export type Command = readonly [program: string, ...before: string[]];
 /** Long enough for a busy machine. */
 const READY_MS = 60_000;
 /** How much of the end of stderr is reported if the server does not start. */
-const COMPLAINT_CHARS = 2_000;
+const STDERR_CHARS = 2_000;
 
 export interface ServerExit {
   code: number | null;
@@ -68,7 +68,7 @@ export class TestServer {
   }
 
   /** Waits until the log contains this text. */
-  async says(text: string): Promise<void> {
+  async waitForLog(text: string): Promise<void> {
     await until(`the log contains "${text}"`, () => {
       if (this.#stderr.includes(text)) return true;
       this.#assertRuns();
@@ -102,7 +102,7 @@ export class TestServer {
   }
 
   #assertRuns(): void {
-    if (this.hasEnded) throw new Error(`it ended: ${this.#stderr.slice(-COMPLAINT_CHARS)}`);
+    if (this.hasEnded) throw new Error(`it ended: ${this.#stderr.slice(-STDERR_CHARS)}`);
   }
 }
 

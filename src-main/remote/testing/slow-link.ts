@@ -66,18 +66,18 @@ export class SlowLink {
     this.cut();
   }
 
-  async #carry(from: Socket, to: Socket, way: 'there' | 'back'): Promise<void> {
+  async #carry(from: Socket, to: Socket, direction: 'there' | 'back'): Promise<void> {
     let last = Promise.resolve();
     try {
       for await (const chunk of from as AsyncIterable<Buffer>) {
         for (let at = 0; at < chunk.length; at += PACKET_BYTES) {
           const packet = chunk.subarray(at, at + PACKET_BYTES);
-          const arrival = after(this.#send(packet.length, way) + this.#speed.roundTripMs / 2);
+          const arrival = after(this.#send(packet.length, direction) + this.#speed.roundTripMs / 2);
           last = Promise.all([last, arrival]).then(() => {
             if (!this.#forgotten.has(to)) to.write(packet);
           });
         }
-        const waitingMs = this.#send(0, way) - this.#msOf(MAX_QUEUE_BYTES);
+        const waitingMs = this.#send(0, direction) - this.#msOf(MAX_QUEUE_BYTES);
         if (waitingMs > 0) await after(waitingMs);
       }
     } catch {
@@ -88,10 +88,10 @@ export class SlowLink {
   }
 
   /** Queues `bytes`, and returns the time until the queue is empty. */
-  #send(bytes: number, way: 'there' | 'back'): number {
+  #send(bytes: number, direction: 'there' | 'back'): number {
     const now = performance.now();
-    this.#freeAtMs[way] = Math.max(now, this.#freeAtMs[way]) + this.#msOf(bytes);
-    return this.#freeAtMs[way] - now;
+    this.#freeAtMs[direction] = Math.max(now, this.#freeAtMs[direction]) + this.#msOf(bytes);
+    return this.#freeAtMs[direction] - now;
   }
 
   #msOf(bytes: number): number {

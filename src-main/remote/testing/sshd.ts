@@ -80,7 +80,7 @@ export async function startSshd(): Promise<TestSshd> {
   await writeFile(file('bin/ssh'), `#!/bin/sh\nexec "${ssh}" -F ${file('ssh_config')} "$@"\n`);
   await chmod(file('bin/ssh'), 0o755);
   const server = new TestServer([sshd], ['-D', '-e', '-f', file('sshd_config')], SERVER_USER);
-  await server.says('Server listening');
+  await server.waitForLog('Server listening');
   return {
     dir,
     path: [file('bin'), process.env.PATH].join(delimiter),

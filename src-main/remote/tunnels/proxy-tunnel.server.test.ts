@@ -59,8 +59,8 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('ProxyTunnel', () => {
       hint: expect.stringContaining('user:password'),
     });
     expect(await readThrough(url.replace('//', '//me:word@'))).toBeGreaterThan(0);
-    const stranger = readThrough(url.replace('//', '//me:word@'), 'nobody.inside:2379');
-    await expect(stranger).rejects.toThrow(/refused nobody.inside:2379: 403/);
+    const unknownHost = readThrough(url.replace('//', '//me:word@'), 'nobody.inside:2379');
+    await expect(unknownHost).rejects.toThrow(/refused nobody.inside:2379: 403/);
     proxy.close();
     await expect(readThrough(url)).rejects.toThrow(/is unreachable: connect ECONNREFUSED/);
     proxy = await socksProxy(members);

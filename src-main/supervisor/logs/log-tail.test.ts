@@ -47,17 +47,17 @@ describe('log tail', () => {
   it('reads existing and appended lines, and notifies subscribers', async () => {
     const { tail, file } = await openTail();
     await writeFile(file, json('a'));
-    const told: string[] = [];
-    tail.onLines((lines) => told.push(...lines.map((line) => line.message)));
+    const received: string[] = [];
+    tail.onLines((lines) => received.push(...lines.map((line) => line.message)));
     tail.follow();
     await until(
       'the lines arrive',
-      passes(() => expect(told).toEqual(['a'])),
+      passes(() => expect(received).toEqual(['a'])),
     );
     await appendFile(file, json('b') + json('c'));
     await until(
       'the lines arrive',
-      passes(() => expect(told).toEqual(['a', 'b', 'c'])),
+      passes(() => expect(received).toEqual(['a', 'b', 'c'])),
     );
     expect(tail.query().map((line) => line.seq)).toEqual([1, 2, 3]);
   });
@@ -73,12 +73,12 @@ describe('log tail', () => {
     // The initial read may still be running, and would notify the listener of the old line.
     await tail.poll();
     await appendFile(file, json('new'));
-    const told: string[] = [];
-    tail.onLines((lines) => told.push(...lines.map((line) => line.message)));
+    const received: string[] = [];
+    tail.onLines((lines) => received.push(...lines.map((line) => line.message)));
     expect(messages(tail)).toEqual(['old']);
     await until(
       'the lines arrive',
-      passes(() => expect(told).toEqual(['new'])),
+      passes(() => expect(received).toEqual(['new'])),
     );
   });
 

@@ -125,15 +125,15 @@ async function expectJoinerWaits(isLearner: boolean): Promise<void> {
   const [port] = await freePorts(1);
   await joiner
     .run('--listen-peer-urls', `http://127.0.0.1:${port}`)
-    .process.says('serving clients');
+    .process.waitForLog('serving clients');
   await expectServes(joiner, ['probe']);
   expect(joiner.log).not.toContain(READY);
 
   await joiner.kill();
-  await joiner.run().process.says('serving clients');
+  await joiner.run().process.waitForLog('serving clients');
   const allowed = (await notDenied(joiner, {})).filter(({ outcome }) => !/learner/.test(outcome));
   expect(allowed).toEqual([]);
-  await joiner.process.says(READY);
+  await joiner.process.waitForLog(READY);
 }
 
 test('a joining voter serves only probes until it has the state', () => expectJoinerWaits(false));
@@ -147,7 +147,7 @@ test(
   inFull,
   async () => {
     const late = (await prepare({ count: 3 })).at(0);
-    await late.run().process.says('serving clients');
+    await late.run().process.waitForLog('serving clients');
     await expectServes(late, ['probe', 'status']);
   },
 );
@@ -156,11 +156,11 @@ test('a restarted member without a quorum serves only probes, its status and sta
   const cluster = await start({ count: 2 });
   const member = cluster.at(0);
   await cluster.kill();
-  await member.run().process.says('serving clients');
+  await member.run().process.waitForLog('serving clients');
   await expectServes(member, RESTARTED);
   expect(member.process.stderr).not.toContain(READY);
   await cluster.start();
-  await member.process.says(READY);
+  await member.process.waitForLog(READY);
 });
 
 test('a crash right after enabling auth does not reopen stale reads', async () => {
@@ -177,7 +177,7 @@ test('a crash right after enabling auth does not reopen stale reads', async () =
   await caller.call(AuthService.userGrantRole, { user: 'root', role: 'root' });
   await caller.call(AuthService.authEnable, {});
   await cluster.kill();
-  await member.run().process.says('serving clients');
+  await member.run().process.waitForLog('serving clients');
   const stale = CALLS.filter(({ kind }) => kind === 'stale');
   const outcomes = await decided(member, stale, {}, RESPONSE_MS);
   expect(outcomes.filter(({ outcome }) => !DENIED.test(outcome))).toEqual([]);
@@ -228,7 +228,7 @@ test('a member that was down while auth was enabled rejects anonymous calls', in
   await member.kill();
   await secure(leader);
   await asRoot(leader)(KVService.put, PutRequest.fromPartial({ key: bytes('k') }));
-  await member.run().process.says('serving clients');
+  await member.run().process.waitForLog('serving clients');
   expect(await notDenied(member, {})).toEqual([]);
 });
 
@@ -238,7 +238,7 @@ test.runIf(hasPostgres)(
   async () => {
     const cluster = await start({ engine: 'database', count: 2, flags: ['--bcrypt-cost', '4'] });
     const [first, second] = [cluster.at(0), cluster.at(1)];
-    await second.process.says('serving clients');
+    await second.process.waitForLog('serving clients');
     await secure(first);
     const [root, anonymous] = [asRoot(first), callerOf(first)];
     // A node on a database has no fault lab.
@@ -250,7 +250,7 @@ test.runIf(hasPostgres)(
       await anonymous.call(AuthService.authEnable, {});
       expect(await notDenied(second, {}, [call])).toEqual([]);
     }
-    await second.process.says(READY);
+    await second.process.waitForLog(READY);
   },
 );
 
@@ -290,7 +290,7 @@ test.runIf(NEW_ETCD)(
     expect(await allowed(others, SILENCE_MS)).toEqual([]);
 
     await member.kill();
-    await member.run().process.says('now serving peer/client/metrics');
+    await member.run().process.waitForLog('now serving peer/client/metrics');
     expect(await allowed(calls, SILENCE_MS)).toEqual([]);
   },
 );

@@ -92,14 +92,14 @@ export async function clusterSettings(flags: ClusterFlags): Promise<StandaloneSe
 
 async function engineOf(text: string): Promise<NonNullable<StandaloneSettings['engine']>> {
   if (text === 'bundled') return { kind: 'bundled' };
-  const { findEtcd, inspectEtcd: lookAtEtcd } = await import('#supervisor/etcd-binary.ts');
+  const { findEtcd, inspectEtcd } = await import('#supervisor/etcd-binary.ts');
   const path = text === 'etcd' ? await findEtcd() : resolve(text);
   if (path === null) {
     throw new CodedError<SupervisorErrorCode>('EngineUnusable', 'there is no etcd on PATH', {
       hint: 'install it, or give the path of the binary',
     });
   }
-  await lookAtEtcd(path);
+  await inspectEtcd(path);
   return { kind: 'binary', path };
 }
 

@@ -114,22 +114,22 @@ describe('txn', () => {
   it("reports in each operation's header the revision that the operation saw", async () => {
     const { backend, caller } = setUp();
     backend.proposalRevision = 8;
-    const readAnswer = { response: { $case: 'responseRange' as const, value: {} } };
-    const deleteAnswer = (deleted: number) => ({
+    const readResponse = { response: { $case: 'responseRange' as const, value: {} } };
+    const deleteResponse = (deleted: number) => ({
       response: { $case: 'responseDeleteRange' as const, value: { deleted } },
     });
     backend.responses.txn = TxnResponse.fromPartial({
       succeeded: true,
       responses: [
-        readAnswer,
-        deleteAnswer(0),
+        readResponse,
+        deleteResponse(0),
         {
           response: {
             $case: 'responseTxn',
-            value: { responses: [readAnswer, deleteAnswer(1), readAnswer] },
+            value: { responses: [readResponse, deleteResponse(1), readResponse] },
           },
         },
-        readAnswer,
+        readResponse,
         { response: { $case: 'responsePut', value: {} } },
       ],
     });
@@ -139,7 +139,7 @@ describe('txn', () => {
     const revisions = responses.map(({ response }) => response?.value.header?.revision);
     expect(revisions).toEqual([7, 7, 0, 8, 8]);
     const inner = responses[2]?.response;
-    if (inner?.$case !== 'responseTxn') throw new Error('expected the nested answer');
+    if (inner?.$case !== 'responseTxn') throw new Error('expected the nested response');
     expect(inner.value.responses.map((op) => op.response?.value.header?.revision)).toEqual([
       7, 8, 8,
     ]);
@@ -174,11 +174,11 @@ describe('compact', () => {
         resolve();
       };
     });
-    const answer = caller
+    const response = caller
       .unary(KVService.compact, { revision: 5, physical: true })
       .then(() => events.push('answered'));
     setImmediate(finish);
-    await answer;
+    await response;
     expect(events).toEqual(['finished', 'answered']);
   });
 

@@ -26,14 +26,14 @@ async function range(request: RangeRequest): Promise<RangeResponse> {
 }
 
 async function stream(partial: object): Promise<RangeStreamResponse[]> {
-  const answers: RangeStreamResponse[] = [];
-  const write = (answer: RangeStreamResponse) => answers.push(answer) > 0;
+  const responses: RangeStreamResponse[] = [];
+  const write = (response: RangeStreamResponse) => responses.push(response) > 0;
   const sink = { write, onDrain: () => {} };
   const request = RangeRequest.fromPartial({ key: Buffer.from('k'), ...partial });
   const { signal } = new AbortController();
   asked.length = 0;
   await streamRange(request, range, sink, { signal, partBytes: 2_000 });
-  return answers;
+  return responses;
 }
 
 describe('a streamed range', () => {
@@ -43,8 +43,8 @@ describe('a streamed range', () => {
     [{ limit: 100 }, 100, false],
     [{ countOnly: true }, 0, false],
   ])('with %j returns the same result as a single range', async (partial, count, more) => {
-    const answers = await stream(partial);
-    const parts = answers.map(({ rangeResponse }) => rangeResponse as RangeResponse);
+    const responses = await stream(partial);
+    const parts = responses.map(({ rangeResponse }) => rangeResponse as RangeResponse);
     const names = parts.flatMap(({ kvs }) => kvs.map(({ key }) => key.toString()));
     expect(names).toEqual(KEYS.slice(0, count));
     expect(parts.at(-1)).toMatchObject({ header, more, count: 100 });

@@ -69,8 +69,8 @@ export async function streamRange(
   }
 }
 
-function decoded(answer: RangeResponse | EncodedRange): RangeResponse {
-  return answer instanceof EncodedRange ? RangeResponse.decode(answer.bytes) : answer;
+function decoded(response: RangeResponse | EncodedRange): RangeResponse {
+  return response instanceof EncodedRange ? RangeResponse.decode(response.bytes) : response;
 }
 
 function unsupported(what: string): RpcError {

@@ -32,10 +32,10 @@ function event(value: string, prevKv?: KeyValue): WatchEvent {
   return { type: Event_EventType.PUT, kv: pair(value), prevKv };
 }
 
-function expectedOf(answer: SharedWatchResponse): Buffer {
-  const watchId = Number(answer.watchId);
+function expectedOf(response: SharedWatchResponse): Buffer {
+  const watchId = Number(response.watchId);
   return Buffer.from(
-    WatchResponse.encode({ ...answer, watchId, events: [...answer.events] }).finish(),
+    WatchResponse.encode({ ...response, watchId, events: [...response.events] }).finish(),
   );
 }
 
@@ -54,18 +54,18 @@ test.each<[string, Partial<SharedWatchResponse>]>([
   ['cancelled with a reason', { canceled: true, cancelReason: 'why' }],
   ['no header', { header: undefined, events: [event('v')] }],
 ])('encodes a watch response like the generated codec: %s', (_, part) => {
-  const answer = { ...plain, ...part };
+  const response = { ...plain, ...part };
   const encoder = new WatchEncoder();
-  expect(encoder.encode(answer)).toEqual(expectedOf(answer));
+  expect(encoder.encode(response)).toEqual(expectedOf(response));
   // The second call uses the cached bytes.
-  expect(encoder.encode(answer)).toEqual(expectedOf(answer));
+  expect(encoder.encode(response)).toEqual(expectedOf(response));
 });
 
 test('encodes the same events correctly as the watch ID, header and flags change', () => {
   const encoder = new WatchEncoder();
   const events = [event('v')];
   const other = { ...header, clusterId: 1n, memberId: 1n };
-  for (const answer of [
+  for (const response of [
     { ...plain, events },
     { ...plain, events, watchId: 6 },
     { ...plain, events, watchId: 0 },
@@ -80,7 +80,7 @@ test('encodes the same events correctly as the watch ID, header and flags change
     { ...plain, events, header: other },
     { ...plain, events: [event('w')], header: other },
   ]) {
-    expect(encoder.encode(answer)).toEqual(expectedOf(answer));
+    expect(encoder.encode(response)).toEqual(expectedOf(response));
   }
 });
 

@@ -340,10 +340,10 @@ export class WatchStream implements EntryOwner {
     };
   }
 
-  #write(answer: SharedWatchResponse): void {
-    this.#counters.sentEvents += answer.events.length;
-    if (this.#responses.write(answer)) return;
-    this.#addPending(answer.events.length);
+  #write(response: SharedWatchResponse): void {
+    this.#counters.sentEvents += response.events.length;
+    if (this.#responses.write(response)) return;
+    this.#addPending(response.events.length);
     this.#blocked = true;
     this.#requests.pause();
   }

@@ -69,7 +69,7 @@ export function checkTxn(
   model.commit();
 }
 
-function checkOp(model: Model, op: RequestOp, response: Answer | undefined): void {
+function checkOp(model: Model, op: RequestOp, response: OpResponse | undefined): void {
   const inner = op.request;
   if (inner?.$case === 'requestPut') {
     model.put(text(inner.value.key), text(inner.value.value), 0n);
@@ -83,9 +83,9 @@ function checkOp(model: Model, op: RequestOp, response: Answer | undefined): voi
   }
 }
 
-type Answer = NonNullable<ResponseOp['response']>;
+type OpResponse = NonNullable<ResponseOp['response']>;
 
-function flatten(responses: readonly ResponseOp[]): Answer[] {
+function flatten(responses: readonly ResponseOp[]): OpResponse[] {
   return responses.flatMap(({ response }) => {
     if (response === undefined) return [];
     return response.$case === 'responseTxn' ? flatten(response.value.responses) : [response];

@@ -14,14 +14,14 @@ export class WalkCheck {
   walks = 0;
   lists = 0;
 
-  compare(state: StateMachine, request: RangeRequest, answer: RangeResponse): void {
+  compare(state: StateMachine, request: RangeRequest, response: RangeResponse): void {
     this.#writer.begin(HEADER);
     const walked = state.walkKeys(request, this.#writer);
     if (walked === undefined) return;
     this.walks++;
     const { bytes, pairs } = this.#writer.finish(walked);
-    expect(pairs).toBe(answer.kvs.length);
-    const expected = RangeResponse.encode({ ...answer, header: HEADER }).finish();
+    expect(pairs).toBe(response.kvs.length);
+    const expected = RangeResponse.encode({ ...response, header: HEADER }).finish();
     expect(bytes.equals(expected)).toBe(true);
     const listed = state.listKeys(request, this.#pairs);
     if (listed === undefined) return;

@@ -43,7 +43,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       };
       const writers = Array.from({ length: KEYS }, (_, i) => write(`k${i}`));
       const random = seededRandom(1);
-      const look = async () => {
+      const poll = async () => {
         await b.linearizableRead();
         const startRevision = Math.max(2, b.state.revision + 1 - random.below(BACK));
         const sink = new RecordingSink(b.state);
@@ -54,7 +54,7 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
         expect(seen).toEqual(seen.map((_, at) => startRevision + at));
       };
       try {
-        for (let i = 0; i < WATCHES; i++) await look();
+        for (let i = 0; i < WATCHES; i++) await poll();
       } finally {
         isOver = true;
         await Promise.all(writers);

@@ -53,11 +53,11 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('the key cache, on $name', 
         ),
       );
       for (const from of ['the database', 'memory']) {
-        const answers = await Promise.all(
+        const responses = await Promise.all(
           asked.map((key) => readRange(reader, rangeRequest({ key }))),
         );
         expect(
-          answers.map(({ kvs }) => kvs[0]?.value.toString()),
+          responses.map(({ kvs }) => kvs[0]?.value.toString()),
           from,
         ).toEqual(asked.map((key) => (key === 'missing' ? undefined : `of ${key}`)));
       }

@@ -45,24 +45,24 @@ class Read<T = unknown> implements Expiring {
   isServed = false;
   readonly #deadlines: Deadlines;
   readonly #deadline: number;
-  #answer: (state: LoadedState) => void = nothing;
+  #respond: (state: LoadedState) => void = nothing;
   #reject: (error: unknown) => void = nothing;
 
-  constructor(hint: Hint, answer: Responder<T>, deadlines: Deadlines) {
+  constructor(hint: Hint, respond: Responder<T>, deadlines: Deadlines) {
     this.hint = hint;
     this.#deadlines = deadlines;
     this.result = new Promise((resolve, reject) => {
-      this.#answer = (state) => resolve(answer(state));
+      this.#respond = (state) => resolve(respond(state));
       this.#reject = reject;
     });
     this.#deadline = deadlines.add(this);
   }
 
   /** Returns false if more rows must be loaded. */
-  tryAnswer(state: LoadedState): boolean {
+  tryRespond(state: LoadedState): boolean {
     if (this.isOver) return true;
     try {
-      this.#answer(state);
+      this.#respond(state);
       this.#end();
     } catch (error) {
       if (error === NOT_LOADED) return false;
@@ -123,8 +123,8 @@ export class Reader {
     this.#deps = deps;
   }
 
-  read<T>(hint: Hint, answer: Responder<T>): Promise<T> {
-    return this.#add(hint, answer).result;
+  read<T>(hint: Hint, respond: Responder<T>): Promise<T> {
+    return this.#add(hint, respond).result;
   }
 
   /** Reads the current head. */
@@ -154,8 +154,8 @@ export class Reader {
     return open;
   }
 
-  #add<T>(hint: Hint, answer: Responder<T>): Read<T> {
-    const read = new Read(hint, answer, this.#deps.deadlines);
+  #add<T>(hint: Hint, respond: Responder<T>): Read<T> {
+    const read = new Read(hint, respond, this.#deps.deadlines);
     this.#waiting.push(read);
     this.#callers++;
     this.#scheduleNext();
@@ -191,7 +191,7 @@ export class Reader {
     this.#callers -= callers;
     this.#servedCallers += callers;
     this.#concurrency = Math.max(this.#servedCallers, this.#concurrency * DECAY);
-    void this.#answerAll(reads).finally(() => {
+    void this.#serveAll(reads).finally(() => {
       this.#inFlight--;
       this.#servedCallers -= callers;
       this.#scheduleNext();
@@ -199,7 +199,7 @@ export class Reader {
     this.#scheduleNext();
   }
 
-  async #answerAll(reads: Read[]): Promise<void> {
+  async #serveAll(reads: Read[]): Promise<void> {
     const { connections, shards, cache } = this.#deps;
     await this.#withRetry(reads, async () => {
       const left = reads.filter(({ isOver }) => !isOver);
@@ -209,7 +209,7 @@ export class Reader {
       await this.#observe(() => connections.session((session) => state.load(session, useful)));
       for (const read of left) {
         // A read that needs more statements continues separately, so that it does not delay the others.
-        if (!read.tryAnswer(state)) this.#long.push(read);
+        if (!read.tryRespond(state)) this.#long.push(read);
       }
       this.#nextLong();
     });
@@ -220,14 +220,14 @@ export class Reader {
     const read = this.#long.shift();
     if (read === undefined) return;
     this.#longInFlight++;
-    void this.#withRetry([read], () => this.#answerAlone(read)).finally(() => {
+    void this.#withRetry([read], () => this.#serveAlone(read)).finally(() => {
       this.#longInFlight--;
       this.#nextLong();
     });
     this.#nextLong();
   }
 
-  #answerAlone(read: Read): Promise<void> {
+  #serveAlone(read: Read): Promise<void> {
     const { connections, shards } = this.#deps;
     // Shards are read at a revision, which needs no transaction.
     const needsSnapshot = shards === undefined;
@@ -240,7 +240,7 @@ export class Reader {
       ]);
       read.isServed = true;
       try {
-        while (!read.tryAnswer(state)) await state.load(session);
+        while (!read.tryRespond(state)) await state.load(session);
         if (needsSnapshot) await session.run({ text: 'COMMIT' });
       } finally {
         read.isServed = false;

@@ -74,11 +74,11 @@ export class DatabaseReads implements StateReads {
         // The key may have been evicted during the wait.
         const version = cache.find(key);
         if (version !== undefined)
-          return this.#answerGet(version, cache.revision, request, principal);
+          return this.#respondToGet(version, cache.revision, request, principal);
       }
       const { get, head } = reader.get(key);
       const { revision } = await head;
-      return this.#answerGet(get.version, revision, request, principal);
+      return this.#respondToGet(get.version, revision, request, principal);
     }
     // Only the first attempt streams into the response. A retry goes through LoadedRows.
     let isDirect = isPlainList(request);
@@ -91,7 +91,7 @@ export class DatabaseReads implements StateReads {
       },
       (state) => {
         const kv = this.#keysAt(state, request, principal);
-        const { more, count, response } = list?.finish(kv) ?? this.#answer(state, kv, request);
+        const { more, count, response } = list?.finish(kv) ?? this.#list(state, kv, request);
         const revision = request.revision || state.head.revision;
         if (more) this.#counts.note(revision, rangeOf(request), count);
         return response;
@@ -99,7 +99,7 @@ export class DatabaseReads implements StateReads {
     );
   }
 
-  #answerGet(
+  #respondToGet(
     version: Buffer | null,
     revision: number,
     { key, rangeEnd }: RangeRequest,
@@ -113,7 +113,7 @@ export class DatabaseReads implements StateReads {
     return this.#writer.finish({ more: false, count: version === null ? 0 : 1 });
   }
 
-  #answer(state: LoadedState, kv: KvState, request: RangeRequest): ListResult {
+  #list(state: LoadedState, kv: KvState, request: RangeRequest): ListResult {
     const header = this.#deps.header(state.head.revision);
     const present = { ...request, revision: 0 };
     this.#writer.begin(header);

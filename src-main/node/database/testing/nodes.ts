@@ -33,8 +33,8 @@ export function openNode(
 /** Returns the decoded response that a client would receive. */
 export async function readRange(node: DatabaseNode, request: RangeRequest): Promise<RangeResponse> {
   const caller = { peer: '', aborted: false } as CallContext;
-  const answer = await node.reads.range(request, caller, () => MEMBER);
-  return answer instanceof EncodedRange ? RangeResponse.decode(answer.bytes) : answer;
+  const response = await node.reads.range(request, caller, () => MEMBER);
+  return response instanceof EncodedRange ? RangeResponse.decode(response.bytes) : response;
 }
 
 /** Opens a node that is stopped when the test ends. */

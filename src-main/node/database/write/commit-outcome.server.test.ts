@@ -18,7 +18,7 @@ describe.skipIf(!hasPostgres)('a write whose response is lost', inFull, () => {
       RETAINED_COMMITS,
       'Timeout',
     ],
-  ])('%s', async (_, turns, told) => {
+  ])('%s', async (_, turns, expected) => {
     const postgres = await sharedPostgres();
     const url = postgres.database();
     const cable = new Cable(url);
@@ -45,7 +45,7 @@ describe.skipIf(!hasPostgres)('a write whose response is lost', inFull, () => {
     await b.propose<'compaction'>({ $case: 'compaction', value: { revision, physical: true } });
     await b.reads.compacted(revision);
     cable.mend();
-    expect(await outcome).toBe(told);
+    expect(await outcome).toBe(expected);
     await put(a, 'later');
     expect(versions()).toEqual(['5']);
   });

@@ -38,7 +38,7 @@ interface Waiting extends Queued {
   readonly caller: Caller | undefined;
   /** True once the request has succeeded, failed or timed out. */
   isOver: boolean;
-  answer(answer: RequestResult): void;
+  complete(result: RequestResult): void;
   fail(error: unknown): void;
 }
 
@@ -103,9 +103,9 @@ export class Writer {
         caller,
         bytes: request.$case === 'put' ? request.value.value.length : 0,
         isOver: false,
-        answer: (answer) => {
-          if ('refusal' in answer) waiting.fail(answer.refusal);
-          else if (end()) resolve(answer);
+        complete: (result) => {
+          if ('refusal' in result) waiting.fail(result.refusal);
+          else if (end()) resolve(result);
         },
         fail: (error) => {
           if (end()) reject(error);
@@ -193,7 +193,7 @@ export class Writer {
     const outcome = await commitOutcome(sent, this.#deps.connections);
     if (outcome === 'written') {
       this.#deps.tracker.wrote(headAfter(sent));
-      await this.#answer(batch, sent.applied);
+      await this.#respond(batch, sent.applied);
     }
     if (outcome === 'unknown') for (const one of batch) one.fail(nodeError('Timeout'));
     return outcome !== 'lost';
@@ -211,7 +211,7 @@ export class Writer {
         (await this.#writeLocked(session, batch, onSend)),
       WRITE_SILENCE_MS,
     );
-    await this.#answer(batch, applied);
+    await this.#respond(batch, applied);
   }
 
   /**
@@ -353,15 +353,15 @@ export class Writer {
     }
   }
 
-  async #answer(batch: Waiting[], { results, operations }: Applied): Promise<void> {
+  async #respond(batch: Waiting[], { results, operations }: Applied): Promise<void> {
     if (batch.some(changesSettings)) await this.#deps.settings.refresh(this.#deps.connections);
     for (const kind of ['put', 'delete', 'range', 'txn'] as const) {
       this.operations[kind] += operations[kind];
     }
-    const answerAll = () => results.forEach((result, i) => void batch[i]?.answer(result));
+    const respondToAll = () => results.forEach((result, i) => void batch[i]?.complete(result));
     // Sends the next batch first, so that the database writes it while these responses are encoded.
-    if (this.#queue.length > 0) setImmediate(answerAll);
-    else answerAll();
+    if (this.#queue.length > 0) setImmediate(respondToAll);
+    else respondToAll();
     // Requests that read a revision created by this batch go into the next one.
     this.#queue.putBack(batch.slice(results.length));
     this.#deps.onWritten();

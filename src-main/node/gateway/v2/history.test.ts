@@ -20,28 +20,28 @@ async function put(path: string, value: string): Promise<number> {
 
 /** Watches a directory recursively and collects the notifications. */
 function listen(history: V2History, waitIndex: number, path = '/'): string[] {
-  const heard: string[] = [];
+  const received: string[] = [];
   const waiter: Waiter = {
     path,
     recursive: true,
     take: (line) => {
       const { action, node } = JSON.parse(line);
-      return heard.push(`${action} ${node.key}=${node.value}`) > 0;
+      return received.push(`${action} ${node.key}=${node.value}`) > 0;
     },
-    end: () => heard.push('the end'),
+    end: () => received.push('the end'),
   };
   history.wait(waiter, history.since(waitIndex));
-  return heard;
+  return received;
 }
 
 it('rebuilds the event history after a restart', async () => {
   const first = await put('/a', '1');
   await put('/b', '2');
   const history = new V2History(backend.state, silentLogger);
-  const heard = listen(history, first);
+  const received = listen(history, first);
   backend.machine.tasks.drain();
   await put('/c', '3');
-  expect(heard).toEqual(['set /a=1', 'set /b=2', 'set /c=3']);
+  expect(received).toEqual(['set /a=1', 'set /b=2', 'set /c=3']);
 });
 
 it('rejects a wait at a compacted index, unless no v2 key has changed since then', async () => {
@@ -52,18 +52,18 @@ it('rejects a wait at a compacted index, unless no v2 key has changed since then
   const history = new V2History(backend.state, silentLogger);
   backend.machine.tasks.drain();
   expect(() => history.since(first)).toThrow('outdated and cleared');
-  const heard = listen(history, last + 1);
+  const received = listen(history, last + 1);
   await put('/c', '3');
-  expect(heard).toEqual(['set /c=3']);
+  expect(received).toEqual(['set /c=3']);
 });
 
 it('notifies waiters of changes made through the v3 API', () => {
-  const heard = listen(new V2History(backend.state, silentLogger), 0, '/shop');
+  const received = listen(new V2History(backend.state, silentLogger), 0, '/shop');
   backend.machine.put('/v2/keys/shop/a', '1');
   backend.machine.put('/v2/keys/other', '1');
   backend.machine.put('/shop/a', '1');
   backend.machine.delete('/v2/keys/shop/a');
-  expect(heard).toEqual(['set /shop/a=1', 'delete /shop/a=undefined']);
+  expect(received).toEqual(['set /shop/a=1', 'delete /shop/a=undefined']);
 });
 
 it('evicts old events sooner if values are large', async () => {
@@ -78,12 +78,12 @@ it('evicts old events sooner if values are large', async () => {
 });
 
 it('keeps delivering events after the last-change key is overwritten with invalid data', async () => {
-  const heard = listen(new V2History(backend.state, silentLogger), 0);
+  const received = listen(new V2History(backend.state, silentLogger), 0);
   const event = { action: 'set', node: { key: '/a' } };
   for (const record of [null, [], 1, { ...event, node: 5 }, { ...event, prevNode: 'x' }]) {
     backend.machine.put(LAST_CHANGE, JSON.stringify(record));
     backend.machine.put(LAST_CHANGE, '\xff{');
   }
   await put('/b', '1');
-  expect(heard).toEqual(['set /a=undefined', 'set /b=1']);
+  expect(received).toEqual(['set /a=undefined', 'set /b=1']);
 });

@@ -50,9 +50,9 @@ export class V2Keys {
     const principal = await access.admit(request, change === undefined ? 'read' : 'write');
     // As in etcd, `quorum` overrides `wait`.
     if (read.wait && !read.quorum) return this.#wait(read, principal, request, response);
-    const answer = change === undefined ? store.read(read) : store.change(change, principal());
+    const result = change === undefined ? store.read(read) : store.change(change, principal());
     // A quorum read, and an error that quotes a key, can come from a newer state than the one that admitted the caller.
-    const { event, index } = await answer.catch((error: unknown) => {
+    const { event, index } = await result.catch((error: unknown) => {
       principal();
       throw error;
     });

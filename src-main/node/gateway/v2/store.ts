@@ -77,16 +77,16 @@ export class V2Store {
     const run = () =>
       isFree(change) ? this.#change(change, principal) : this.#serialized(change, principal);
     if (action !== 'expire') return this.#counted(COUNTED[action], run);
-    const answer = await run();
+    const response = await run();
     this.counts.expireCount++;
-    return answer;
+    return response;
   }
 
   async #counted(what: Counted, run: () => Promise<V2Result>): Promise<V2Result> {
     try {
-      const answer = await run();
+      const response = await run();
       this.counts[`${what}Success`]++;
-      return answer;
+      return response;
     } catch (error) {
       this.counts[`${what}Fail`]++;
       throw error;

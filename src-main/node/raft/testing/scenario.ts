@@ -146,8 +146,8 @@ class Scenario {
     return this.#cluster.node(Number(id));
   }
 
-  #print(answer: string): void {
-    this.#printed.push(answer);
+  #print(line: string): void {
+    this.#printed.push(line);
   }
 
   #tick(id: string | undefined, times: number): void {

@@ -255,7 +255,7 @@ describe('flow control', () => {
     const { client } = await serve([unary(Say, async (text) => String(text.length))], {
       maxReceiveBytes: 6_000_000,
     });
-    const answer = await new Promise((resolve, reject) => {
+    const response = await new Promise((resolve, reject) => {
       client.makeUnaryRequest(
         Say.path,
         (text: string) => Buffer.from(text),
@@ -264,7 +264,7 @@ describe('flow control', () => {
         (error, value) => (error ? reject(error) : resolve(value)),
       );
     });
-    expect(answer).toBe('5000000');
+    expect(response).toBe('5000000');
   });
 
   it('closes the connection if a client exceeds the window of an unread stream', async () => {

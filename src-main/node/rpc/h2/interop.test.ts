@@ -57,8 +57,8 @@ describe('with third-party clients, the server', () => {
   it('serves many concurrent calls on one connection', async () => {
     const { client } = await serve([unary(Say, async (text) => text.repeat(1000))]);
     const texts = Array.from({ length: 300 }, (_, i) => `<${i}>`);
-    const answers = await Promise.all(texts.map((text) => say(client, text)));
-    expect(answers).toEqual(texts.map((text) => text.repeat(1000)));
+    const responses = await Promise.all(texts.map((text) => say(client, text)));
+    expect(responses).toEqual(texts.map((text) => text.repeat(1000)));
   });
 
   it('closes an idle node:http2 session immediately when it stops', async () => {

@@ -120,8 +120,8 @@ test('a proposal waits until the leader is connected, and is then forwarded once
     driver.step([Message.fromPartial(heartbeat)]);
     expect(raft.leader).toBe(2n);
     const body = { $case: 'clusterVersion', value: { version: '3.5.0' } } as const;
-    const answer = proposals.add(body, 5_000, raft.leader, undefined);
-    answer.catch(() => {});
+    const response = proposals.add(body, 5_000, raft.leader, undefined);
+    response.catch(() => {});
     const turn = async () => {
       driver.wake();
       await new Promise((resolve) => setImmediate(resolve));

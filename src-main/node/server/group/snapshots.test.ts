@@ -25,10 +25,10 @@ afterEach(async () => {
 
 interface Setup {
   snapshots: Snapshots;
-  told: Message[];
+  stepped: Message[];
   events: RaftEvents;
   /** Simulates Raft requesting a snapshot for another member. */
-  ask(way: SnapshotSender): void;
+  ask(sender: SnapshotSender): void;
 }
 
 /** `pendingSnapshot` is the index of the snapshot that Raft reports as accepted. */
@@ -36,7 +36,7 @@ function setup(pendingSnapshot?: number, clock: Clock = systemClock): Setup {
   const cluster = new Cluster({ voters: 1 });
   cluster.elect(1);
   const raft = cluster.raft(1);
-  const told: Message[] = [];
+  const stepped: Message[] = [];
   const events = new RaftEvents(() => 0);
   const snapshots = new Snapshots({
     dir,
@@ -45,12 +45,12 @@ function setup(pendingSnapshot?: number, clock: Clock = systemClock): Setup {
     store,
     state: raft,
     raft: { pendingSnapshot, snapshotMeta: (index) => raft.snapshotMeta(index) },
-    step: (messages) => told.push(...messages),
+    step: (messages) => stepped.push(...messages),
     logger: silentLogger,
     events,
   });
   const message = Message.fromPartial({ type: MessageType.SNAPSHOT, from: 1n, to: 2n });
-  return { snapshots, told, events, ask: (way) => snapshots.send(message, way) };
+  return { snapshots, stepped, events, ask: (sender) => snapshots.send(message, sender) };
 }
 
 async function openViews(count: number): Promise<void> {
@@ -59,25 +59,25 @@ async function openViews(count: number): Promise<void> {
 }
 
 test('releases the state view when sending a snapshot fails', async () => {
-  const { told, ask } = setup();
-  const ways: SnapshotSender[] = [
+  const { stepped, ask } = setup();
+  const senders: SnapshotSender[] = [
     () => Promise.reject(new Error('refused')),
     async (_to, _header, chunks) => {
       for await (const chunk of chunks) throw new Error(`lost after ${chunk.length} bytes`);
     },
   ];
-  for (const way of ways) {
+  for (const sender of senders) {
     for (let times = 1; times <= MAX_VIEWS; times++) {
-      ask(way);
-      await expect.poll(() => told.length).toBe(1);
-      expect(told.pop()).toMatchObject({ reject: true });
+      ask(sender);
+      await expect.poll(() => stepped.length).toBe(1);
+      expect(stepped.pop()).toMatchObject({ reject: true });
     }
     await expect.poll(() => openViews(MAX_VIEWS).then(() => 'all', String)).toBe('all');
   }
 });
 
 test('reports a failed send to Raft while clients hold every view, and succeeds on retry', async () => {
-  const { told, ask } = setup();
+  const { stepped, ask } = setup();
   const sent: bigint[] = [];
   const send: SnapshotSender = async (to, _header, chunks) => {
     for await (const chunk of chunks) expect(chunk.length).toBeGreaterThan(0);
@@ -86,7 +86,7 @@ test('reports a failed send to Raft while clients hold every view, and succeeds 
   const views = await Promise.all(Array.from({ length: MAX_VIEWS }, () => store.openView()));
   ask(send);
   const failed = { type: MessageType.SNAPSHOT_STATUS, from: 2n, reject: true };
-  expect(told.splice(0)).toMatchObject([failed]);
+  expect(stepped.splice(0)).toMatchObject([failed]);
   for (const view of views) view.end();
   // Retries, as Raft does on its next heartbeat.
   await expect
@@ -95,12 +95,12 @@ test('reports a failed send to Raft while clients hold every view, and succeeds 
       return sent;
     })
     .toEqual([2n]);
-  expect(told.at(-1)).toMatchObject({ ...failed, reject: false });
+  expect(stepped.at(-1)).toMatchObject({ ...failed, reject: false });
 });
 
 test('the new state is not readable before its replacement has been announced', async () => {
   const clock = new FakeClock();
-  const { snapshots, told } = setup(9, clock);
+  const { snapshots, stepped } = setup(9, clock);
   const source = await LmdbStateStore.open(join(dir, 'source'));
   const key = Buffer.from('k');
   source.put('meta', key, Buffer.from('new'));
@@ -111,15 +111,15 @@ test('the new state is not readable before its replacement has been announced', 
   const meta = { index: 9, term: 2, confState: undefined };
   const message = Message.fromPartial({ type: MessageType.SNAPSHOT, from: 2n, snapshot: meta });
   const received = snapshots.receive(2n, { group: 0, message }, source.exportSnapshot());
-  await expect.poll(() => told.length).toBe(1);
+  await expect.poll(() => stepped.length).toBe(1);
   let isReplaced = false;
   let isOver = false;
   const seen = new Set<string>();
-  const look = () => {
+  const check = () => {
     seen.add(`${store.get('meta', key)}, ${isReplaced ? 'known' : 'not known'}`);
-    if (!isOver) setImmediate(look);
+    if (!isOver) setImmediate(check);
   };
-  look();
+  check();
   await snapshots.install(meta, () => {
     isReplaced = true;
     // A long installation must not fail the transfer.
@@ -127,7 +127,7 @@ test('the new state is not readable before its replacement has been announced', 
   });
   isOver = true;
   await received;
-  look();
+  check();
   expect([...seen]).toEqual(['old, not known', 'new, known']);
   await source.close();
 });

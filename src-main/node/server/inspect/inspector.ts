@@ -49,7 +49,7 @@ export class Inspector {
   readonly #tickMs: number;
   #before: { leader: bigint; role: Role } = { leader: 0n, role: 'follower' };
   /** The time of the leader's last message in Unix milliseconds, or 0 if this member is the leader. */
-  #heardMs = 0;
+  #lastContactMs = 0;
   #installedIndex = 0;
 
   constructor(deps: InspectorDeps) {
@@ -70,13 +70,17 @@ export class Inspector {
   received(from: bigint, messages: readonly Message[]): void {
     this.appends.received += appendsIn(messages);
     this.roundTrips.received(from, messages);
-    if (from === this.#before.leader) this.#heardMs = this.#deps.unixMs();
+    if (from === this.#before.leader) this.#lastContactMs = this.#deps.unixMs();
   }
 
   leadership(leader: bigint, role: Role, term: number): void {
-    this.events.leadership({ ...this.#before, heardMs: this.#heardMs }, { leader, role, term });
+    this.events.leadership(
+      { ...this.#before, heardMs: this.#lastContactMs },
+      { leader, role, term },
+    );
     if (role !== 'leader') this.roundTrips.forget();
-    if (leader !== this.#before.leader) this.#heardMs = role === 'leader' ? 0 : this.#deps.unixMs();
+    if (leader !== this.#before.leader)
+      this.#lastContactMs = role === 'leader' ? 0 : this.#deps.unixMs();
     this.#before = { leader, role };
   }
 

@@ -57,8 +57,8 @@ export class CorruptionChecker {
     const { logger, hashKv, memberId } = this.#deps;
     await this.#waitForPeers();
     const own = await hashKv(0);
-    const answers = await this.#askPeers(own.hashRevision);
-    const differing = answers.filter(({ id, reply }) => this.#differs(id, own, reply));
+    const replies = await this.#askPeers(own.hashRevision);
+    const differing = replies.filter(({ id, reply }) => this.#differs(id, own, reply));
     if (differing.length > 0) {
       const peers = differing.map(({ id }) => idToHex(id)).join();
       throw new CodedError(
@@ -71,8 +71,8 @@ export class CorruptionChecker {
     }
     logger.info('corruption check at start', {
       revision: own.hashRevision,
-      compared: answers.filter(({ reply }) => reply?.error === '').length,
-      peers: answers.length,
+      compared: replies.filter(({ reply }) => reply?.error === '').length,
+      peers: replies.length,
     });
   }
 
@@ -103,13 +103,13 @@ export class CorruptionChecker {
     if (!isLeader()) return;
     await linearizableRead();
     const own = await hashKv(0);
-    const answers = await this.#askPeers(own.hashRevision);
+    const replies = await this.#askPeers(own.hashRevision);
     // The peers may have applied more entries in the meantime, perhaps under a new leader, which is not corruption.
     await linearizableRead();
     const again = await hashKv(own.hashRevision).catch(() => undefined);
     const stable = again?.compactRevision === own.compactRevision;
     if (stable && again.hash !== own.hash) await this.#raise(memberId);
-    for (const { id, reply } of answers) {
+    for (const { id, reply } of replies) {
       // This member was confirmed as leader after the responses arrived, so no healthy member can be ahead of it.
       const ahead = reply !== undefined && reply.revision > state.revision;
       if (ahead || this.#differs(id, own, reply)) await this.#raise(id);
@@ -117,7 +117,7 @@ export class CorruptionChecker {
   }
 
   /** Handles a peer's request for the hash. */
-  async answer(call: PeerCall): Promise<PeerReply> {
+  async handlePeerCall(call: PeerCall): Promise<PeerReply> {
     const { hashKv, state } = this.#deps;
     try {
       const { hash, compactRevision } = await hashKv(call.revision);

@@ -95,7 +95,7 @@ export class LeaseTimes {
    * Handles a forwarded or local request. The leader first confirms its leadership, because a partitioned or paused
    * leader must not extend a lease that its successor revokes.
    */
-  async answer(call: PeerCall): Promise<PeerReply> {
+  async handlePeerCall(call: PeerCall): Promise<PeerReply> {
     try {
       if (this.#needsConfirmation(call)) await this.#deps.confirmLeadership();
       if (!this.#keeper.leading) return replyTo(call, { notLeader: true });
@@ -153,7 +153,7 @@ export class LeaseTimes {
       if (this.#stopped) throw nodeError('Stopped');
       const to = leader();
       let reply: PeerReply | undefined;
-      if (this.#keeper.leading) reply = await this.answer(PeerCall.fromPartial(request));
+      if (this.#keeper.leading) reply = await this.handlePeerCall(PeerCall.fromPartial(request));
       else if (to !== 0n && !calls.isFull) reply = await calls.ask(to, request, CALL_TIMEOUT_MS);
       if (reply !== undefined && !reply.notLeader) return reply;
       // The barrier may be seconds old by a later attempt, and clients count the TTL from the response.

@@ -55,7 +55,7 @@ function setup(before: Member[]) {
       await turn();
     },
     /** Settles the proposal as if its log entry had been applied. */
-    answer(code?: NodeErrorCode) {
+    settle(code?: NodeErrorCode) {
       const { id } = wanted();
       if (code === undefined) proposals.settle(id, { ok: true, response: {}, revision: 1 });
       else proposals.settle(id, { ok: false, code, revision: 1 });
@@ -71,12 +71,12 @@ function setup(before: Member[]) {
 }
 
 test('a lost change is proposed again with the same ID', async () => {
-  const { memberChanges, proposed, again, answer } = setup([]);
+  const { memberChanges, proposed, again, settle } = setup([]);
   const added = memberChanges.add(URLS, false);
   await again();
   expect(proposed).toHaveLength(2);
   expect(proposed[0]).toEqual(proposed[1]);
-  answer();
+  settle();
   expect((await added).peerURLs).toEqual(URLS);
 });
 
@@ -96,31 +96,31 @@ test.each(changes)(
   '%s succeeds if its retry is rejected because the change has already taken effect',
   async (...args) => {
     const [, before, start, code] = args;
-    const { memberChanges, again, comesTrue, answer } = setup(before);
+    const { memberChanges, again, comesTrue, settle } = setup(before);
     const done = start(memberChanges);
     await again();
     comesTrue();
-    answer(code);
+    settle(code);
     await done;
   },
 );
 
 test.each(changes)('%s fails if another request made the same change first', async (...args) => {
   const [, before, start, code] = args;
-  const { memberChanges, comesTrue, answer, turn } = setup(before);
+  const { memberChanges, comesTrue, settle, turn } = setup(before);
   const done = start(memberChanges);
   await turn();
   comesTrue();
-  answer(code);
+  settle(code);
   await expect(done).rejects.toMatchObject({ code });
 });
 
 test('a retried change fails if it is rejected and has not taken effect', async () => {
   for (const code of ['MemberExist', 'TooManyLearners'] as const) {
-    const { memberChanges, again, answer } = setup([]);
+    const { memberChanges, again, settle } = setup([]);
     const done = memberChanges.add(URLS, true);
     await again();
-    answer(code);
+    settle(code);
     await expect(done).rejects.toMatchObject({ code });
   }
 });

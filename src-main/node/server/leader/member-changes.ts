@@ -108,7 +108,7 @@ export class MemberChanges {
   }
 
   /** Handles a forwarded request to promote a learner. */
-  async answer(call: PeerCall): Promise<PeerReply> {
+  async handlePeerCall(call: PeerCall): Promise<PeerReply> {
     if (!this.#deps.isLeader()) return replyTo(call, { notLeader: true });
     try {
       await this.#promoteHere(call.memberId);

@@ -33,7 +33,7 @@ function peersOf(
     },
     received: () => {},
     membersChanged: () => {},
-    answer: () => Promise.reject(new Error('not asked')),
+    handlePeerCall: () => Promise.reject(new Error('not asked')),
     propose: async () => {},
     onFatal: () => {},
     onRemoved: () => {},

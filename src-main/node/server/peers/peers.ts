@@ -35,7 +35,7 @@ export interface PeersDeps extends Pick<NodeIo, 'clock' | 'startMs' | 'disk' | '
   /** Called when the members or their roles have changed. */
   membersChanged(): void;
   /** Handles a request from another member. */
-  answer(call: PeerCall): Promise<PeerReply>;
+  handlePeerCall(call: PeerCall): Promise<PeerReply>;
   propose(request: InternalRequestBody): Promise<unknown>;
   onFatal(error: unknown): void;
   onRemoved(): void;
@@ -196,7 +196,7 @@ export class Peers {
         group().receive(messages);
       },
       calls: (from, calls) => {
-        for (const call of calls) void this.#answer(from, call);
+        for (const call of calls) void this.#reply(from, call);
       },
       replies: (_from, replies) => this.calls.replies(replies),
       unreachable: (id) => group().driver.unreachable(id),
@@ -208,8 +208,8 @@ export class Peers {
     };
   }
 
-  async #answer(from: bigint, call: PeerCall): Promise<void> {
-    this.transport.reply(from, await this.#deps.answer(call));
+  async #reply(from: bigint, call: PeerCall): Promise<void> {
+    this.transport.reply(from, await this.#deps.handlePeerCall(call));
   }
 
   /**

@@ -13,8 +13,8 @@ const member = (name: string, ID: bigint, at = name) =>
 /** Each member's responses, in call order. The last response repeats. */
 type Answers = Record<string, (Member[] | 'silent')[]>;
 
-async function join(answers: Answers) {
-  const names = [...Object.keys(answers), 'new'];
+async function join(responses: Answers) {
+  const names = [...Object.keys(responses), 'new'];
   const config = parseNodeFlags([
     '--name=new',
     `--listen-peer-urls=${url('new')}`,
@@ -28,10 +28,10 @@ async function join(answers: Answers) {
   const network = {
     askMembers: async ({ host }: { host: string }) => {
       asked.push(host);
-      const list = answers[host] ?? [];
-      const answer = list.length > 1 ? list.shift() : list[0];
-      if (answer === undefined || answer === 'silent') throw new Error('refused');
-      return { clusterId: 7n, members: answer };
+      const list = responses[host] ?? [];
+      const response = list.length > 1 ? list.shift() : list[0];
+      if (response === undefined || response === 'silent') throw new Error('refused');
+      return { clusterId: 7n, members: response };
     },
   } as unknown as NodeNetwork;
   return { asked, joined: await joinCluster(config, { clock, network }, silentLogger) };

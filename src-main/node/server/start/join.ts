@@ -47,18 +47,18 @@ async function askAll(
 ): Promise<JoinedCluster | undefined> {
   const versions = { version: NODE_VERSION, apiVersion: ETCD_API_VERSION };
   const urls = urlsOfOthers(config);
-  let answers = 0;
+  let responses = 0;
   let conflict: CodedError | undefined;
   for (const url of urls) {
-    let answer: PeerMembers;
+    let response: PeerMembers;
     try {
-      answer = await network.askMembers(parseUrl(url), versions);
+      response = await network.askMembers(parseUrl(url), versions);
     } catch (error) {
       logger.warn('no response from a member of the cluster', { url, reason: errorMessage(error) });
       continue;
     }
-    answers++;
-    const { clusterId, members } = answer;
+    responses++;
+    const { clusterId, members } = response;
     const self = findSelf(config, members);
     conflict ??= conflictOf(config, self);
     if (self !== undefined && conflictOf(config, self) === undefined) {
@@ -66,7 +66,7 @@ async function askAll(
     }
   }
   if (conflict !== undefined) throw conflict;
-  if (answers > 0) return undefined;
+  if (responses > 0) return undefined;
   throw new CodedError(
     'JoinFailed',
     urls.length === 0

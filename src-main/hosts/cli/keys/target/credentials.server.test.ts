@@ -16,8 +16,8 @@ import { type RunningApp, runningApp } from '../../testing/running-app.ts';
 import { etcdctlSucceeds, raftdeck, type Variables } from '../../testing/shell.ts';
 import { withCluster } from './cluster.ts';
 
-type Way = (name: string, password: string) => [string[], Variables];
-const WAYS: Record<string, Way> = {
+type Method = (name: string, password: string) => [string[], Variables];
+const METHODS: Record<string, Method> = {
   '--user name:password': (name, password) => [['--user', `${name}:${password}`], {}],
   '--user and --password': (name, password) => [['--user', name, '--password', password], {}],
   '--user and ETCDCTL_PASSWORD': (name, password) => [
@@ -88,9 +88,13 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
   }
 
   /** Compares every login with etcdctl, which reaches the same cluster with `reference`. */
-  async function compare(target: string[], reference: string[], way = WAYS.ETCDCTL_USER as Way) {
+  async function compare(
+    target: string[],
+    reference: string[],
+    method = METHODS.ETCDCTL_USER as Method,
+  ) {
     for (const [name, password, key, isAllowed] of LOGINS) {
-      const [flags, env] = way(name, password);
+      const [flags, env] = method(name, password);
       const [ours, theirs] = await Promise.all([
         put(key, [...target, ...flags], env),
         etcdctlSucceeds(['put', key, 'v', ...reference, ...flags], env),
@@ -100,10 +104,13 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     }
   }
 
-  it.each(Object.entries(WAYS))('in %s override the login of a saved cluster', async (_, way) => {
-    await compare(['--cluster', 'saved'], ['--endpoints', remote.address], way);
-    expect(await put('/secret/x', ['--cluster', 'saved'])).toMatchObject({ code: 0 });
-  });
+  it.each(Object.entries(METHODS))(
+    'in %s override the login of a saved cluster',
+    async (_, method) => {
+      await compare(['--cluster', 'saved'], ['--endpoints', remote.address], method);
+      expect(await put('/secret/x', ['--cluster', 'saved'])).toMatchObject({ code: 0 });
+    },
+  );
 
   it('apply by address and without the app, and leave the saved login unchanged', async () => {
     const address = ['--endpoints', remote.address];

@@ -90,12 +90,12 @@ export function raftdeck(
     stderr: () => stderr,
     firstLine: () =>
       new Promise((resolve, reject) => {
-        const look = () => {
+        const check = () => {
           const end = stdout.indexOf('\n');
           if (end >= 0) resolve(stdout.slice(0, end));
         };
-        look();
-        child.stdout.on('data', look);
+        check();
+        child.stdout.on('data', check);
         void exit.then((e) => reject(new Error(`raftdeck exited with ${e.code}: ${e.stderr}`)));
       }),
   };

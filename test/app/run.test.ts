@@ -237,10 +237,10 @@ describe('raftdeck fault', () => {
 
     const watch = spawn('etcdctl', ['--endpoints', endpoints.join(), 'watch', 'a', '--rev=1']);
     onTestFinished(() => void watch.kill('SIGKILL'));
-    const complaint = once(watch.stderr, 'data');
+    const errorOutput = once(watch.stderr, 'data');
     await once(watch.stdout, 'data');
     await json('fault', 'watch-compacted', 'dev');
-    expect(`${await complaint}`).toContain('compacted');
+    expect(`${await errorOutput}`).toContain('compacted');
     await json('fault', 'connections-cut', 'dev');
 
     await json('fault', 'leader-dies', 'dev');

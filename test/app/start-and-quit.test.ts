@@ -20,11 +20,11 @@ async function run<T = Found>(dir: string, ...args: string[]): Promise<T> {
 }
 
 /** Starts the app with these settings, runs `look`, quits the app, and returns the result. */
-async function during<T>(dir: string, settings: object, look: () => Promise<T>): Promise<T> {
+async function during<T>(dir: string, settings: object, check: () => Promise<T>): Promise<T> {
   await writeFile(join(dir, 'settings.json'), JSON.stringify(settings));
   const app = raftdeck(['serve', '--no-open', '--data-dir', dir]);
   await app.firstLine();
-  const seen = await look();
+  const seen = await check();
   app.process.kill('SIGINT');
   expect((await app.exit).code).toBe(0);
   return seen;
@@ -34,17 +34,17 @@ it('leaves the clusters running or stops them when the app quits, according to t
   const dir = await tempDir();
   const { nodes } = await run(dir, 'clusters', 'create', 'dev', '--nodes', '1');
   const pid = nodes[0]?.pid ?? 0;
-  const look = () => run(dir, 'clusters', 'status', 'dev');
-  expect((await during(dir, { quitClusters: 'leave' }, look)).nodes[0]?.pid).toBe(pid);
+  const check = () => run(dir, 'clusters', 'status', 'dev');
+  expect((await during(dir, { quitClusters: 'leave' }, check)).nodes[0]?.pid).toBe(pid);
   expect(await processInfo(pid)).not.toBeNull();
   // A node that the app started also keeps running.
   const restarted = await during(dir, { quitClusters: 'leave' }, async () => {
     await run(dir, 'nodes', 'restart', 'dev', 'n1');
-    return look();
+    return check();
   });
   expect(restarted.nodes[0]?.pid).not.toBe(pid);
   expect(await processInfo(restarted.nodes[0]?.pid ?? 0)).not.toBeNull();
-  await during(dir, { quitClusters: 'stop' }, look);
+  await during(dir, { quitClusters: 'stop' }, check);
   expect(await processInfo(restarted.nodes[0]?.pid ?? 0)).toBeNull();
 });
 

@@ -101,7 +101,7 @@ function defineReads(compat: Compat): void {
     'get, put, del and txn print the same responses as on etcd with -w protobuf',
     async (target) => {
       const base = await revisionOf(target);
-      const answers = [
+      const responses = [
         await decoded(target, ['put', 'pb/a', '1'], PutResponse),
         await decoded(target, ['put', 'pb/a', '2', '--prev-kv'], PutResponse),
         await decoded(target, ['get', 'pb/', '--prefix'], RangeResponse),
@@ -113,7 +113,7 @@ function defineReads(compat: Compat): void {
         ),
         await decoded(target, ['del', 'pb/', '--prefix', '--prev-kv'], DeleteRangeResponse),
       ];
-      return mask(answers, base);
+      return mask(responses, base);
     },
   );
 }

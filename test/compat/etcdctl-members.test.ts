@@ -136,10 +136,10 @@ const cases: [string, Case][] = [
       const target = ids.find((id) => id !== before) ?? 0n;
       const moved = etcdctl(c.endpoints, 'move-leader', target.toString(16));
       await until('the new leader', async () => ((await leaderOf()) === target ? true : undefined));
-      const toNobody = etcdctl(c.endpoints, 'move-leader', 'abc');
+      const toUnknown = etcdctl(c.endpoints, 'move-leader', 'abc');
       const follower = c.nodes[ids.indexOf(before)] as TestMember;
       const atFollower = etcdctl([follower.clientUrl], 'move-leader', before.toString(16));
-      return [moved, toNobody, atFollower].map((ran) => shape(c, ran));
+      return [moved, toUnknown, atFollower].map((ran) => shape(c, ran));
     },
   ],
   [

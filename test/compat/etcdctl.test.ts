@@ -14,8 +14,8 @@ async function put(target: TestMember, ...pairs: [string, string][]): Promise<vo
 }
 
 async function revision(target: TestMember): Promise<number> {
-  const answer = await etcdctlJson(target, ['get', 'nothing']);
-  return (answer as { header: { revision: number } }).header.revision;
+  const response = await etcdctlJson(target, ['get', 'nothing']);
+  return (response as { header: { revision: number } }).header.revision;
 }
 
 /** Runs the commands in order and returns the output, exit code and error of each. */

@@ -118,13 +118,13 @@ compatSuite('Cluster', [], (it) => {
   it('memberAdd rejects invalid URLs', (target) =>
     withClients(target, async (c) => {
       const wrong = [[], ['127.0.0.1:1'], ['http://127.0.0.1'], ['http://127.0.0.1:1/x'], ['x']];
-      const answers = [];
-      for (const urls of wrong) answers.push(await failure(add(c, urls)));
-      expect(answers[0]).toEqual({
+      const responses = [];
+      for (const urls of wrong) responses.push(await failure(add(c, urls)));
+      expect(responses[0]).toEqual({
         code: 3,
         message: 'etcdserver: given member URLs are invalid',
       });
-      return answers;
+      return responses;
     }));
 
   it('memberAdd rejects URLs in use and a second learner', (target) =>
@@ -154,11 +154,11 @@ compatSuite('Cluster', [], (it) => {
   it('memberUpdate changes the URLs, and rejects an unknown member and URLs in use', (target) =>
     withLearner(target, async (c, learner) => {
       const own = (await list(c)).members.find(({ name }) => name !== '')?.peerURLs ?? [];
-      const answer = await update(c, learner, [OTHER]);
+      const response = await update(c, learner, [OTHER]);
       return [
-        answer.header?.revision,
+        response.header?.revision,
         // etcd 3.4 loses the learner flag here.
-        answer.members.find(({ ID }) => ID === learner)?.peerURLs,
+        response.members.find(({ ID }) => ID === learner)?.peerURLs,
         await failure(update(c, learner, own)),
         await failure(update(c, UNKNOWN, [await nowhere()])),
       ];
@@ -166,10 +166,14 @@ compatSuite('Cluster', [], (it) => {
 
   it('moveLeader accepts the current leader, and rejects a learner and an unknown member', (target) =>
     withLearner(target, async (c, learner) => {
-      const answer = await moveLeader(c, await ownId(c)).then(
+      const response = await moveLeader(c, await ownId(c)).then(
         ({ header }) => header?.revision !== undefined,
         () => 'refused',
       );
-      return [answer, await failure(moveLeader(c, learner)), await failure(moveLeader(c, UNKNOWN))];
+      return [
+        response,
+        await failure(moveLeader(c, learner)),
+        await failure(moveLeader(c, UNKNOWN)),
+      ];
     }));
 });

@@ -39,37 +39,41 @@ const NO_LEASE = { code: status.UNKNOWN, message: 'etcdserver: requested lease n
 function defineLeadership(compat: Define): void {
   compat('campaign, proclaim and resign change what Leader returns', async (clients) => {
     await clients.grantAll(0x2abn);
-    const answers: unknown[] = [await failure(clients.leader('li'))];
-    const campaign = await clients.campaign('li', 0x2abn, 'one').answer;
+    const responses: unknown[] = [await failure(clients.leader('li'))];
+    const campaign = await clients.campaign('li', 0x2abn, 'one').response;
     expect(campaign.leader?.key.toString()).toBe('li/2ab');
-    answers.push(won(campaign), await clients.leader('li'));
-    answers.push(await clients.proclaim(campaign.leader, 'two'), await clients.leader('li'));
-    answers.push(await clients.resign(campaign.leader), await failure(clients.leader('li')));
-    expect(answers[0]).toEqual(NO_LEADER);
-    return answers;
+    responses.push(won(campaign), await clients.leader('li'));
+    responses.push(await clients.proclaim(campaign.leader, 'two'), await clients.leader('li'));
+    responses.push(await clients.resign(campaign.leader), await failure(clients.leader('li')));
+    expect(responses[0]).toEqual(NO_LEADER);
+    return responses;
   });
 
   compat('a repeated campaign with a different value acts as a proclaim', async (clients) => {
     await clients.grantAll(2100n);
-    const answers = [];
+    const responses = [];
     for (const value of ['one', 'one', 'two', '']) {
-      answers.push(won(await clients.campaign('ag', 2100n, value).answer));
-      answers.push(await clients.leader('ag'));
+      responses.push(won(await clients.campaign('ag', 2100n, value).response));
+      responses.push(await clients.leader('ag'));
     }
-    return answers;
+    return responses;
   });
 
   compat('a former leader cannot proclaim, and its resign has no effect', async (clients) => {
     await clients.grantAll(2110n);
     const old = await clients.elect('lo', 2110n, 'old');
-    const answers: unknown[] = [await clients.resign(old)];
-    answers.push(await failure(clients.proclaim(old, 'x')), await clients.resign(old));
-    const anew = await clients.elect('lo', 2110n, 'new');
-    answers.push(await failure(clients.proclaim(old, 'x')), await clients.resign(old));
-    answers.push(await failure(clients.proclaim({ ...anew, rev: anew.rev + 1 }, 'x')));
-    answers.push(await clients.leader('lo'));
-    expect([answers[1], answers[3], answers[5]]).toEqual([NOT_LEADER, NOT_LEADER, NOT_LEADER]);
-    return answers;
+    const responses: unknown[] = [await clients.resign(old)];
+    responses.push(await failure(clients.proclaim(old, 'x')), await clients.resign(old));
+    const reelected = await clients.elect('lo', 2110n, 'new');
+    responses.push(await failure(clients.proclaim(old, 'x')), await clients.resign(old));
+    responses.push(await failure(clients.proclaim({ ...reelected, rev: reelected.rev + 1 }, 'x')));
+    responses.push(await clients.leader('lo'));
+    expect([responses[1], responses[3], responses[5]]).toEqual([
+      NOT_LEADER,
+      NOT_LEADER,
+      NOT_LEADER,
+    ]);
+    return responses;
   });
 
   compat(
@@ -84,7 +88,7 @@ function defineLeadership(compat: Define): void {
         await failure(clients.proclaim({ ...leader, lease: 4711n }, 'x')),
         await failure(clients.proclaim(none, 'x')),
         await failure(clients.resign(none)),
-        await failure(clients.campaign('wa', 4711n, 'x').answer),
+        await failure(clients.campaign('wa', 4711n, 'x').response),
         await failure(clients.proclaim(leader, 'x'.repeat(1_600_000))),
       ];
       const missing = { code: status.UNKNOWN, message: '"leader" field must be provided' };
@@ -94,7 +98,7 @@ function defineLeadership(compat: Define): void {
   );
 
   compat('a campaign without a lease gets one from the server', async (clients) => {
-    const { header, leader } = await clients.campaign('gr', 0n, 'v').answer;
+    const { header, leader } = await clients.campaign('gr', 0n, 'v').response;
     const lease = leader?.lease ?? 0n;
     expect(leader?.key.toString()).toBe(`gr/${lease.toString(16)}`);
     const { kv } = await clients.leader('gr');
@@ -105,12 +109,12 @@ function defineLeadership(compat: Define): void {
 
   compat('an election and a lock with the same name share one queue', async (clients) => {
     await clients.grantAll(2130n, 2131n);
-    await clients.lock('on', 2130n).answer;
+    await clients.lock('on', 2130n).response;
     const campaign = clients.campaign('on', 2131n, 'v');
     await clients.queued('on', 2130n, 2131n);
     const { kv } = await clients.leader('on');
     await clients.unlock('on/852');
-    return [kv, won(await campaign.answer)];
+    return [kv, won(await campaign.response)];
   });
 }
 
@@ -123,16 +127,16 @@ function defineQueue(compat: Define): void {
       calls.push(clients.campaign('or', lease, `candidate ${index}`));
       await clients.queued('or', ...leases.slice(0, index + 1));
     }
-    const answers = [];
+    const responses = [];
     for (const [index, pending] of calls.entries()) {
-      const campaign = await pending.answer;
-      answers.push(won(campaign), await clients.leader('or'));
+      const campaign = await pending.response;
+      responses.push(won(campaign), await clients.leader('or'));
       const others = calls.slice(index + 1).map((other) => other.settled());
       expect(others.every((settled) => settled === undefined)).toBe(true);
-      answers.push(await clients.resign(campaign.leader));
+      responses.push(await clients.resign(campaign.leader));
     }
     expect(await clients.queue('or')).toEqual([]);
-    return answers;
+    return responses;
   });
 
   compat('a waiting candidate can change its value', async (clients) => {
@@ -145,7 +149,7 @@ function defineQueue(compat: Define): void {
     expect(kv?.value.toString()).toBe('one');
     await expectValue(clients, 'ch/8a3', 'three');
     const resigned = await clients.resign(leader);
-    const keys = [(await first.answer).leader, (await second.answer).leader];
+    const keys = [(await first.response).leader, (await second.response).leader];
     return [resigned, keys, await clients.leader('ch')];
   });
 
@@ -160,12 +164,12 @@ function defineQueue(compat: Define): void {
       await clients.queued('ca', 2220n, 2221n, 2222n);
       const fourth = clients.campaign('ca', 2223n, 'four');
       second.cancel();
-      expect(await failure(second.answer)).toMatchObject({ code: status.CANCELLED });
-      await ranOutOfTime(third.answer);
+      expect(await failure(second.response)).toMatchObject({ code: status.CANCELLED });
+      await ranOutOfTime(third.response);
       await clients.queued('ca', 2220n, 2223n);
       expect(fourth.settled()).toBeUndefined();
       await clients.resign(leader);
-      return [(await fourth.answer).leader?.key, await clients.queue('ca')];
+      return [(await fourth.response).leader?.key, await clients.queue('ca')];
     },
   );
 
@@ -182,11 +186,11 @@ function defineQueue(compat: Define): void {
       expect([second.settled(), third.settled()]).toEqual([undefined, undefined]);
       await clients.revoke(2230n);
       // No etcd version checks that the candidate still exists, so this response does not prove leadership.
-      const lost = await second.answer;
-      const answers = [won(lost), won(await third.answer), await clients.leader('le')];
+      const lost = await second.response;
+      const responses = [won(lost), won(await third.response), await clients.leader('le')];
       const late = await failure(clients.proclaim(lost.leader, 'x'));
       expect(late).toMatchObject({ code: status.UNKNOWN });
-      return [answers, late];
+      return [responses, late];
     },
   );
 }
@@ -212,7 +216,7 @@ function defineObserve(compat: Define): void {
     await clients.queued('ob', 2300n, 2301n);
     await clients.resign(first);
     await observer.responses(4);
-    await clients.proclaim((await second.answer).leader, 'zwei');
+    await clients.proclaim((await second.response).leader, 'zwei');
     await observer.responses(5);
     const third = clients.campaign('ob', 2302n, 'three');
     await clients.queued('ob', 2301n, 2302n);
@@ -220,7 +224,7 @@ function defineObserve(compat: Define): void {
     const seen = await observer.responses(6);
     observer.close();
     expect(values(seen)).toEqual(['one', 'uno', 'eins', 'two', 'zwei', 'three']);
-    return [seen, (await third.answer).leader];
+    return [seen, (await third.response).leader];
   });
 
   compat('an observer waits for the first leader, and for the next', async (clients) => {

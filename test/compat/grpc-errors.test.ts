@@ -188,10 +188,10 @@ const sizes: CompatCase = (target) =>
   withClients(target, async (clients) => {
     const value = (length: number) => bytes('x'.repeat(length));
     const outcome = async (length: number): Promise<GrpcFailure | 'taken'> => {
-      const answer = clients.put({ key: bytes('si'), value: value(length) });
-      return answer.then(
+      const response = clients.put({ key: bytes('si'), value: value(length) });
+      return response.then(
         () => 'taken' as const,
-        () => failure(answer),
+        () => failure(response),
       );
     };
     const overhead = 512 * 1024;

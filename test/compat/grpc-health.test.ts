@@ -35,18 +35,18 @@ async function watchOnce(health: HealthClient, service: string) {
   await until(`the health of "${service}"`, () => received.length > 0 || undefined);
   // Makes a round trip on the same connection. If the server closed the stream, it would be closed by now.
   await check(health, '');
-  const endedByItself = ended;
+  const statusBeforeCancel = ended;
   stream.cancel();
   const code = await until('the end of the stream', () => ended);
-  return { received, endedByItself, code };
+  return { received, endedByItself: statusBeforeCancel, code };
 }
 
 compatSuite('Health over gRPC', [], (compat) => {
   compat('health: reports SERVING for the server', (target) =>
     withHealth(target, async (health) => {
-      const answer = await check(health, '');
-      expect(answer).toEqual(SERVING);
-      return answer;
+      const response = await check(health, '');
+      expect(response).toEqual(SERVING);
+      return response;
     }),
   );
 

@@ -47,7 +47,7 @@ function defineRanges(compat: Define): void {
       }
       const now = await clients.revision();
       const all = { key: bytes('ra/'), rangeEnd: bytes('ra0') };
-      const answers = [];
+      const responses = [];
       for (const request of [
         all,
         { ...all, limit: 2 },
@@ -71,11 +71,11 @@ function defineRanges(compat: Define): void {
         { key: bytes('ra/b'), rangeEnd: bytes('ra/b') },
         { key: bytes('ra/none') },
       ]) {
-        answers.push(await clients.range(request));
+        responses.push(await clients.range(request));
       }
-      expect(answers[1]).toMatchObject({ count: 3, more: true });
-      expect(answers[3]).toMatchObject({ count: 3, more: false, kvs: [] });
-      return answers;
+      expect(responses[1]).toMatchObject({ count: 3, more: true });
+      expect(responses[3]).toMatchObject({ count: 3, more: false, kvs: [] });
+      return responses;
     },
   );
 
@@ -84,8 +84,8 @@ function defineRanges(compat: Define): void {
     for (const suffix of ['\xff\xff', '\0', 'a', '\xff', '\x01', 'a\0', '']) {
       await clients.put({ key: bytes(prefix + suffix), value: bytes(suffix) });
     }
-    const answer = await clients.range({ key: bytes(prefix), rangeEnd: bytes('by0') });
-    expect(answer.kvs.map(({ key }) => key.toString('latin1').slice(3))).toEqual([
+    const response = await clients.range({ key: bytes(prefix), rangeEnd: bytes('by0') });
+    expect(response.kvs.map(({ key }) => key.toString('latin1').slice(3))).toEqual([
       '',
       '\0',
       '\x01',
@@ -94,15 +94,15 @@ function defineRanges(compat: Define): void {
       '\xff',
       '\xff\xff',
     ]);
-    return [answer];
+    return [response];
   });
 
   compat('range: returns a 20 kB key with a 500 kB value', async (clients) => {
     const key = bytes(`lo/${'k'.repeat(20_000)}`);
     await clients.put({ key, value: bytes('v'.repeat(500_000)) });
     await clients.put({ key: Buffer.concat([key, bytes('x')]), value: bytes('') });
-    const answer = await clients.range({ key });
-    expect(answer.kvs[0]?.value.length).toBe(500_000);
+    const response = await clients.range({ key });
+    expect(response.kvs[0]?.value.length).toBe(500_000);
     return [await clients.range({ key, rangeEnd: bytes('lo0'), keysOnly: true })];
   });
 }
@@ -113,7 +113,7 @@ function defineWrites(compat: Define): void {
     async (clients) => {
       await clients.grant(7001n, 600);
       const key = bytes('pu/a');
-      const answers: unknown[] = [
+      const responses: unknown[] = [
         await clients.put({ key, value: bytes('1'), lease: 7001n, prevKv: true }),
         await clients.put({ key, value: bytes('2'), ignoreLease: true, prevKv: true }),
         await clients.put({ key, ignoreValue: true, prevKv: true }),
@@ -122,23 +122,23 @@ function defineWrites(compat: Define): void {
         await clients.put({ key, value: bytes('3') }),
         await clients.range({ key }),
       ];
-      expect(answers[6]).toMatchObject({ kvs: [{ version: 1 }] });
+      expect(responses[6]).toMatchObject({ kvs: [{ version: 1 }] });
       await clients.revoke(7001n);
-      return answers;
+      return responses;
     },
   );
 
   compat('deleteRange: deletes one key, several keys or none', async (clients) => {
     for (const key of ['de/a', 'de/b', 'de/c']) await clients.set(key, key);
-    const answers = [
+    const responses = [
       await clients.deleteRange({ key: bytes('de/b') }),
       await clients.deleteRange({ key: bytes('de/b') }),
       await clients.deleteRange({ key: bytes('de/'), rangeEnd: bytes('de0'), prevKv: true }),
       await clients.deleteRange({ key: bytes('de/'), rangeEnd: bytes('de0') }),
       await clients.deleteRange({ key: bytes('zz/'), rangeEnd: bytes('\0') }),
     ];
-    expect(answers.map(({ deleted }) => deleted)).toEqual([1, 0, 2, 0, 0]);
-    return answers;
+    expect(responses.map(({ deleted }) => deleted)).toEqual([1, 0, 2, 0, 0]);
+    return responses;
   });
 }
 
@@ -171,7 +171,7 @@ function defineTxns(compat: Define): void {
     'txn: each operation sees the earlier writes, and reports its own revision',
     async (clients) => {
       await clients.set('tx/old', '0');
-      const answers = [
+      const responses = [
         await clients.txn({
           success: [
             get('tx/a'),
@@ -189,9 +189,9 @@ function defineTxns(compat: Define): void {
         await clients.txn({ success: [get('tx/', 'tx0')] }),
         await clients.txn({}),
       ];
-      expect(answers[0]?.succeeded).toBe(true);
-      expect(answers[0]?.responses).toHaveLength(7);
-      return answers;
+      expect(responses[0]?.succeeded).toBe(true);
+      expect(responses[0]?.responses).toHaveLength(7);
+      return responses;
     },
   );
 
@@ -249,8 +249,8 @@ function defineTxns(compat: Define): void {
       for (const target of targets) {
         for (const range of ranges) {
           for (const result of Object.values(Result)) {
-            const answer = await clients.txn({ compare: [{ ...target, ...range, result }] });
-            succeeded.push(answer.succeeded);
+            const response = await clients.txn({ compare: [{ ...target, ...range, result }] });
+            succeeded.push(response.succeeded);
           }
         }
       }

@@ -39,22 +39,22 @@ compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
     (target) =>
       withClients(target, async (clients) => {
         const base = await clients.revision();
-        const answers: unknown[] = [await clients.grant(8001n, 600)];
+        const responses: unknown[] = [await clients.grant(8001n, 600)];
         await clients.put({ key: bytes('le/a'), value: bytes('1'), lease: 8001n });
         await clients.put({ key: bytes('le/b'), value: bytes('2'), lease: 8001n });
         const before = await timeToLive(clients, 8001n, true);
         expect(before.TTL).toBeGreaterThan(590);
         expect(before.TTL).toBeLessThanOrEqual(600);
         expect(before.keys.map(String).sort()).toEqual(['le/a', 'le/b']);
-        answers.push(await keepAlive(clients, [8001n, 8002n, 8001n]));
-        answers.push(
+        responses.push(await keepAlive(clients, [8001n, 8002n, 8001n]));
+        responses.push(
           await call<LeaseLeasesResponse>((...rest) => clients.lease.leaseLeases({}, ...rest)),
         );
-        answers.push(await clients.revoke(8001n));
-        answers.push(await timeToLive(clients, 8001n, true));
-        answers.push(await clients.range({ key: bytes('le/'), rangeEnd: bytes('le0') }));
-        expect(answers[4]).toMatchObject({ TTL: -1, grantedTTL: 0, keys: [] });
-        return mask(answers, base);
+        responses.push(await clients.revoke(8001n));
+        responses.push(await timeToLive(clients, 8001n, true));
+        responses.push(await clients.range({ key: bytes('le/'), rangeEnd: bytes('le0') }));
+        expect(responses[4]).toMatchObject({ TTL: -1, grantedTTL: 0, keys: [] });
+        return mask(responses, base);
       }),
   );
 
@@ -137,10 +137,10 @@ compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
 
   compat('maintenance: rejects a leadership transfer to an unknown member', (target) =>
     withClients(target, async (clients) => {
-      const answer = call<MoveLeaderResponse>((...rest) =>
+      const response = call<MoveLeaderResponse>((...rest) =>
         clients.maintenance.moveLeader({ targetID: 12345n }, ...rest),
       );
-      const error = await answer.catch((failed: unknown) => failed);
+      const error = await response.catch((failed: unknown) => failed);
       expect(error).toMatchObject({ details: 'etcdserver: bad leader transferee' });
       return (error as { code: number }).code;
     }),

@@ -36,7 +36,7 @@ function timeToLive(clients: ConcurrencyClients, ID: bigint): Promise<LeaseTimeT
 function defineKeys(compat: Define): void {
   compat('creates a key from the name and the lease, and deletes it on unlock', async (clients) => {
     await clients.grantAll(0x1aabn);
-    const locked = await clients.lock('ke/a', 0x1aabn).answer;
+    const locked = await clients.lock('ke/a', 0x1aabn).response;
     expect(locked.key.toString()).toBe('ke/a/1aab');
     const held = await clients.range({ key: locked.key });
     const unlocked = await clients.unlock('ke/a/1aab');
@@ -47,15 +47,15 @@ function defineKeys(compat: Define): void {
 
   compat('is reacquired immediately with the same lease', async (clients) => {
     await clients.grantAll(1100n);
-    const first = await clients.lock('ag', 1100n).answer;
+    const first = await clients.lock('ag', 1100n).response;
     await clients.set('unrelated', '1');
-    const second = await clients.lock('ag', 1100n).answer;
+    const second = await clients.lock('ag', 1100n).response;
     expect(second.key).toEqual(first.key);
     return [first, second];
   });
 
   compat('gets a 60 s lease if the client provides none', async (clients) => {
-    const { header, key } = await clients.lock('no', 0n).answer;
+    const { header, key } = await clients.lock('no', 0n).response;
     const ID = BigInt(`0x${key.toString().split('/')[1]}`);
     const { TTL, grantedTTL, keys } = await timeToLive(clients, ID);
     expect({ grantedTTL, keys }).toEqual({ grantedTTL: 60, keys: [key] });
@@ -70,7 +70,7 @@ function defineKeys(compat: Define): void {
     await until('time passes', async () =>
       (await timeToLive(clients, 1110n)).TTL < 599 ? true : undefined,
     );
-    await clients.lock('pr', 1110n).answer;
+    await clients.lock('pr', 1110n).response;
     const { TTL } = await timeToLive(clients, 1110n);
     expect(TTL).toBeLessThan(599);
     return clients.queue('pr');
@@ -81,21 +81,21 @@ function defineKeys(compat: Define): void {
     async (clients) => {
       await clients.grantAll(1120n);
       const names = ['', '/', 'a//b', 'é\u0000\n', 'x'.repeat(2_000)];
-      const answers = [];
+      const responses = [];
       for (const name of names) {
-        answers.push(await clients.lock(name, 1120n).answer);
-        answers.push(await clients.unlock(`${name}/460`));
+        responses.push(await clients.lock(name, 1120n).response);
+        responses.push(await clients.unlock(`${name}/460`));
       }
-      return answers;
+      return responses;
     },
   );
 
   compat('rejects invalid requests with status UNKNOWN and etcd’s message', async (clients) => {
     await clients.grantAll(1130n);
     const errors = [
-      await failure(clients.lock('er', 4711n).answer),
-      await failure(clients.lock('er', -1n).answer),
-      await failure(clients.lock('x'.repeat(1_600_000), 1130n).answer),
+      await failure(clients.lock('er', 4711n).response),
+      await failure(clients.lock('er', -1n).response),
+      await failure(clients.lock('x'.repeat(1_600_000), 1130n).response),
       await failure(clients.unlock('')),
     ];
     expect(errors[0]).toEqual({
@@ -115,16 +115,16 @@ function defineQueue(compat: Define): void {
       calls.push(clients.lock('or', lease));
       await clients.queued('or', ...leases.slice(0, index + 1));
     }
-    const answers = [];
+    const responses = [];
     for (const [index, pending] of calls.entries()) {
-      answers.push(await pending.answer);
+      responses.push(await pending.response);
       expect(calls.slice(index + 1).map((other) => other.settled())).toEqual(
         calls.slice(index + 1).map(() => undefined),
       );
-      answers.push(await clients.unlock(`or/${leases[index]?.toString(16)}`));
+      responses.push(await clients.unlock(`or/${leases[index]?.toString(16)}`));
     }
     expect(await clients.queue('or')).toEqual([]);
-    return answers;
+    return responses;
   });
 
   compat(
@@ -139,7 +139,7 @@ function defineQueue(compat: Define): void {
       await clients.set('fo/reign', '2');
       expect(pending.settled()).toBeUndefined();
       await clients.deleteRange({ key: Buffer.from('fo/reign') });
-      return [await pending.answer, await clients.queue('fo')];
+      return [await pending.response, await clients.queue('fo')];
     },
   );
 
@@ -147,7 +147,7 @@ function defineQueue(compat: Define): void {
     'is acquired when one range delete removes all keys ahead in the queue',
     async (clients) => {
       await clients.grantAll(1220n, 1221n, 1222n);
-      await clients.lock('wh', 1220n).answer;
+      await clients.lock('wh', 1220n).response;
       const middle = clients.lock('wh', 1221n);
       await clients.queued('wh', 1220n, 1221n);
       const last = clients.lock('wh', 1222n);
@@ -157,7 +157,7 @@ function defineQueue(compat: Define): void {
         rangeEnd: Buffer.from('wh/4c6'),
       });
       expect(deleted).toBe(2);
-      const { key } = await last.answer;
+      const { key } = await last.response;
       middle.cancel();
       return [key, await clients.queue('wh')];
     },
@@ -167,49 +167,49 @@ function defineQueue(compat: Define): void {
 function defineEnds(compat: Define): void {
   compat('a waiter leaves the queue when its call is cancelled', async (clients) => {
     await clients.grantAll(1300n, 1301n, 1302n);
-    await clients.lock('ca', 1300n).answer;
+    await clients.lock('ca', 1300n).response;
     const second = clients.lock('ca', 1301n);
     await clients.queued('ca', 1300n, 1301n);
     const third = clients.lock('ca', 1302n);
     await clients.queued('ca', 1300n, 1301n, 1302n);
     second.cancel();
-    expect(await failure(second.answer)).toMatchObject({ code: status.CANCELLED });
+    expect(await failure(second.response)).toMatchObject({ code: status.CANCELLED });
     await clients.queued('ca', 1300n, 1302n);
     expect(third.settled()).toBeUndefined();
     await clients.unlock('ca/514');
-    return [await third.answer, await clients.queue('ca')];
+    return [await third.response, await clients.queue('ca')];
   });
 
   compat('a waiter leaves the queue when its deadline passes', async (clients) => {
     await clients.grantAll(1310n, 1311n);
-    await clients.lock('de', 1310n).answer;
-    await ranOutOfTime(clients.lock('de', 1311n, 1_000).answer);
+    await clients.lock('de', 1310n).response;
+    await ranOutOfTime(clients.lock('de', 1311n, 1_000).response);
     await clients.queued('de', 1310n);
     return clients.queue('de');
   });
 
   compat('passes to the next waiter when the holder’s lease is revoked', async (clients) => {
     await clients.grantAll(1320n, 1321n);
-    await clients.lock('ho', 1320n).answer;
+    await clients.lock('ho', 1320n).response;
     const next = clients.lock('ho', 1321n);
     await clients.queued('ho', 1320n, 1321n);
     const revoked = await clients.revoke(1320n);
-    return [revoked, await next.answer, await clients.queue('ho')];
+    return [revoked, await next.response, await clients.queue('ho')];
   });
 
   compat('passes to the next waiter when the holder’s lease expires', async (clients) => {
     await clients.grant(1330n, 1);
     await clients.grantAll(1331n);
-    await clients.lock('ex', 1330n).answer;
+    await clients.lock('ex', 1330n).response;
     const next = clients.lock('ex', 1331n);
-    return [await next.answer, await clients.queue('ex')];
+    return [await next.response, await clients.queue('ex')];
   });
 
   compat(
     'a waiter whose lease was revoked fails when it reaches the head of the queue',
     async (clients, _, target) => {
       await clients.grantAll(1340n, 1341n, 1342n);
-      await clients.lock('re', 1340n).answer;
+      await clients.lock('re', 1340n).response;
       const lost = clients.lock('re', 1341n);
       await clients.queued('re', 1340n, 1341n);
       const next = clients.lock('re', 1342n);
@@ -219,15 +219,15 @@ function defineEnds(compat: Define): void {
       expect([lost.settled(), next.settled()]).toEqual([undefined, undefined]);
       await clients.revoke(1340n);
       if (await noticesLostLeases(clients, target)) {
-        expect(await failure(lost.answer)).toEqual({
+        expect(await failure(lost.response)).toEqual({
           code: UNKNOWN,
           message: 'mutex: session is expired',
         });
       } else {
         // etcd before 3.5 reports that the lock was acquired.
-        expect((await lost.answer).key.toString()).toBe('re/53d');
+        expect((await lost.response).key.toString()).toBe('re/53d');
       }
-      return [(await next.answer).key, await clients.queue('re')];
+      return [(await next.response).key, await clients.queue('re')];
     },
   );
 }

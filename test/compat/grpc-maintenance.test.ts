@@ -29,10 +29,10 @@ const status = (c: GrpcClients): Promise<StatusResponse> =>
 const defragment = (c: GrpcClients): Promise<DefragmentResponse> =>
   call((...rest) => c.maintenance.defragment({}, ...rest));
 
-const outcome = (answer: Promise<unknown>) =>
-  answer.then(
+const outcome = (response: Promise<unknown>) =>
+  response.then(
     () => 'done',
-    () => failure(answer),
+    () => failure(response),
   );
 
 /** Returns which operations are currently allowed. */
@@ -63,12 +63,12 @@ compatSuite('Maintenance', [], (it) => {
   it('status reports the database sizes, the Raft indexes and the leader', (target) =>
     withClients(target, async (c) => {
       await c.set('key', 'value');
-      const answer = await status(c);
-      expect(answer.dbSize).toBeGreaterThan(0);
-      expect(answer.dbSizeInUse).toBeGreaterThan(0);
-      expect(answer.raftAppliedIndex).toBeLessThanOrEqual(answer.raftIndex);
-      expect(answer.leader).toBe(answer.header?.memberId);
-      const { header, isLearner, errors } = answer;
+      const response = await status(c);
+      expect(response.dbSize).toBeGreaterThan(0);
+      expect(response.dbSizeInUse).toBeGreaterThan(0);
+      expect(response.raftAppliedIndex).toBeLessThanOrEqual(response.raftIndex);
+      expect(response.leader).toBe(response.header?.memberId);
+      const { header, isLearner, errors } = response;
       return mask({ header, isLearner, errors }, header?.revision ?? 0);
     }));
 
@@ -86,7 +86,7 @@ compatSuite('Maintenance', [], (it) => {
           const listed = await alarm(c, GET, AlarmType.NONE);
           const ofType = await alarm(c, GET, type);
           const rest = await allowed(c);
-          const answer = await status(c);
+          const response = await status(c);
           return {
             raised: types(raised),
             again: types(again),
@@ -94,7 +94,7 @@ compatSuite('Maintenance', [], (it) => {
             ofType: types(ofType),
             rest,
             // Go's protobuf text varies its white space on purpose.
-            errors: answer.errors.map((line) => line.replace(/\d{6,}\s+/, '<member> ').trim()),
+            errors: response.errors.map((line) => line.replace(/\d{6,}\s+/, '<member> ').trim()),
           };
         } finally {
           const disarmed = await alarm(c, DEACTIVATE, type, own);
@@ -107,11 +107,11 @@ compatSuite('Maintenance', [], (it) => {
   it('disarms an alarm that is not raised, and raises one for an unknown member', (target) =>
     withClients(target, async (c) => {
       const none = await alarm(c, DEACTIVATE, AlarmType.NOSPACE, 77n);
-      const stranger = await alarm(c, ACTIVATE, AlarmType.NOSPACE, 77n);
+      const unknownMember = await alarm(c, ACTIVATE, AlarmType.NOSPACE, 77n);
       const refused = await failure(c.set('key', 'value'));
       const disarmed = await alarm(c, DEACTIVATE, AlarmType.NOSPACE, 77n);
       await c.set('key', 'value');
-      return [types(none), types(stranger), refused, types(disarmed)];
+      return [types(none), types(unknownMember), refused, types(disarmed)];
     }));
 
   it('defragment returns the same header as etcd', (target) =>

@@ -20,13 +20,13 @@ const remove = (key: string, end = ''): RequestOp =>
 async function sums(clients: GrpcClients): Promise<unknown[]> {
   const { header, hash, compactRevision } = await clients.hashKv();
   const revision = header?.revision ?? 0;
-  const answers: unknown[] = [{ revision, hash, compactRevision }];
+  const responses: unknown[] = [{ revision, hash, compactRevision }];
   // Skips the compact revision, which etcd 3.4 rejects and later versions accept.
   for (let at = Math.max(compactRevision + 1, 1); at <= revision; at++) {
     const past = await clients.hashKv(at);
-    answers.push({ at, hash: past.hash, of: past.header?.revision });
+    responses.push({ at, hash: past.hash, of: past.header?.revision });
   }
-  return answers;
+  return responses;
 }
 
 // Both members start empty and receive the same requests, so their hashes must be equal.
@@ -57,17 +57,17 @@ compatSuite('HashKV', [], (compat) => {
 
   compat('matches etcd after compactions', (target) =>
     withClients(target, async (clients) => {
-      const answers: unknown[] = [];
+      const responses: unknown[] = [];
       for (let i = 0; i < 5; i++) {
         await clients.set('a', `round ${i}`);
         await clients.set(`once ${i}`, 'kept');
         await clients.txn({ success: [put('b', `${i}`), remove(`once ${i - 2}`)] });
         await clients.deleteRange({ key: bytes('b') });
         await clients.compact((await clients.revision()) - (i % 3), true);
-        answers.push(await sums(clients));
-        answers.push(await failure(clients.hashKv(2)));
+        responses.push(await sums(clients));
+        responses.push(await failure(clients.hashKv(2)));
       }
-      return answers;
+      return responses;
     }),
   );
 
@@ -116,7 +116,7 @@ test(
     await first.compact(revision - 10);
     const head = await first.revision();
     for (const at of [head, revision, revision - 5]) {
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         members.map((member) =>
           until(`revision ${at}`, async () => {
             const { hash, compactRevision } = await member.hashKv(at).catch(() => ({
@@ -128,7 +128,7 @@ test(
           }),
         ),
       );
-      expect(new Set(answers).size, `${answers} at ${at}`).toBe(1);
+      expect(new Set(responses).size, `${responses} at ${at}`).toBe(1);
     }
     const other = (await first.hashKv(revision - 5)).hash;
     expect(other).not.toBe((await first.hashKv(revision)).hash);

@@ -190,7 +190,7 @@ class Target {
     this.etcd = etcd;
   }
 
-  async answer(asked: Step): Promise<unknown> {
+  async response(asked: Step): Promise<unknown> {
     const { path, body, lines = Number.POSITIVE_INFINITY, method = 'POST', ownWords } = asked;
     const authorization = asked.user && (await this.#token(asked.user));
     const leave = new AbortController();
@@ -211,9 +211,9 @@ class Target {
     leave.abort();
     if (rest !== '' && texts.length < lines) texts.push(rest);
     const { status } = response;
-    const answers = texts.slice(0, lines).map((text) => masked(text));
-    if (ownWords) return { status, codes: answers.map((one) => (one as { code?: number }).code) };
-    return { status, answers };
+    const responses = texts.slice(0, lines).map((text) => masked(text));
+    if (ownWords) return { status, codes: responses.map((one) => (one as { code?: number }).code) };
+    return { status, responses };
   }
 
   async #token(user: string): Promise<string> {
@@ -286,9 +286,9 @@ describe.each([
   afterAll(() => Promise.all([ours, etcd].map((target) => target?.etcd.dispose())));
 
   test.skipIf(isNew)('every route rejects a truncated body with status 400', options, async () => {
-    const answers = HTTP_ROUTES.map(([route]) => ours.answer(bad(route, '{"')));
+    const responses = HTTP_ROUTES.map(([route]) => ours.response(bad(route, '{"')));
     const refused = { status: 400, codes: [3] };
-    expect(await Promise.all(answers)).toEqual(HTTP_ROUTES.map(() => refused));
+    expect(await Promise.all(responses)).toEqual(HTTP_ROUTES.map(() => refused));
   });
 
   test.skipIf(isNew)('rejects a cross-origin request, even with a small body', async () => {
@@ -301,10 +301,10 @@ describe.each([
 
   test.skipIf(path === undefined)('returns the same responses as etcd', options, async () => {
     for (const one of STEPS) {
-      const [mine, theirs] = await Promise.all([ours.answer(one), etcd?.answer(one)]);
+      const [mine, theirs] = await Promise.all([ours.response(one), etcd?.response(one)]);
       const request = `${one.path} ${JSON.stringify(one.body).slice(0, 200)}`;
       if (isNew || !one.isNew)
-        expect({ request, answer: mine }).toEqual({ request, answer: theirs });
+        expect({ request, response: mine }).toEqual({ request, response: theirs });
     }
   });
 

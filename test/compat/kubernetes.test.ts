@@ -83,8 +83,8 @@ function defineTests(running: () => TestKubernetes): void {
 
   test('streams the initial list and ends it with a bookmark', async () => {
     const query = 'watch=1&sendInitialEvents=true&allowWatchBookmarks=true&timeoutSeconds=2';
-    const said = await running().ask('GET', `${MAPS}?${query}&resourceVersionMatch=NotOlderThan`);
-    const events = said
+    const body = await running().ask('GET', `${MAPS}?${query}&resourceVersionMatch=NotOlderThan`);
+    const events = body
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));

@@ -11,19 +11,19 @@ compatSuite('the first compaction', [], (compat) => {
     const at = (revision: number) =>
       clients.txn({ success: [get('no/a', '', { revision }), put('no/b')] });
     await clients.set('no/a', '1');
-    const answers: unknown[] = [];
-    answers.push(await failure(clients.compact(-1)));
-    answers.push(await failure(at(-2)));
-    answers.push(await at(-1));
-    answers.push(await clients.compact(0));
-    answers.push(await failure(clients.compact(0)));
-    answers.push(await failure(clients.compact(0, true)));
-    answers.push(await failure(at(-1)));
-    answers.push(await clients.range({ key: bytes('no/a'), revision: 1 }));
-    answers.push(await clients.range({ key: bytes('no/a'), revision: -3 }));
-    answers.push(await clients.compact(1, true));
-    answers.push(await clients.range({ key: bytes('no/a'), revision: 1 }));
-    return answers;
+    const responses: unknown[] = [];
+    responses.push(await failure(clients.compact(-1)));
+    responses.push(await failure(at(-2)));
+    responses.push(await at(-1));
+    responses.push(await clients.compact(0));
+    responses.push(await failure(clients.compact(0)));
+    responses.push(await failure(clients.compact(0, true)));
+    responses.push(await failure(at(-1)));
+    responses.push(await clients.range({ key: bytes('no/a'), revision: 1 }));
+    responses.push(await clients.range({ key: bytes('no/a'), revision: -3 }));
+    responses.push(await clients.compact(1, true));
+    responses.push(await clients.range({ key: bytes('no/a'), revision: 1 }));
+    return responses;
   });
 });
 
@@ -31,7 +31,7 @@ compatSuite(
   'compaction over gRPC',
   [],
   (compat) => {
-    defineAnswers(grpcCases(compat));
+    defineResponses(grpcCases(compat));
     defineReads(grpcCases(compat));
     compat('keeps a tombstone at the compact revision for watchers that start there', (target) =>
       withClients(target, async (clients) => {
@@ -79,22 +79,22 @@ const FUTURE = {
   message: 'etcdserver: mvcc: required revision is a future revision',
 };
 
-function defineAnswers(compat: DefineCase): void {
+function defineResponses(compat: DefineCase): void {
   compat('rejects a repeated, older, future, zero or negative revision', async (clients) => {
     for (const value of ['1', '2', '3', '4', '5']) await clients.set('an/a', value);
     const now = await clients.revision();
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     for (const physical of [false, true]) {
       const at = now - (physical ? 1 : 3);
-      answers.push(await clients.compact(at, physical));
+      responses.push(await clients.compact(at, physical));
       for (const revision of [at, at - 1, 1, 0, -1, now + 1, now + 1_000_000]) {
-        answers.push(await failure(clients.compact(revision, physical)));
+        responses.push(await failure(clients.compact(revision, physical)));
       }
     }
-    answers.push(await clients.compact(now, true));
-    answers.push(await failure(clients.compact(now)));
-    answers.push(await clients.range({ key: bytes('an/a') }));
-    return answers;
+    responses.push(await clients.compact(now, true));
+    responses.push(await failure(clients.compact(now)));
+    responses.push(await clients.range({ key: bytes('an/a') }));
+    return responses;
   });
 
   compat('keeps the current revision after all keys are deleted and compacted', async (clients) => {
@@ -102,11 +102,11 @@ function defineAnswers(compat: DefineCase): void {
     await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
     const now = await clients.revision();
     await clients.compact(now, true);
-    const answers = [await clients.range({ key: bytes('\0'), rangeEnd: bytes('\0') })];
-    expect(answers[0]?.header?.revision).toBe(now);
+    const responses = [await clients.range({ key: bytes('\0'), rangeEnd: bytes('\0') })];
+    expect(responses[0]?.header?.revision).toBe(now);
     await clients.set('al/b', '1');
-    answers.push(await clients.range({ key: bytes('al/b') }));
-    return answers;
+    responses.push(await clients.range({ key: bytes('al/b') }));
+    return responses;
   });
 }
 
@@ -120,7 +120,7 @@ function defineReads(compat: DefineCase): void {
       const now = await clients.revision();
       const compacted = now - 2;
       await clients.compact(compacted, true);
-      const answers: unknown[] = [];
+      const responses: unknown[] = [];
       for (const revision of [compacted - 1, compacted, compacted + 1, now, now + 100]) {
         for (const request of [
           () => clients.range({ ...prefix('re/'), revision }),
@@ -130,13 +130,13 @@ function defineReads(compat: DefineCase): void {
           () => clients.txn({ success: [put('re/x', 'x'), get('re/a', '', { revision })] }),
           () => clients.txn({ success: [get('re/', 're0', { revision }), put('re/y', 'y')] }),
         ]) {
-          answers.push(await outcome(request()));
+          responses.push(await outcome(request()));
         }
       }
-      expect(answers.slice(0, 6)).toEqual(Array(6).fill(COMPACTED));
-      expect(answers.slice(-6)).toEqual(Array(6).fill(FUTURE));
-      answers.push(await clients.range({ ...prefix('re/') }));
-      return answers;
+      expect(responses.slice(0, 6)).toEqual(Array(6).fill(COMPACTED));
+      expect(responses.slice(-6)).toEqual(Array(6).fill(FUTURE));
+      responses.push(await clients.range({ ...prefix('re/') }));
+      return responses;
     },
   );
 

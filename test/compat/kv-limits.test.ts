@@ -30,10 +30,10 @@ const many = <T>(count: number, make: (i: number) => T): T[] =>
 
 /** Returns the number of responses, or the error that rejected the transaction. */
 async function verdict(clients: GrpcClients, request: Parameters<GrpcClients['txn']>[0]) {
-  const answer = clients.txn(request);
-  return answer.then(
+  const response = clients.txn(request);
+  return response.then(
     ({ responses }) => responses.length,
-    () => failure(answer),
+    () => failure(response),
   );
 }
 
@@ -96,11 +96,11 @@ function defineSizes(compat: DefineCase): void {
       const outcomes: unknown[] = [];
       for (const encoded of [MAX_REQUEST_BYTES - 18, MAX_REQUEST_BYTES - 16]) {
         expect(overhead(ofSize(encoded))).toBe(encoded);
-        const answer = clients.put(ofSize(encoded));
+        const response = clients.put(ofSize(encoded));
         outcomes.push(
-          await answer.then(
+          await response.then(
             () => 'taken',
-            () => failure(answer),
+            () => failure(response),
           ),
         );
       }
@@ -122,11 +122,11 @@ function defineSizes(compat: DefineCase): void {
       const fixed =
         TxnRequest.encode(TxnRequest.fromPartial(txn(1_400_000))).finish().length - 1_400_000;
       verdicts.push(await verdict(clients, txn(encoded - fixed)));
-      const answer = clients.deleteRange({ key: Buffer.alloc(encoded - 4, 'k') });
+      const response = clients.deleteRange({ key: Buffer.alloc(encoded - 4, 'k') });
       verdicts.push(
-        await answer.then(
+        await response.then(
           ({ deleted }) => deleted,
-          () => failure(answer),
+          () => failure(response),
         ),
       );
     }

@@ -41,17 +41,17 @@ function defineSorts(compat: DefineCase): void {
     'sorts as etcd does by every target and in every order, with and without a limit',
     async (clients) => {
       await fill(clients, 'so/');
-      const answers = [];
+      const responses = [];
       for (const sortTarget of TARGETS) {
         for (const sortOrder of ORDERS) {
           for (const limit of [0, 1, 3, 5, 6, -1]) {
-            answers.push(await clients.range({ ...prefix('so/'), sortTarget, sortOrder, limit }));
+            responses.push(await clients.range({ ...prefix('so/'), sortTarget, sortOrder, limit }));
           }
         }
       }
-      expect(answers).toHaveLength(90);
-      expect(answers.some(({ more }) => more)).toBe(true);
-      return answers;
+      expect(responses).toHaveLength(90);
+      expect(responses.some(({ more }) => more)).toBe(true);
+      return responses;
     },
   );
 
@@ -62,35 +62,35 @@ function defineSorts(compat: DefineCase): void {
       await clients.deleteRange({ key: bytes('sr/b') });
       await clients.set('sr/b', 'again');
       const now = await clients.revision();
-      const answers = [];
+      const responses = [];
       for (let revision = base; revision <= now; revision++) {
         for (const sortTarget of TARGETS) {
           for (const sortOrder of [Order.ASCEND, Order.DESCEND]) {
             const request = { ...prefix('sr/'), revision, sortTarget, sortOrder, limit: 3 };
-            answers.push(await clients.range(request));
+            responses.push(await clients.range(request));
           }
         }
-        answers.push(await clients.range({ ...prefix('sr/'), revision, limit: 2 }));
-        answers.push(await clients.range({ ...prefix('sr/'), revision, countOnly: true }));
-        answers.push(await clients.range({ key: bytes('sr/b'), revision }));
+        responses.push(await clients.range({ ...prefix('sr/'), revision, limit: 2 }));
+        responses.push(await clients.range({ ...prefix('sr/'), revision, countOnly: true }));
+        responses.push(await clients.range({ key: bytes('sr/b'), revision }));
       }
-      expect(answers.at(-2)).toMatchObject({ count: 5, kvs: [] });
-      return answers;
+      expect(responses.at(-2)).toMatchObject({ count: 5, kvs: [] });
+      return responses;
     },
     inFull,
   );
 
   compat('sorted keys-only ranges omit the values', async (clients) => {
     await fill(clients, 'ko/');
-    const answers = [];
+    const responses = [];
     for (const sortTarget of TARGETS) {
       const request = { ...prefix('ko/'), keysOnly: true, sortTarget, sortOrder: Order.DESCEND };
-      answers.push(await clients.range(request));
-      answers.push(await clients.range({ ...request, limit: 2 }));
-      answers.push(await clients.range({ ...request, countOnly: true }));
+      responses.push(await clients.range(request));
+      responses.push(await clients.range({ ...request, limit: 2 }));
+      responses.push(await clients.range({ ...request, countOnly: true }));
     }
-    expect(answers.every(({ kvs }) => kvs.every(({ value }) => value.length === 0))).toBe(true);
-    return answers;
+    expect(responses.every(({ kvs }) => kvs.every(({ value }) => value.length === 0))).toBe(true);
+    return responses;
   });
 }
 
@@ -105,15 +105,15 @@ function defineFilters(compat: DefineCase): void {
         'minCreateRevision',
         'maxCreateRevision',
       ] as const;
-      const answers = [];
+      const responses = [];
       for (const name of names) {
         for (let at = base; at <= base + 9; at++) {
           const filter = { ...prefix('fi/'), [name]: at };
-          answers.push(await clients.range(filter));
-          answers.push(await clients.range({ ...filter, limit: 2 }));
-          answers.push(await clients.range({ ...filter, limit: 2, keysOnly: true }));
-          answers.push(await clients.range({ ...filter, limit: 1, countOnly: true }));
-          answers.push(await clients.range({ ...filter, limit: 2, sortTarget: Sort.VALUE }));
+          responses.push(await clients.range(filter));
+          responses.push(await clients.range({ ...filter, limit: 2 }));
+          responses.push(await clients.range({ ...filter, limit: 2, keysOnly: true }));
+          responses.push(await clients.range({ ...filter, limit: 1, countOnly: true }));
+          responses.push(await clients.range({ ...filter, limit: 2, sortTarget: Sort.VALUE }));
         }
       }
       for (const [min, max] of [
@@ -123,20 +123,20 @@ function defineFilters(compat: DefineCase): void {
       ] as const) {
         const mod = { minModRevision: base + min, maxModRevision: base + max };
         const create = { minCreateRevision: base + min, maxCreateRevision: base + max };
-        answers.push(await clients.range({ ...prefix('fi/'), ...mod }));
-        answers.push(await clients.range({ ...prefix('fi/'), ...create, limit: 1 }));
-        answers.push(await clients.range({ ...prefix('fi/'), ...mod, ...create }));
-        answers.push(await clients.range({ ...prefix('fi/'), ...mod, revision: base + 7 }));
+        responses.push(await clients.range({ ...prefix('fi/'), ...mod }));
+        responses.push(await clients.range({ ...prefix('fi/'), ...create, limit: 1 }));
+        responses.push(await clients.range({ ...prefix('fi/'), ...mod, ...create }));
+        responses.push(await clients.range({ ...prefix('fi/'), ...mod, revision: base + 7 }));
       }
-      answers.push(await clients.range({ key: bytes('fi/a'), minModRevision: base + 9 }));
-      expect(answers.at(-1)).toMatchObject({ kvs: [], count: 1, more: false });
-      return answers;
+      responses.push(await clients.range({ key: bytes('fi/a'), minModRevision: base + 9 }));
+      expect(responses.at(-1)).toMatchObject({ kvs: [], count: 1, more: false });
+      return responses;
     },
   );
 
   compat('treats negative filters, limits and revisions as etcd does', async (clients) => {
     await fill(clients, 'ne/');
-    const answers = [];
+    const responses = [];
     for (const request of [
       { revision: -1 },
       { revision: -5, limit: 2 },
@@ -145,9 +145,9 @@ function defineFilters(compat: DefineCase): void {
       { maxModRevision: -1 },
       { maxCreateRevision: -7, countOnly: true },
     ]) {
-      answers.push(await clients.range({ ...prefix('ne/'), ...request }));
+      responses.push(await clients.range({ ...prefix('ne/'), ...request }));
     }
-    return answers;
+    return responses;
   });
 
   compat(
@@ -181,7 +181,7 @@ function defineBounds(compat: DefineCase): void {
       await clients.deleteRange({ key: bytes('\0'), rangeEnd: bytes('\0') });
       const keys = ['\0', '\0\0', 'a', 'a\0', 'a\xff', 'b', '\xff', '\xff\xff'];
       for (const key of keys) await clients.put({ key: bytes(key), value: bytes(`v${key}`) });
-      const answers = [];
+      const responses = [];
       for (const key of [
         '\0',
         '\0\0',
@@ -195,13 +195,13 @@ function defineBounds(compat: DefineCase): void {
       ]) {
         for (const rangeEnd of ['', '\0', '\0\0', 'a', 'a\0', 'b', '\xff', '\xff\xff']) {
           const range = { key: bytes(key), rangeEnd: bytes(rangeEnd) };
-          answers.push(await clients.range(range));
-          answers.push((await clients.range({ ...range, countOnly: true })).count);
+          responses.push(await clients.range(range));
+          responses.push((await clients.range({ ...range, countOnly: true })).count);
         }
       }
       const whole = await clients.range({ key: bytes('\0'), rangeEnd: bytes('\0') });
       expect(whole.kvs.map(({ key }) => key.toString('latin1'))).toEqual(keys);
-      return answers;
+      return responses;
     },
   );
 
@@ -210,15 +210,15 @@ function defineBounds(compat: DefineCase): void {
       await clients.put({ key: bytes(key) });
     }
     // etcd's clients send this range end for such a prefix, because no key sorts after it.
-    const answers = [
+    const responses = [
       await clients.range({ key: bytes('\xff'), rangeEnd: bytes('\0') }),
       await clients.range({ key: bytes('\xff\xff'), rangeEnd: bytes('\0'), keysOnly: true }),
       await clients.range({ key: bytes('\xfe\xff'), rangeEnd: bytes('\xff') }),
       await clients.deleteRange({ key: bytes('\xff\xff'), rangeEnd: bytes('\0'), prevKv: true }),
       await clients.range({ key: bytes('\xfe'), rangeEnd: bytes('\0') }),
     ];
-    expect(answers[3]).toMatchObject({ deleted: 3 });
-    return answers;
+    expect(responses[3]).toMatchObject({ deleted: 3 });
+    return responses;
   });
 
   compat(
@@ -231,15 +231,15 @@ function defineBounds(compat: DefineCase): void {
       }
       const reverse = Buffer.concat([bytes('al/'), Buffer.from(all).reverse()]);
       await clients.put({ key: reverse, value: Buffer.from(all).reverse() });
-      const answers = [
+      const responses = [
         await clients.range({ key: under }),
         await clients.range({ key: reverse }),
         await clients.range({ ...prefix('al/'), sortOrder: Order.DESCEND }),
         await clients.range({ key: under, rangeEnd: reverse }),
         await clients.deleteRange({ key: under, prevKv: true }),
       ];
-      expect(answers[2]).toMatchObject({ count: 5 });
-      return answers;
+      expect(responses[2]).toMatchObject({ count: 5 });
+      return responses;
     },
   );
 
@@ -254,7 +254,7 @@ function defineBounds(compat: DefineCase): void {
       }
       await clients.put({ key: long('a'), value: bytes('2') });
       const revision = await clients.revision();
-      const answers = [
+      const responses = [
         await clients.range({ key: long('a') }),
         await clients.range({ key: long('a'), revision: revision - 1 }),
         await clients.range({ ...prefix('hu/'), sortOrder: Order.DESCEND, limit: 2 }),
@@ -263,15 +263,15 @@ function defineBounds(compat: DefineCase): void {
         await clients.deleteRange({ key: long('a'), rangeEnd: bytes('hul') }),
         await clients.range({ key: bytes('hu/'), rangeEnd: bytes('hv0') }),
       ];
-      expect(answers[5]).toMatchObject({ deleted: 3 });
+      expect(responses[5]).toMatchObject({ deleted: 3 });
       // Compares the keys by length and suffix.
       const short = (kv: { key: Buffer }) => ({
         ...kv,
         key: kv.key.subarray(-3),
         at: kv.key.length,
       });
-      return answers.map((answer) =>
-        'kvs' in answer ? { ...answer, kvs: answer.kvs.map(short) } : answer,
+      return responses.map((response) =>
+        'kvs' in response ? { ...response, kvs: response.kvs.map(short) } : response,
       );
     },
     inFull,

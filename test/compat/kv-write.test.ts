@@ -28,7 +28,7 @@ function defineSingle(compat: DefineCase): void {
     async (clients) => {
       await clients.grant(7201n, 600);
       await clients.grant(7202n, 600);
-      const answers: unknown[] = [];
+      const responses: unknown[] = [];
       for (const state of ['missing', 'plain', 'leased']) {
         for (const [i, flags] of [
           {},
@@ -47,13 +47,13 @@ function defineSingle(compat: DefineCase): void {
           const key = bytes(`fl/${state}/${i}`);
           const lease = state === 'leased' ? 7201n : 0n;
           if (state !== 'missing') await clients.put({ key, value: bytes('old'), lease });
-          answers.push(await outcome(clients.put({ key, value: bytes('new'), ...flags })));
-          answers.push(await clients.range({ key }));
+          responses.push(await outcome(clients.put({ key, value: bytes('new'), ...flags })));
+          responses.push(await clients.range({ key }));
         }
       }
       for (const lease of [7201n, 7202n]) await clients.revoke(lease);
-      answers.push(await clients.range({ ...prefix('fl/'), keysOnly: true }));
-      return answers;
+      responses.push(await clients.range({ ...prefix('fl/'), keysOnly: true }));
+      return responses;
     },
   );
 
@@ -65,7 +65,7 @@ function defineSingle(compat: DefineCase): void {
   ]);
 
   compat('delete: deletes ranges and returns the previous values', async (clients) => {
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     for (const [key, end] of [
       ['de/b', ''],
       ['de/b', 'de/d'],
@@ -78,11 +78,11 @@ function defineSingle(compat: DefineCase): void {
     ] as const) {
       for (const name of ['d', 'b', 'c', 'a']) await clients.set(`de/${name}`, name);
       const range = { key: bytes(key), rangeEnd: bytes(end) };
-      answers.push(await clients.deleteRange({ ...range, prevKv: true }));
-      answers.push(await clients.deleteRange(range));
-      answers.push(await clients.range({ ...prefix('de/'), keysOnly: true }));
+      responses.push(await clients.deleteRange({ ...range, prevKv: true }));
+      responses.push(await clients.deleteRange(range));
+      responses.push(await clients.range({ ...prefix('de/'), keysOnly: true }));
     }
-    return answers;
+    return responses;
   });
 
   compat('delete: a re-created key starts again at version 1', async (clients, base) => {
@@ -92,12 +92,12 @@ function defineSingle(compat: DefineCase): void {
     await clients.deleteRange({ key: bytes('an/a') });
     await clients.set('an/a', '3');
     await clients.revoke(7203n);
-    const answers = [];
+    const responses = [];
     for (let revision = base; revision <= base + 4; revision++) {
-      answers.push(await clients.range({ key: bytes('an/a'), revision }));
+      responses.push(await clients.range({ key: bytes('an/a'), revision }));
     }
-    expect(answers[4]).toMatchObject({ kvs: [{ version: 1 }] });
-    return answers;
+    expect(responses[4]).toMatchObject({ kvs: [{ version: 1 }] });
+    return responses;
   });
 }
 
@@ -107,9 +107,9 @@ async function watched(clients: GrpcClients, at: string, txns: Op[][], events: n
   const value = { ...prefix(at), prevKv: true };
   watch.send({ requestUnion: { $case: 'createRequest', value } });
   await watch.responses(1);
-  const answers: unknown[] = [];
+  const responses: unknown[] = [];
   const base = await clients.revision();
-  for (const success of txns) answers.push(await outcome(clients.txn({ success })));
+  for (const success of txns) responses.push(await outcome(clients.txn({ success })));
   const live = await watch.events(events);
   watch.close();
   // A replay from disk must return the same events.
@@ -120,7 +120,7 @@ async function watched(clients: GrpcClients, at: string, txns: Op[][], events: n
   const past = await replay.events(events);
   replay.close();
   expect(past).toEqual(live);
-  return [answers, live];
+  return [responses, live];
 }
 
 function defineTxns(compat: DefineCase): void {
@@ -221,7 +221,7 @@ function defineTxns(compat: DefineCase): void {
       const missing = put('ff/none', '', { ignoreValue: true });
       const leased = put('ff/b', '', { lease: 4714n });
       const both = put('ff/none', '', { ignoreValue: true, lease: 4714n });
-      const answers: unknown[] = [];
+      const responses: unknown[] = [];
       for (const success of [
         [put('ff/x'), future],
         [put('ff/x'), missing],
@@ -235,11 +235,11 @@ function defineTxns(compat: DefineCase): void {
         // An earlier put in the transaction does not count, because all checks run first.
         [put('ff/new', '1'), nested({ success: [get('ff/new', '', { revision: base + 2 })] })],
       ]) {
-        answers.push(await failure(clients.txn({ success })));
+        responses.push(await failure(clients.txn({ success })));
       }
-      answers.push(await clients.range({ ...prefix('ff/') }));
-      expect(answers.at(-1)).toMatchObject({ count: 1, header: { revision: base + 1 } });
-      return answers;
+      responses.push(await clients.range({ ...prefix('ff/') }));
+      expect(responses.at(-1)).toMatchObject({ count: 1, header: { revision: base + 1 } });
+      return responses;
     },
     { currentOnly: true },
   );
@@ -284,7 +284,7 @@ function defineCompares(compat: DefineCase): void {
     'txn: compares as etcd does if the operand is missing or has another type',
     async (clients) => {
       await clients.set('co/a', '');
-      const answers = [];
+      const responses = [];
       for (const target of Object.values(TARGETS)) {
         for (const $case of [undefined, ...(Object.keys(TARGETS) as (keyof typeof TARGETS)[])]) {
           for (const key of ['co/a', 'co/none']) {
@@ -297,13 +297,13 @@ function defineCompares(compat: DefineCase): void {
                 result,
                 ...(targetUnion && { targetUnion }),
               };
-              answers.push((await clients.txn({ compare: [compare] })).succeeded);
+              responses.push((await clients.txn({ compare: [compare] })).succeeded);
             }
           }
         }
       }
-      expect(new Set(answers).size).toBe(2);
-      return answers.map((held) => (held ? 1 : 0)).join('');
+      expect(new Set(responses).size).toBe(2);
+      return responses.map((held) => (held ? 1 : 0)).join('');
     },
   );
 
@@ -343,9 +343,11 @@ function defineCompares(compat: DefineCase): void {
               targetUnion: { $case, value } as never,
             })),
           );
-          const answers = await Promise.all(compares.map((one) => clients.txn({ compare: [one] })));
+          const responses = await Promise.all(
+            compares.map((one) => clients.txn({ compare: [one] })),
+          );
           held.push(
-            `${$case} ${key} ${rangeEnd}: ${answers.map((a) => Number(a.succeeded)).join('')}`,
+            `${$case} ${key} ${rangeEnd}: ${responses.map((a) => Number(a.succeeded)).join('')}`,
           );
         }
       }
@@ -359,7 +361,7 @@ function defineCompares(compat: DefineCase): void {
 function defineDuplicates(compat: DefineCase): void {
   compat('txn: detects duplicate writes to a key by the same rules as etcd', async (clients) => {
     const p = (key = 'du/a') => put(key, 'v');
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     for (const success of [
       [p(), p()],
       [p(), del('du/a')],
@@ -392,13 +394,13 @@ function defineDuplicates(compat: DefineCase): void {
       [nested({ success: [del('du/a', '\0')] }), nested({ success: [p()] }), p('du/b')],
     ]) {
       for (const request of [{ success }, { failure: success }]) {
-        answers.push(await outcome(clients.txn(request)));
-        answers.push(await clients.range({ ...prefix('du/') }));
+        responses.push(await outcome(clients.txn(request)));
+        responses.push(await clients.range({ ...prefix('du/') }));
       }
     }
-    expect(answers[0]).toMatchObject({
+    expect(responses[0]).toMatchObject({
       message: 'etcdserver: duplicate key given in txn request',
     });
-    return answers;
+    return responses;
   });
 }

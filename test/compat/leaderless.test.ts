@@ -17,7 +17,7 @@ const REQUIRE_LEADER = { hasleader: 'true' };
 
 /** A KeepAlive stream and its final status. */
 class KeepAlive {
-  readonly answers: LeaseKeepAliveResponse[] = [];
+  readonly responses: LeaseKeepAliveResponse[] = [];
   readonly ended: Promise<GrpcFailure>;
   readonly send: (ID: bigint) => void;
   readonly close: () => void;
@@ -26,7 +26,7 @@ class KeepAlive {
     const metadata = new Metadata();
     if (required) metadata.set('hasleader', 'true');
     const stream = clients.lease.leaseKeepAlive(metadata);
-    stream.on('data', (answer: LeaseKeepAliveResponse) => this.answers.push(answer));
+    stream.on('data', (response: LeaseKeepAliveResponse) => this.responses.push(response));
     stream.on('error', () => {});
     this.ended = new Promise((resolve) =>
       stream.on('status', ({ code, details }) => resolve({ code, message: details })),
@@ -72,20 +72,20 @@ async function withoutQuorum(kind: Engine): Promise<unknown> {
     const keepAlive = new KeepAlive(clients, true);
     await clients.grant(7301n, 600);
     keepAlive.send(7301n);
-    await until('a renewal', () => keepAlive.answers.length === 1);
+    await until('a renewal', () => keepAlive.responses.length === 1);
 
     for (const member of others) await member.kill();
     const ended = [await bound.ended, await keepAlive.ended];
     expect(ended).toEqual([NO_LEADER, NO_LEADER]);
     const late = new WatchCall(clients, REQUIRE_LEADER);
     late.create({ key: bytes('nl/a') });
-    const answers = [
+    const responses = [
       await late.ended,
       await putFailure(clients, REQUIRE_LEADER),
       // Serializable reads still work, as do streams that do not require a leader.
       (await clients.range({ key: bytes('nl/a'), serializable: true })).count,
     ];
-    expect(answers.slice(0, 2)).toEqual([NO_LEADER, NO_LEADER]);
+    expect(responses.slice(0, 2)).toEqual([NO_LEADER, NO_LEADER]);
     // etcd's error for a put that times out without a leader varies by version.
     const timedOut = await putFailure(clients, {});
     if (kind === 'raftdeck') expect(timedOut).toEqual(TIMED_OUT);
@@ -100,7 +100,7 @@ async function withoutQuorum(kind: Engine): Promise<unknown> {
     const events = [await free.events(1), await other.events(1)];
     free.close();
     other.close();
-    return [ended, answers, events.map(([event]) => `${event?.kv?.value}`)];
+    return [ended, responses, events.map(([event]) => `${event?.kv?.value}`)];
   } finally {
     await cluster.dispose();
   }

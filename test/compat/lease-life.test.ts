@@ -21,25 +21,25 @@ compatSuite('leases over gRPC', ELECTIONS, (compat) => {
     withClients(target, async (clients) => {
       for (const id of [7411n, 7412n, 7413n]) await clients.grant(id, 600);
       const stream = clients.lease.leaseKeepAlive();
-      const answers: LeaseKeepAliveResponse[] = [];
-      stream.on('data', (answer: LeaseKeepAliveResponse) => answers.push(answer));
+      const responses: LeaseKeepAliveResponse[] = [];
+      stream.on('data', (response: LeaseKeepAliveResponse) => responses.push(response));
       const ask = (...ids: bigint[]) => ids.forEach((ID) => void stream.write({ ID }));
       ask(7411n, 7412n, 7411n, 9999n, 0n, -3n, 7413n);
-      await until('seven responses', () => answers.length === 7);
+      await until('seven responses', () => responses.length === 7);
       await clients.revoke(7412n);
       ask(7412n, 7413n, 7412n, 7411n);
-      await until('four more', () => answers.length === 11);
+      await until('four more', () => responses.length === 11);
       // A half-closed stream still responds to the requests already sent.
       const closed = new Promise((resolve) => stream.on('end', resolve));
       ask(7411n, 7412n);
       stream.end();
       await closed;
       for (const id of [7411n, 7413n]) await clients.revoke(id);
-      expect(answers.map(({ ID, TTL }) => [ID, TTL]).slice(7, 9)).toEqual([
+      expect(responses.map(({ ID, TTL }) => [ID, TTL]).slice(7, 9)).toEqual([
         [7412n, 0],
         [7413n, 600],
       ]);
-      return answers.map(({ ID, TTL }) => `${ID} ${TTL}`);
+      return responses.map(({ ID, TTL }) => `${ID} ${TTL}`);
     }),
   );
 });
@@ -66,7 +66,7 @@ function stable({ ID, TTL, grantedTTL, keys }: LeaseTimeToLiveResponse) {
 
 function defineGrants(compat: DefineCase): void {
   compat('grant: handles duplicate, negative and extreme IDs and TTLs', async (clients) => {
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     const largest = 9_000_000_000;
     for (const [id, ttl] of [
       [7401n, 600],
@@ -83,16 +83,16 @@ function defineGrants(compat: DefineCase): void {
       [-(2n ** 63n), 600],
       [1n, 600],
     ] as const) {
-      answers.push(await outcome(clients.grant(id, ttl)));
-      answers.push(stable(await timeToLive(clients, id)));
+      responses.push(await outcome(clients.grant(id, ttl)));
+      responses.push(stable(await timeToLive(clients, id)));
       // Two-second leases could expire before or after the listing.
       if (ttl < 600) await outcome(clients.revoke(id));
     }
     const ids = await leases(clients);
-    for (const id of ids) answers.push(await outcome(clients.revoke(BigInt(id))));
-    answers.push(await outcome(clients.revoke(7401n)), await outcome(clients.revoke(0n)));
-    answers.push(stable(await timeToLive(clients, 7401n)));
-    return [ids, await leases(clients), answers];
+    for (const id of ids) responses.push(await outcome(clients.revoke(BigInt(id))));
+    responses.push(await outcome(clients.revoke(7401n)), await outcome(clients.revoke(0n)));
+    responses.push(stable(await timeToLive(clients, 7401n)));
+    return [ids, await leases(clients), responses];
   });
 
   compat('grant: server-assigned IDs are positive and unique', async (clients) => {
@@ -174,7 +174,7 @@ function defineKeys(compat: DefineCase): void {
     async (clients) => {
       await clients.grant(7424n, 600);
       await clients.put({ key: bytes('tl/a'), lease: 7424n });
-      const answers = [
+      const responses = [
         stable(await timeToLive(clients, 7424n, false)),
         stable(await timeToLive(clients, 7424n, true)),
         await timeToLive(clients, 4711n, true),
@@ -182,8 +182,8 @@ function defineKeys(compat: DefineCase): void {
         await timeToLive(clients, -1n, false),
       ];
       await clients.revoke(7424n);
-      expect(answers[2]).toMatchObject({ ID: 4711n, TTL: -1, grantedTTL: 0, keys: [] });
-      return answers;
+      expect(responses[2]).toMatchObject({ ID: 4711n, TTL: -1, grantedTTL: 0, keys: [] });
+      return responses;
     },
   );
 }

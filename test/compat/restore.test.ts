@@ -40,13 +40,13 @@ async function hash(target: TestMember, revision: number): Promise<number> {
 }
 
 describe.skipIf(!has('etcd') || !has('etcdctl'))('a node restored from a snapshot', () => {
-  const ways: [Engine, Engine, TestOptions][] = [
+  const directions: [Engine, Engine, TestOptions][] = [
     ['etcd', 'raftdeck', {}],
     ['raftdeck', 'raftdeck', {}],
     ['etcd', 'database', inFull],
     ['database', 'raftdeck', inFull],
   ];
-  for (const [from, to, options] of ways) {
+  for (const [from, to, options] of directions) {
     const title = `on ${to} keeps the keys, history, leases and hashes from ${from}, and accepts writes`;
     const isPossible = hasPostgres || ![from, to].includes('database');
     it.runIf(isPossible)(title, options, async () => {

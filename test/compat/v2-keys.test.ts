@@ -102,7 +102,7 @@ const IN_ORDER: readonly V2Step[] = [
   ['POST', '/', { value: 'c' }],
 ];
 
-const LIVES: readonly V2Step[] = [
+const WITH_TTL: readonly V2Step[] = [
   ['PUT', '/t', { value: '1', ttl: 500 }],
   ['GET', '/t'],
   ['PUT', '/t', { ttl: 900, refresh: true }],
@@ -164,7 +164,7 @@ const TABLES = {
   'compare-and-swap and compare-and-delete': COMPARED,
   'requests for directories': DIRECTORIES,
   'requests for in-order keys': IN_ORDER,
-  'requests that set, refresh or remove a TTL': LIVES,
+  'requests that set, refresh or remove a TTL': WITH_TTL,
   'requests with invalid fields': BAD,
 };
 
@@ -244,11 +244,11 @@ const WAITS: Readonly<Record<string, Wait>> = {
 
 const shapeOf = (value: unknown) => (Object(value) === value ? value : typeof value);
 
-async function answersTo(member: TestMember, steps: readonly V2Step[]): Promise<unknown[]> {
+async function responsesTo(member: TestMember, steps: readonly V2Step[]): Promise<unknown[]> {
   const client = new V2Client(member);
-  const answers: unknown[] = [];
-  for (const step of steps) answers.push({ step, ...(await client.ask(step)) });
-  return answers;
+  const responses: unknown[] = [];
+  for (const step of steps) responses.push({ step, ...(await client.ask(step)) });
+  return responses;
 }
 
 const ETCDCTL: readonly string[] = [
@@ -315,16 +315,16 @@ compatSuite(
   ['--enable-v2=true'],
   (compat) => {
     for (const [name, steps] of Object.entries(TABLES)) {
-      compat(`responds as etcd does to ${name}`, (member) => answersTo(member, steps));
+      compat(`responds as etcd does to ${name}`, (member) => responsesTo(member, steps));
     }
     compat('responds as etcd does to malformed escapes and unusual characters', async (member) => {
       const client = new V2Client(member);
-      const answers: unknown[] = [];
+      const responses: unknown[] = [];
       for (const [method, target, form] of RAW) {
         const { status, text } = await client.askOther(method, `keys${target}`, form, FORM);
-        answers.push([target, status, text.startsWith('{') ? client.masked(text) : text]);
+        responses.push([target, status, text.startsWith('{') ? client.masked(text) : text]);
       }
-      return answers;
+      return responses;
     });
     compat(
       'accepts and rejects the same value sizes as etcd, around the 10 MiB limit',
@@ -337,18 +337,18 @@ compatSuite(
           return status === 500 ? undefined : [status < 300 || status];
         };
         const sizes = [4_000_000, 10 * 1024 * 1024, 10 * 1024 * 1024 + 1];
-        const answers: unknown[] = [];
+        const responses: unknown[] = [];
         for (const bytes of sizes)
-          answers.push(await until('a response to the put', () => put(bytes)));
+          responses.push(await until('a response to the put', () => put(bytes)));
         // Other cases read the entire store.
         await client.ask(['DELETE', '/large']);
-        return answers;
+        return responses;
       },
     );
     for (const seed of SEEDS) {
       compat(
         `responds as etcd does to random requests with seed ${seed}`,
-        (member) => answersTo(member, randomSteps(seed)),
+        (member) => responsesTo(member, randomSteps(seed)),
         inFull,
       );
     }
@@ -372,16 +372,16 @@ compatSuite(
         for (const step of before) await client.ask(step);
         const waiting = await Promise.all(waits.map((wait) => client.wait(...wait)));
         for (const step of meanwhile) await client.ask(step);
-        const heard = await Promise.all(waiting.map(({ lines }) => lines));
-        return heard.map((lines) => lines.map((line) => client.masked(line)));
+        const received = await Promise.all(waiting.map(({ lines }) => lines));
+        return received.map((lines) => lines.map((line) => client.masked(line)));
       });
     }
     if (!has('etcdctl')) it.skip('SKIPPED: etcdctl is not installed (Debian: etcd-client)');
     else {
       compat('etcdctl with ETCDCTL_API=2 prints the same output as on etcd', async (member) => {
-        const answers: unknown[] = [];
-        for (const command of ETCDCTL) answers.push(await etcdctl2(member, command));
-        return answers;
+        const responses: unknown[] = [];
+        for (const command of ETCDCTL) responses.push(await etcdctl2(member, command));
+        return responses;
       });
     }
     if (V2_PYTHON === undefined) it.skip('SKIPPED: Python has no package etcd here (python3-etcd)');
@@ -418,11 +418,11 @@ compatSuite(
         'x',
         '',
       ];
-      const answers = paths.map((path) => client.askOther('GET', `auth/${path}`));
+      const responses = paths.map((path) => client.askOther('GET', `auth/${path}`));
       const refused = ['enable', 'users', 'roles/x'].map((path) =>
         client.askOther('POST', `auth/${path}`),
       );
-      return Promise.all([...answers, ...refused]);
+      return Promise.all([...responses, ...refused]);
     });
     compat(
       'the member endpoints list and add members, and reject invalid requests, as on etcd',
@@ -442,15 +442,15 @@ compatSuite(
           ['POST', 'members', { peerURLs }, 'text/plain'],
           ['GET', 'nothing'],
         ];
-        const answers: unknown[] = [];
-        for (const request of requests) answers.push(await client.askOther(...request));
+        const responses: unknown[] = [];
+        for (const request of requests) responses.push(await client.askOther(...request));
         // Compares only the status, because the messages differ or come from the JSON or URL parser.
         for (const body of [{ peerURLs: 'x' }, { peerURLs: ['nowhere'] }, {}, { peerURLs }]) {
-          answers.push((await client.askOther('POST', 'members', body)).status);
+          responses.push((await client.askOther('POST', 'members', body)).status);
         }
         // This must be the last case, because the cluster now needs the new member for a quorum.
         const added = { peerURLs: ['http://127.0.0.1:1'] };
-        return [...answers, await client.askOther('POST', 'members', added)];
+        return [...responses, await client.askOther('POST', 'members', added)];
       },
     );
   },

@@ -52,9 +52,9 @@ async function notifications(clients: GrpcClients, base: number, kind: Engine) {
   expect(first.indexOf(notified(1, next)[0] as never)).toBeGreaterThan(event);
   // No notification goes to a watcher that did not request it, or that starts at a future revision (since etcd 3.5.8).
   const silent = kind === 'raftdeck' ? [2, 3] : [2];
-  const heard = watch.received.filter(
+  const notifications = watch.received.filter(
     ({ watchId, created }) => silent.includes(watchId) && !created,
   );
-  expect(heard.map(({ watchId, events }) => [watchId, events.length])).toEqual([[2, 1]]);
+  expect(notifications.map(({ watchId, events }) => [watchId, events.length])).toEqual([[2, 1]]);
   return [notified(1, revision)[0], notified(4, next)[0]];
 }

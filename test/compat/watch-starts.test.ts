@@ -35,7 +35,7 @@ compatSuite(
 );
 
 /** Flattens the events into a list of "PUT key=value" or "DELETE key". */
-function told(responses: WatchResponse[]): string[] {
+function describeEvents(responses: WatchResponse[]): string[] {
   return responses.flatMap(({ events }) =>
     events.map(({ type, kv, prevKv }) => {
       const before = prevKv === undefined ? '' : ` was ${prevKv.value}`;
@@ -144,7 +144,7 @@ function defineEvents(compat: DefineCase): void {
     await untilEnd(watch, [0, 2, 4, 5, 7, 9]);
     watch.close();
     const ids = Array.from({ length: 10 }, (_, id) => id);
-    return ids.map((id) => told(watch.received.filter(({ watchId }) => watchId === id)));
+    return ids.map((id) => describeEvents(watch.received.filter(({ watchId }) => watchId === id)));
   });
 
   compat('sends one response per revision, however many keys it changed', async (clients, base) => {

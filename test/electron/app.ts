@@ -20,9 +20,9 @@ const exitProcess = process.exit.bind(process);
 const paths = new Map<string, string>();
 let isQuitting = false;
 let isExiting = false;
-let tellReady = () => {};
+let resolveReady = () => {};
 const whenReady = new Promise<void>((resolve) => {
-  tellReady = resolve;
+  resolveReady = resolve;
 });
 
 export const app = emitting('app', EVENTS, {
@@ -68,7 +68,7 @@ export async function becomeReady(): Promise<void> {
   life.chromium = await Chromium.launch(join(folder, 'Chromium'), chromiumSwitches());
   await followDownloads(life.chromium.browser, defaultSession, join(folder, 'Downloads'));
   life.isReady = true;
-  tellReady();
+  resolveReady();
   app.emit('ready', {}, {});
   // docs/api/app.md, "Event: 'second-instance'": never before `ready`.
   followInstances(folder, ({ argv, workingDirectory, additionalData }) =>

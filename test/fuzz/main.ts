@@ -25,7 +25,7 @@ async function repeat(name: string, file: string): Promise<number> {
 }
 
 /** Saves the input and prints the failure, with the command that reproduces it. */
-async function tell(name: string, failure: Failure): Promise<void> {
+async function reportFailure(name: string, failure: Failure): Promise<void> {
   const path = join(OUTPUT, `${name}-${failure.seed}-${failure.execution}.hex`);
   await writeFile(path, `${failure.input.toString('hex')}\n`);
   console.log(describeFailure(name, failure));
@@ -57,7 +57,7 @@ async function main(): Promise<number> {
         console.log(`${name}: seed ${next}, ${executions} executions, ${outcome}`);
         if (failure === undefined) continue;
         total.failures++;
-        await tell(name, failure);
+        await reportFailure(name, failure);
       }
     }
   }

@@ -21,9 +21,11 @@ describe('a restricted user', inFull, () => {
         const scene = await Scene.start({ command: server?.command, flags: ['--bcrypt-cost=4'] });
         enableAuth((...args) => etcdctl('--endpoints', scene.leader.clientUrl, ...args));
         const user = ['--user', 'somebody:word'];
-        const sound = await scene.doctor(...user);
-        expect(sound).toMatchObject({ code: 0, findings: [] });
-        const passed = sound.checks.filter(({ result }) => result === 'passed').map(({ id }) => id);
+        const healthy = await scene.doctor(...user);
+        expect(healthy).toMatchObject({ code: 0, findings: [] });
+        const passed = healthy.checks
+          .filter(({ result }) => result === 'passed')
+          .map(({ id }) => id);
         expect(passed).toEqual(
           expect.arrayContaining(['member-stalled', 'quota', 'unsafe-version']),
         );

@@ -13,7 +13,7 @@ import { below, ROOT, type Scene } from './scene.ts';
 import { copyData, restoreData } from './topologies.ts';
 
 /** The number of consecutive polls that must agree, to detect a flickering view. */
-const LOOKS = 3;
+const OVERVIEWS = 3;
 const MIB = 1024 * 1024;
 /** Longer than both the write timeout and the time for which the app avoids a failed member. */
 const HANGING_MS = 12_000;
@@ -40,28 +40,30 @@ const reachesOf = ({ nodes }: ClusterOverview) =>
     .sort()
     .join(' ');
 
-async function tellsHealth(scene: Scene): Promise<void> {
+async function reportsHealth(scene: Scene): Promise<void> {
   const [health, { reach, spare }] = [healthOf(scene), scene.topology];
   await overviewOf(scene);
   // The cluster may be reported healthy before every member has been polled.
-  const isAsked = (overview: ClusterOverview) => reach.test(reachesOf(overview));
+  const isPolled = (overview: ClusterOverview) => reach.test(reachesOf(overview));
   await scene.client.overviewWhere(
     scene.clusterId,
-    isAsked,
+    isPolled,
     `the members' reachability matches ${reach}`,
   );
   const stream = scene.open('cluster.overview', {});
-  const looks = await until('several overviews arrive', () =>
-    stream.items.length >= LOOKS ? stream.items : undefined,
+  const overviews = await until('several overviews arrive', () =>
+    stream.items.length >= OVERVIEWS ? stream.items : undefined,
   ).finally(stream.close);
-  for (const look of looks) {
-    expect(look).toMatchObject({ cluster: { health }, noLeaderSinceMs: null });
-    expect(reachesOf(look)).toMatch(reach);
-    expect(new Set(look.nodes.map(({ name }) => name)).size).toBe(look.nodes.length);
-    expect(look.nodes.filter(({ role }) => role === 'leader').length).toBeLessThanOrEqual(1);
-    if (spare !== null) expect(look.voting.spare).toBe(spare);
+  for (const overview of overviews) {
+    expect(overview).toMatchObject({ cluster: { health }, noLeaderSinceMs: null });
+    expect(reachesOf(overview)).toMatch(reach);
+    expect(new Set(overview.nodes.map(({ name }) => name)).size).toBe(overview.nodes.length);
+    expect(overview.nodes.filter(({ role }) => role === 'leader').length).toBeLessThanOrEqual(1);
+    if (spare !== null) expect(overview.voting.spare).toBe(spare);
   }
-  const alarming = looks.at(-1)?.events.filter(({ kind }) => /^(noLeader|unreachable)$/.test(kind));
+  const alarming = overviews
+    .at(-1)
+    ?.events.filter(({ kind }) => /^(noLeader|unreachable)$/.test(kind));
   expect(alarming).toHaveLength(scene.topologyName === 'paused' ? 1 : 0);
 }
 
@@ -96,9 +98,9 @@ async function comparesHashes(scene: Scene): Promise<void> {
   expect(nodes).not.toEqual([]);
   const known = members.filter(({ hash }) => hash !== null);
   for (const { hash, error } of members) expect(hash === null).toBe(error !== null);
-  const isTold = ({ reach, role }: NodeView) => reach === 'answers' && role !== 'learner';
+  const isReported = ({ reach, role }: NodeView) => reach === 'answers' && role !== 'learner';
   const mayAsk = scene.topologyName !== 'prefixUser';
-  expect(known).toHaveLength(mayAsk ? nodes.filter(isTold).length : 0);
+  expect(known).toHaveLength(mayAsk ? nodes.filter(isReported).length : 0);
   expect(verdict).toBe(known.length > 1 ? 'equal' : 'unknown');
 }
 
@@ -111,19 +113,19 @@ async function freesSpace(scene: Scene): Promise<void> {
   const old = scene.call('keys.get', { key: big.key, revision: revision - 2 });
   await expect(old).rejects.toMatchObject({ code: 'Compacted' });
   const { nodes } = await overviewOf(scene);
-  const heard = nodes.filter(({ reach }) => reach === 'answers');
-  expect(heard).not.toEqual([]);
-  for (const node of heard) {
+  const responding = nodes.filter(({ reach }) => reach === 'answers');
+  expect(responding).not.toEqual([]);
+  for (const node of responding) {
     // With a paused member, defragmenting another one costs the quorum.
     const insist = scene.topologyName === 'paused';
     const defragment = () => scene.call('storage.defragment', { node: node.name, insist });
     const refusal = refusalOf(scene, node);
     if (refusal !== null) {
-      const said = () => defragment().then(String, ({ message }: Error) => message);
+      const outcome = () => defragment().then(String, ({ message }: Error) => message);
       // A proxy or gateway may still be reconnecting to the restarted member.
       await until(
         'the defragmentation is refused',
-        async () => refusal.test(await said()) || undefined,
+        async () => refusal.test(await outcome()) || undefined,
       );
       continue;
     }
@@ -182,16 +184,16 @@ async function noticesRestore(scene: Scene): Promise<void> {
   const watch = scene.open('watch.open', below('life/'));
   await until('the watch is open', () => isOpen(watch) || undefined);
   await restoreData(member);
-  const isTold = () => watch.items.some(({ kind }) => kind === 'replaced') || undefined;
-  await until('the watch reports that the store was replaced', isTold);
+  const isReported = () => watch.items.some(({ kind }) => kind === 'replaced') || undefined;
+  await until('the watch reports that the store was replaced', isReported);
   expect(text((await scene.get('life/a'))?.value)).toBe('first');
   // The same revision now holds a different value. An edit started before the restore must not overwrite it.
   expect(await scene.put('life/a', 'rewritten')).toBe(begunAt);
   const edit = { expectModRevision: begunAt, expectValue: bytes('lost') };
   const late = scene.call('keys.put', { key: bytes(`${ROOT}life/a`), value: bytes(''), ...edit });
   await expect(late).rejects.toMatchObject({ code: 'Conflict' });
-  const goesOn = () => seenBy(watch).includes('rewritten') || undefined;
-  await until('the watch reports the new write', goesOn);
+  const hasResumed = () => seenBy(watch).includes('rewritten') || undefined;
+  await until('the watch reports the new write', hasResumed);
   watch.close();
 }
 
@@ -200,7 +202,7 @@ function putAgain(scene: Scene, key: string, value: string): Promise<number> {
   return until('a put succeeds again', () => scene.put(key, value).catch(() => undefined));
 }
 
-async function tellsWhatIsRefused(scene: Scene): Promise<void> {
+async function reportsPermissionDenied(scene: Scene): Promise<void> {
   const refused = { code: 'PermissionDenied' };
   const key = bytes('/other/a');
   const refusalsMs = async () => {
@@ -246,13 +248,13 @@ async function statusById(scene: Scene, { memberId }: NodeView) {
 }
 
 export const CLUSTER_CHECKS: readonly Check[] = [
-  { title: 'reports a stable health status', run: tellsHealth },
+  { title: 'reports a stable health status', run: reportsHealth },
   { title: 'lists the members', run: listsMembers },
   { title: 'tests the connection', run: testsConnection },
   { title: 'compares the hashes of the members', run: comparesHashes },
   {
     title: 'reports PermissionDenied promptly for keys outside the permissions of the user',
-    run: tellsWhatIsRefused,
+    run: reportsPermissionDenied,
     only: ['prefixUser'],
   },
   { title: 'keeps writing while a member hangs', run: writesPastHanging, only: ['paused'] },

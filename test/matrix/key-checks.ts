@@ -132,7 +132,7 @@ async function importsAndUndoes(scene: Scene): Promise<void> {
 }
 
 /** Scans all keys during concurrent writes, so that the members are at different revisions. */
-async function looksThroughAll(scene: Scene): Promise<void> {
+async function scansDuringWrites(scene: Scene): Promise<void> {
   const count = 40;
   const names = Array.from({ length: count }, (_, i) => `all/${i}`);
   await Promise.all(names.map((name) => scene.put(name, 'needle')));
@@ -175,7 +175,7 @@ async function measuresUsage(scene: Scene): Promise<void> {
   ]);
 }
 
-async function looksBack(scene: Scene): Promise<void> {
+async function showsHistory(scene: Scene): Promise<void> {
   const written = [];
   for (const value of ['1', '2', '3']) written.push(await scene.put('past/a', value));
   const page = await scene.call('keys.history', { key: key('past/a'), limit: 9 });
@@ -225,7 +225,7 @@ export const KEY_CHECKS: readonly Check[] = [
     run: mayBeClosed,
     only: ['direct'],
   },
-  { title: 'searches, exports and measures while others write', run: looksThroughAll },
+  { title: 'searches, exports and measures while others write', run: scansDuringWrites },
   { title: 'ranks keys by their retained versions', run: measuresUsage },
-  { title: 'shows history and deleted keys', run: looksBack },
+  { title: 'shows history and deleted keys', run: showsHistory },
 ];

@@ -19,11 +19,11 @@ export function narrowed(then: Accepted, now: Accepted, at = ''): string | null 
   if (Array.isArray(now)) {
     const refusals = now.map((one) => narrowed(then, one, at));
     if (refusals.includes(null)) return null;
-    return refusals.length === 1 ? (refusals[0] as string) : `${at}: ${said(then)} is refused`;
+    return refusals.length === 1 ? (refusals[0] as string) : `${at}: ${format(then)} is refused`;
   }
   if (typeof then === 'string' || typeof now === 'string') {
     const isWithin = typeof then === 'string' && typeof now === 'string' && isPart(then, now);
-    return isWithin ? null : `${at}: was ${said(then)}, is ${said(now)}`;
+    return isWithin ? null : `${at}: was ${format(then)}, is ${format(now)}`;
   }
   return narrowedFields(then, now, at);
 }
@@ -77,6 +77,6 @@ function firstOf(problems: (string | null)[]): string | null {
   return problems.find((problem) => problem !== null) ?? null;
 }
 
-function said(value: Accepted): string {
+function format(value: Accepted): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }

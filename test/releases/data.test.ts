@@ -34,8 +34,8 @@ const HERE = import.meta.dirname;
 
 describe.each(RELEASES)('data written by release %s', (release) => {
   const home = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
-  const said = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
-  const then = JSON.parse(withPaths(said, home)) as Responses;
+  const recorded = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
+  const then = JSON.parse(withPaths(recorded, home)) as Responses;
   const isFirst = then.secured === undefined;
   let app: AppProgram;
 
@@ -156,8 +156,8 @@ describe.each(RELEASES)('data written by release %s', (release) => {
     const { id } = await app.call('clusters.createLocal', input);
     await started(app, id);
     for (const name of ['keys at the oldest and the newest revision', 'leases']) {
-      const answer = await CLUSTER_QUERIES[name]?.(app, id);
-      expect(answer).toMatchObject(then.clusters.copy?.[name]);
+      const response = await CLUSTER_QUERIES[name]?.(app, id);
+      expect(response).toMatchObject(then.clusters.copy?.[name]);
     }
   });
 

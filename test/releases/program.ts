@@ -18,7 +18,7 @@ type Frame = { t: string; id: number } & Record<string, Reply>;
 
 const CREDITS = 8;
 /** The timeout for a call or an entire stream. The error names the call. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 export class AppProgram {
   readonly process: ChildProcess;
@@ -87,10 +87,10 @@ export class AppProgram {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
       const overdue = () => reject(new Error(`${frame.name} got no response`));
-      const timer = setTimeout(overdue, PATIENCE_MS);
-      this.#waiting.set(id, (answer) => {
-        const { error } = answer;
-        const result = error === undefined ? take(answer) : undefined;
+      const timer = setTimeout(overdue, TIMEOUT_MS);
+      this.#waiting.set(id, (response) => {
+        const { error } = response;
+        const result = error === undefined ? take(response) : undefined;
         if (error === undefined && result === undefined) return;
         this.#waiting.delete(id);
         clearTimeout(timer);
@@ -115,7 +115,7 @@ export function command(checkout: string, args: string[]): Promise<Reply> {
 
 export interface Up {
   /** The JSON line that the command printed. */
-  said: Reply;
+  printed: Reply;
   stop(): Promise<void>;
 }
 
@@ -124,7 +124,7 @@ export async function startUp(checkout: string, args: string[]): Promise<Up> {
   const all = [join(checkout, 'bin/raftdeck'), 'up', '--json', ...args];
   const up = spawn(process.execPath, all, { stdio: ['ignore', 'pipe', 'inherit'] });
   return {
-    said: JSON.parse(await firstLine(up, 'raftdeck up')),
+    printed: JSON.parse(await firstLine(up, 'raftdeck up')),
     async stop() {
       up.kill('SIGINT');
       await once(up, 'exit');
@@ -136,7 +136,7 @@ function firstLine(child: ChildProcess, name: string): Promise<string> {
   return new Promise<string>((resolve, reject) => {
     createInterface(child.stdout as Readable).once('line', resolve);
     child.once('exit', (code) => reject(new Error(`${name} exited with ${code}`)));
-    setTimeout(() => reject(new Error(`${name} did not start`)), PATIENCE_MS).unref();
+    setTimeout(() => reject(new Error(`${name} did not start`)), TIMEOUT_MS).unref();
   }).catch((error: unknown) => {
     child.kill('SIGKILL');
     throw error;

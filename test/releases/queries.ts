@@ -110,8 +110,8 @@ function text(bytes: Uint8Array): string {
   if (bytes.length > MAX_SHOWN_BYTES) {
     return `SHA-256 ${createHash('sha256').update(bytes).digest('hex')}`;
   }
-  const said = Buffer.from(bytes).toString();
-  return Buffer.from(said).equals(bytes) ? said : `0x${Buffer.from(bytes).toString('hex')}`;
+  const decoded = Buffer.from(bytes).toString();
+  return Buffer.from(decoded).equals(bytes) ? decoded : `0x${Buffer.from(bytes).toString('hex')}`;
 }
 
 /** Retries until the call succeeds: a cluster may be starting, or an earlier membership change may be pending. */

@@ -25,9 +25,9 @@ export async function recordResponses(checkout: string, home: string): Promise<R
   for (const [name, ask] of Object.entries(APP_QUERIES)) responses.app[name] = await ask(app);
   for (const id of ['orders', 'copy', 'journal']) {
     await started(app, id);
-    const told: Record<string, Reply> = {};
-    for (const [name, ask] of Object.entries(CLUSTER_QUERIES)) told[name] = await ask(app, id);
-    responses.clusters[id] = told;
+    const replies: Record<string, Reply> = {};
+    for (const [name, ask] of Object.entries(CLUSTER_QUERIES)) replies[name] = await ask(app, id);
+    responses.clusters[id] = replies;
   }
   responses.later = await readLaterData(app);
   await started(app, SECURED.clusterId);

@@ -56,8 +56,8 @@ export const SECURED_QUERIES: Record<string, (app: AppProgram) => Promise<Reply>
 };
 
 /** Replaces bytes with hexadecimal text. */
-function asJson(answer: Reply): Reply {
-  const text = JSON.stringify(answer, function (this: Reply, name, value) {
+function asJson(response: Reply): Reply {
+  const text = JSON.stringify(response, function (this: Reply, name, value) {
     return this[name] instanceof Uint8Array ? Buffer.from(this[name]).toString('hex') : value;
   });
   return JSON.parse(text);

@@ -127,7 +127,7 @@ async function makeOtherClusters(app: AppProgram, snapshot: string): Promise<voi
 async function writeUpFolder(checkout: string, app: AppProgram, dataDir: string): Promise<void> {
   const ports = ['--nodes', '1', '--base-port', String(PORTS.up)];
   const up = await startUp(checkout, [...ports, '--data-dir', dataDir]);
-  const { endpoints } = up.said;
+  const { endpoints } = up.printed;
   const { id } = await app.call('clusters.addRemote', {
     name: 'Up',
     endpoints: endpoints.map((url: string) => new URL(url).host),

@@ -30,7 +30,7 @@ for (const { name, server, isMissing } of SERVERS) {
             'a put',
             passes(() => leader.client.put(key, VALUE)),
           );
-        network.mend();
+        network.heal();
         const { client } = cluster.at(follower);
         await until(
           'the follower recovers',

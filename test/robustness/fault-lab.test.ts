@@ -52,9 +52,9 @@ test(
     const seen = await until('both followers have caught up', async () => {
       const view = await inspect(leader);
       // The recentActive flags are reset once per election timeout, and then set again.
-      const isHeard = view.progress.every(({ recentActive }) => recentActive);
+      const isActive = view.progress.every(({ recentActive }) => recentActive);
       const isThere = view.progress.every(({ match }) => match === view.lastIndex);
-      return isHeard && isThere ? view : undefined;
+      return isActive && isThere ? view : undefined;
     });
     expect(seen).toMatchObject({ role: Role.LEADER, leader: ids[leader], vote: ids[leader] });
     expect([...(seen.confState?.voters ?? [])].sort()).toEqual([...ids].sort());

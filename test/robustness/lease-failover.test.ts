@@ -15,10 +15,10 @@ async function start({ onTestFinished }: TestContext, options: ClusterOptions = 
 }
 
 async function secondsLeft({ clients }: TestMember, ID: bigint): Promise<number> {
-  const answer = await call<LeaseTimeToLiveResponse>((...rest) =>
+  const response = await call<LeaseTimeToLiveResponse>((...rest) =>
     clients.lease.leaseTimeToLive({ ID, keys: false }, ...rest),
   );
-  return answer.TTL;
+  return response.TTL;
 }
 
 /** Renews once on a new stream. Returns the TTL, or undefined if the call failed. */

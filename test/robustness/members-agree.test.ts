@@ -25,7 +25,7 @@ async function stateOf(clients: GrpcClients, from: number, head: number) {
   watch.close();
   const events = watch.received.flatMap((response) => response.events);
   const { leases } = await new Promise<{ leases: { ID: bigint }[] }>((resolve, reject) =>
-    clients.lease.leaseLeases({}, (error, answer) => (error ? reject(error) : resolve(answer))),
+    clients.lease.leaseLeases({}, (error, response) => (error ? reject(error) : resolve(response))),
   );
   const { kvs, count } = await clients.range({ ...WHOLE, serializable: true });
   return { revisions, events, leases, kvs, count };
@@ -83,10 +83,13 @@ test(
     for (let round = 0; round < ROUNDS; round++) {
       const clients = pick(members);
       // Sends concurrent requests through different members, so that only the log determines their order.
-      const answers = await Promise.all([clients, pick(members)].map((to) => outcome(request(to))));
-      for (const answer of answers as { header?: { revision: number }; message?: string }[]) {
-        if (answer.message) failures.set(answer.message, (failures.get(answer.message) ?? 0) + 1);
-        head = Math.max(head, answer.header?.revision ?? 0);
+      const responses = await Promise.all(
+        [clients, pick(members)].map((to) => outcome(request(to))),
+      );
+      for (const response of responses as { header?: { revision: number }; message?: string }[]) {
+        if (response.message)
+          failures.set(response.message, (failures.get(response.message) ?? 0) + 1);
+        head = Math.max(head, response.header?.revision ?? 0);
       }
     }
     for (const message of [

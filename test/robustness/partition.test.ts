@@ -190,13 +190,13 @@ test('linearizable reads on followers do not fail during an election', inFull, a
   let reads = 0;
   const readers = followers.map(async (i) => {
     while (running) {
-      const answer = await cluster
+      const response = await cluster
         .at(i)
         .client.get('before', false, 20_000)
         .catch((error) => {
           failures.push(error);
         });
-      if (answer?.kvs.length === 1) reads++;
+      if (response?.kvs.length === 1) reads++;
     }
   });
   await until('reads flow', () => reads > 20 || undefined);

@@ -60,11 +60,11 @@ test('kill -9 while segments are purged loses nothing', inFull, async () => {
     await cluster.at(0).start();
     for (const [lane, last] of acknowledged.entries()) {
       const row = await until('the row', async () => {
-        const answer = await cluster
+        const response = await cluster
           .at(0)
           .client.get(`lane/${lane}`)
           .catch(() => undefined);
-        return answer?.kvs[0];
+        return response?.kvs[0];
       });
       const found = Number(row.value.toString('latin1', 0, 10).split(' ')[0]);
       // One more put may have been written without being acknowledged.

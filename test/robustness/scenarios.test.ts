@@ -139,12 +139,12 @@ describe('scenarios on a real cluster', inFull, () => {
     slowed.elections = 0.001;
     const times = { clock: systemClock, wallClockMs: Date.now };
     const service = new ScenarioService(async () => [scenario], times);
-    const told: ScenarioProgress[] = [];
+    const reports: ScenarioProgress[] = [];
     await new Promise<void>((end) => {
-      const sink = { push: (progress: ScenarioProgress) => void told.push(progress), end };
+      const sink = { push: (progress: ScenarioProgress) => void reports.push(progress), end };
       void service.play(app.clusters.get(clusterId), { scenario: scenario.id, pauseMs: 0 }, sink);
     });
-    expect(told.at(-1)).toMatchObject({ state: 'done', error: null });
+    expect(reports.at(-1)).toMatchObject({ state: 'done', error: null });
   });
 
   test('a cancelled scenario restarts its nodes, and a concurrent second scenario is rejected', async () => {

@@ -61,11 +61,11 @@ test('defragmentation frees disk space while reads and writes continue', inFull,
   );
 
   let isRunning = true;
-  const answered = { linearizable: 0, serializable: 0, put: 0 };
-  const loop = async (kind: keyof typeof answered, call: () => Promise<unknown>) => {
+  const completed = { linearizable: 0, serializable: 0, put: 0 };
+  const loop = async (kind: keyof typeof completed, call: () => Promise<unknown>) => {
     while (isRunning) {
       await call();
-      answered[kind]++;
+      completed[kind]++;
     }
   };
   const loops = [
@@ -75,9 +75,9 @@ test('defragmentation frees disk space while reads and writes continue', inFull,
   ];
   const defragmented = client.defragment();
   await until('the copy is being written', () => files().length === 2 || undefined);
-  const seen = { ...answered };
+  const seen = { ...completed };
   await defragmented;
-  const after = { ...answered };
+  const after = { ...completed };
   isRunning = false;
   await Promise.all(loops);
 

@@ -35,7 +35,7 @@ test('clients of different members share one lock queue', inFull, async () => {
     await via(index).queued('span', ...leases.slice(0, index + 1));
   }
   for (const [index, pending] of calls.entries()) {
-    const { header, key } = await pending.answer;
+    const { header, key } = await pending.response;
     expect(key.toString()).toBe(`span/${leases[index]}`);
     expect(calls.slice(index + 1).every((other) => other.settled() === undefined)).toBe(true);
     // Unlocks through a member other than those that the holder and the next waiter use.
@@ -54,7 +54,7 @@ test(
     const [one, two] = members.filter((_, i) => cluster.at(i) !== leader);
     if (one === undefined || two === undefined) throw new Error('a cluster of three has followers');
     await one.grantAll(1n, 2n, 3n);
-    await one.lock('kill', 1n).answer;
+    await one.lock('kill', 1n).response;
     const lock = one.lock('kill', 2n, 60_000);
     await one.queued('kill', 1n, 2n);
     const campaign = two.campaign('kill', 3n, 'candidate', 60_000);
@@ -70,10 +70,10 @@ test(
     );
     expect([lock.settled(), campaign.settled()]).toEqual([undefined, undefined]);
     await two.unlock('kill/1');
-    expect((await lock.answer).key.toString()).toBe('kill/2');
+    expect((await lock.response).key.toString()).toBe('kill/2');
     expect(campaign.settled()).toBeUndefined();
     await two.unlock('kill/2');
-    expect((await campaign.answer).leader?.key.toString()).toBe('kill/3');
+    expect((await campaign.response).leader?.key.toString()).toBe('kill/3');
     const seen = await observer.responses(3);
     expect(seen.map(({ kv }) => kv?.key.toString())).toEqual(['kill/1', 'kill/2', 'kill/3']);
     observer.close();
@@ -85,14 +85,14 @@ test('a stopping node fails pending Lock and Campaign calls with UNAVAILABLE', i
   closing.push(() => target.dispose());
   const clients = connect(target);
   await clients.grantAll(1n, 2n, 3n);
-  await clients.lock('stop', 1n).answer;
+  await clients.lock('stop', 1n).response;
   const lock = clients.lock('stop', 2n);
   await clients.queued('stop', 1n, 2n);
   const campaign = clients.campaign('stop', 3n, 'x');
   await clients.queued('stop', 1n, 2n, 3n);
   const stopped = target.kill('SIGTERM');
   const expected = { code: status.UNAVAILABLE, message: 'etcdserver: server stopped' };
-  expect(await failure(lock.answer)).toEqual(expected);
-  expect(await failure(campaign.answer)).toEqual(expected);
+  expect(await failure(lock.response)).toEqual(expected);
+  expect(await failure(campaign.response)).toEqual(expected);
   await stopped;
 });

@@ -20,7 +20,7 @@ export class ConfChanges {
    * observed first.
    */
   taken(entries: readonly Entry[], log: TakenBy, applied: number): string | undefined {
-    let complaint: string | undefined;
+    let violation: string | undefined;
     for (const { index, term, type } of entries) {
       if (type !== EntryType.CONF_CHANGE) continue;
       const terms = this.#taken.get(index) ?? new Set();
@@ -29,11 +29,11 @@ export class ConfChanges {
       for (let at = applied + 1; at < index; at++) {
         const own = entries.find((entry) => entry.index === at)?.term ?? log.term(at);
         if (own === undefined || this.#taken.get(at)?.has(own) !== true) continue;
-        complaint ??= `the change at ${index} was proposed while the one at ${at} was not applied`;
+        violation ??= `the change at ${index} was proposed while the one at ${at} was not applied`;
       }
       terms.add(term);
     }
-    return complaint;
+    return violation;
   }
 }
 

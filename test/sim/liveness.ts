@@ -43,7 +43,7 @@ export async function checkLiveness(parts: Parts): Promise<void> {
     return;
   }
   for (const member of voters(cluster)) {
-    if (!(await answers(cluster, operations, member))) return;
+    if (!(await responds(cluster, operations, member))) return;
   }
   workload.stop();
   const isIdle = await comesTrue(cluster, RESPONSE_MS, () => workload.isIdle);
@@ -99,7 +99,7 @@ function allRun(cluster: SimCluster): boolean {
   return cluster.members.every(({ phase }) => phase === 'running' || phase === 'removed');
 }
 
-async function answers(
+async function responds(
   cluster: SimCluster,
   operations: Operations,
   member: SimMember,

@@ -7,18 +7,18 @@ const { VOTE, VOTE_RESPONSE, APPEND, APPEND_RESPONSE } = MessageType;
 function listen() {
   const invariants = new MessageInvariants();
   const broken: string[] = [];
-  const complain = (property: string) => broken.push(property);
+  const report = (property: string) => broken.push(property);
   const terms = [0, 1, 1, 2, 4];
   return {
     broken,
     say: (type: MessageType, fields: Partial<Message>) => {
       const message = Message.fromPartial({ type, from: 1n, to: 2n, ...fields });
       const log = { lastIndex: 20, currentTerm: 3, term: (index: number) => terms[index] };
-      invariants.sent([message], log, complain);
+      invariants.sent([message], log, report);
     },
-    log: (term: number, lastIndex: number) => invariants.logged(1n, term, lastIndex, complain),
+    log: (term: number, lastIndex: number) => invariants.logged(1n, term, lastIndex, report),
     restart: (term: number, lastIndex: number, vote = 0n) =>
-      invariants.opened(1n, { term, vote, lastIndex }, complain),
+      invariants.opened(1n, { term, vote, lastIndex }, report),
   };
 }
 

@@ -28,50 +28,50 @@ export interface SentFrom {
   term(index: number): number | undefined;
 }
 
-export type Complaint = (property: string, detail: string) => void;
+export type ReportViolation = (property: string, detail: string) => void;
 
 /** Records the promises in the members' messages, and checks them after restarts (Raft thesis, figure 3.1). */
 export class MessageInvariants {
   readonly #members = new Map<bigint, Promised>();
 
   /** `log` is the sender's log, as far as it was passed to the disk. */
-  sent(messages: readonly Message[], log: SentFrom, complain: Complaint): void {
+  sent(messages: readonly Message[], log: SentFrom, report: ReportViolation): void {
     for (const message of messages) {
       const promised = this.#of(message.from);
-      if (message.type === MessageType.VOTE) this.#vote(promised, message, message.from, complain);
+      if (message.type === MessageType.VOTE) this.#vote(promised, message, message.from, report);
       else if (message.type === MessageType.VOTE_RESPONSE && !message.reject) {
-        this.#vote(promised, message, message.to, complain);
+        this.#vote(promised, message, message.to, report);
       } else if (message.type === MessageType.APPEND_RESPONSE && !message.reject) {
-        acknowledge(promised, message, log, complain);
+        acknowledge(promised, message, log, report);
       } else if (message.type === MessageType.APPEND) {
-        commit(promised, message, log, complain);
+        commit(promised, message, log, report);
       }
     }
   }
 
   /** Checks a change to the member's log in the given term. */
-  logged(member: bigint, term: number, lastIndex: number, complain: Complaint): void {
+  logged(member: bigint, term: number, lastIndex: number, report: ReportViolation): void {
     const { inTerm, index } = this.#of(member).acknowledged;
     if (term !== inTerm || lastIndex >= index) return;
-    complain(
+    report(
       'durable: acknowledged entries',
       `the member truncated ${index}, acknowledged in term ${term}`,
     );
   }
 
   /** Checks the state that a restarted member has recovered. */
-  opened(member: bigint, restored: Restored, complain: Complaint): void {
+  opened(member: bigint, restored: Restored, report: ReportViolation): void {
     const promised = this.#members.get(member);
     if (promised === undefined) return;
     if (restored.term < promised.term) {
-      complain(
+      report(
         'durable: term',
         `the member acted in term ${promised.term} and starts in ${restored.term}`,
       );
     }
     const voted = promised.votes.get(restored.term);
     if (voted !== undefined && voted !== restored.vote) {
-      complain(
+      report(
         'durable: vote',
         `the member voted in term ${restored.term} and starts without that vote`,
       );
@@ -79,18 +79,18 @@ export class MessageInvariants {
     const { inTerm, index } = promised.acknowledged;
     // A leader of a later term may have truncated the acknowledged entries.
     if (restored.term > inTerm || restored.lastIndex >= index) return;
-    complain(
+    report(
       'durable: acknowledged entries',
       `the member acknowledged ${index} in term ${inTerm} and its log ends at ${restored.lastIndex}`,
     );
   }
 
-  #vote(promised: Promised, { term }: Message, candidate: bigint, complain: Complaint): void {
+  #vote(promised: Promised, { term }: Message, candidate: bigint, report: ReportViolation): void {
     promised.term = Math.max(promised.term, term);
     const other = promised.votes.get(term);
     if (other === undefined) promised.votes.set(term, candidate);
     else if (other !== candidate) {
-      complain('one vote', `in term ${term} for ${other.toString(16)}, ${candidate.toString(16)}`);
+      report('one vote', `in term ${term} for ${other.toString(16)}, ${candidate.toString(16)}`);
     }
   }
 
@@ -112,13 +112,13 @@ function acknowledge(
   promised: Promised,
   { term, index }: Message,
   log: SentFrom,
-  complain: Complaint,
+  report: ReportViolation,
 ): void {
   // An acknowledgement that waited for the disk may be sent after a later leader has truncated its entries, just as it
   // could have been delayed in the network. It then commits nothing, because that leader's voters had the acknowledged
   // entries.
   if (index > log.lastIndex && term >= log.currentTerm) {
-    complain(
+    report(
       'durable: acknowledged entries',
       `the member acknowledges ${index} and has ${log.lastIndex}`,
     );
@@ -132,7 +132,12 @@ function acknowledge(
 /**
  * Checks that a leader counts replicas only for entries of its own term. Older ones commit with them (thesis 3.6.2).
  */
-function commit(promised: Promised, message: Message, log: SentFrom, complain: Complaint): void {
+function commit(
+  promised: Promised,
+  message: Message,
+  log: SentFrom,
+  report: ReportViolation,
+): void {
   const { leads } = promised;
   if (message.term !== leads.term) {
     promised.leads = { term: message.term, commit: message.commit };
@@ -143,5 +148,5 @@ function commit(promised: Promised, message: Message, log: SentFrom, complain: C
   const term = log.term(message.commit);
   if (term === undefined || term === message.term) return;
   const text = `leader of term ${message.term} commits ${message.commit}, which is of term ${term}`;
-  complain('commitment', text);
+  report('commitment', text);
 }

@@ -71,7 +71,7 @@ export class SimClient {
         settle(failed('ClientTimeout'));
         abort.abort();
       });
-      const answer = (outcome: Outcome<Response>) => {
+      const complete = (outcome: Outcome<Response>) => {
         if (chance.happens(this.responseLoss)) return;
         world.after(chance.around(LATENCY_MS), () => settle(outcome));
       };
@@ -79,10 +79,10 @@ export class SimClient {
         const { process } = member;
         const found = member.methods.get(method.path);
         if (found?.kind !== 'unary' || !member.isRunning) {
-          answer(failed('Unreachable'));
+          complete(failed('Unreachable'));
           return;
         }
-        forget = member.onDeath(() => answer(failed('Crashed')));
+        forget = member.onDeath(() => complete(failed('Crashed')));
         const arrive = () => {
           found
             .invoke(method.requestSerialize(request), contextOf(abort.signal))
@@ -90,10 +90,10 @@ export class SimClient {
             .then(
               (bytes) => {
                 if (!process.alive) return;
-                answer({ ok: true, output: method.responseDeserialize(bytes) });
+                complete({ ok: true, output: method.responseDeserialize(bytes) });
               },
               (error: unknown) => {
-                if (process.alive) answer(this.#refusal(member, method.path, error));
+                if (process.alive) complete(this.#refusal(member, method.path, error));
               },
             );
         };

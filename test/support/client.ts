@@ -36,7 +36,7 @@ import {
 } from '#remote/clients.ts';
 
 /** Long enough for a busy machine. A test that expects no response passes its own timeout. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 /** A test client for one member. It has no retries or failover, so tests see the member's own responses. */
 export class TestClient {
@@ -68,31 +68,31 @@ export class TestClient {
     this.#clients = [...etcd, this.inspector, this.faultLab];
   }
 
-  put(key: string, value: string, timeoutMs = PATIENCE_MS): Promise<PutResponse> {
+  put(key: string, value: string, timeoutMs = TIMEOUT_MS): Promise<PutResponse> {
     const request = PutRequest.fromPartial({ key: Buffer.from(key), value: Buffer.from(value) });
     return call((done) => this.kv.put(request, new Metadata(), within(timeoutMs), done));
   }
 
-  get(key: string, serializable = false, timeoutMs = PATIENCE_MS): Promise<RangeResponse> {
+  get(key: string, serializable = false, timeoutMs = TIMEOUT_MS): Promise<RangeResponse> {
     const request = RangeRequest.fromPartial({ key: Buffer.from(key), serializable });
     return call((done) => this.kv.range(request, new Metadata(), within(timeoutMs), done));
   }
 
-  status(timeoutMs = PATIENCE_MS): Promise<StatusResponse> {
+  status(timeoutMs = TIMEOUT_MS): Promise<StatusResponse> {
     return call((done) =>
       this.maintenance.status(StatusRequest.create({}), new Metadata(), within(timeoutMs), done),
     );
   }
 
   /** Returns the Raft state that etcd's Status call does not report. */
-  inspect(afterEvent = 0, timeoutMs = PATIENCE_MS): Promise<RaftResponse> {
+  inspect(afterEvent = 0, timeoutMs = TIMEOUT_MS): Promise<RaftResponse> {
     return call((done) =>
       this.inspector.raft({ afterEvent }, new Metadata(), within(timeoutMs), done),
     );
   }
 
   /** Replaces the member's injected faults. An empty set clears them. */
-  setFaults(faults: Parameters<typeof FaultSet.fromPartial>[0], timeoutMs = PATIENCE_MS) {
+  setFaults(faults: Parameters<typeof FaultSet.fromPartial>[0], timeoutMs = TIMEOUT_MS) {
     const request = FaultSet.fromPartial(faults);
     return call<FaultSet>((done) =>
       this.faultLab.set(request, new Metadata(), within(timeoutMs), done),
@@ -102,11 +102,11 @@ export class TestClient {
   /** Reads a key at a past revision. */
   at(key: string, revision: number): Promise<RangeResponse> {
     const request = RangeRequest.fromPartial({ key: Buffer.from(key), revision });
-    return call((done) => this.kv.range(request, new Metadata(), within(PATIENCE_MS), done));
+    return call((done) => this.kv.range(request, new Metadata(), within(TIMEOUT_MS), done));
   }
 
   /** Returns the keys and values with this prefix, read from the member's local state. */
-  async local(prefix: string, timeoutMs = PATIENCE_MS): Promise<Map<string, string>> {
+  async local(prefix: string, timeoutMs = TIMEOUT_MS): Promise<Map<string, string>> {
     // A zero byte means "first key" as the start and "unbounded" as the end.
     const key = Buffer.from(prefix === '' ? '\0' : prefix);
     const rangeEnd = Buffer.from(prefix === '' ? '\0' : prefix);
@@ -118,31 +118,31 @@ export class TestClient {
     return new Map(kvs.map((kv) => [kv.key.toString(), kv.value.toString()]));
   }
 
-  async delete(key: string, timeoutMs = PATIENCE_MS): Promise<void> {
+  async delete(key: string, timeoutMs = TIMEOUT_MS): Promise<void> {
     const request = DeleteRangeRequest.fromPartial({ key: Buffer.from(key) });
     await call((done) => this.kv.deleteRange(request, new Metadata(), within(timeoutMs), done));
   }
 
   txn(request: Parameters<typeof TxnRequest.fromPartial>[0]): Promise<TxnResponse> {
     const whole = TxnRequest.fromPartial(request);
-    return call((done) => this.kv.txn(whole, new Metadata(), within(PATIENCE_MS), done));
+    return call((done) => this.kv.txn(whole, new Metadata(), within(TIMEOUT_MS), done));
   }
 
   /** Resolves once the history is physically removed, unless `physical` is false. */
   async compact(revision: number, physical = true): Promise<void> {
     const request = CompactionRequest.fromPartial({ revision, physical });
-    await call((done) => this.kv.compact(request, new Metadata(), within(2 * PATIENCE_MS), done));
+    await call((done) => this.kv.compact(request, new Metadata(), within(2 * TIMEOUT_MS), done));
   }
 
   async grant(ttlSeconds: number): Promise<void> {
     const request = LeaseGrantRequest.fromPartial({ TTL: ttlSeconds });
-    await call((done) => this.lease.leaseGrant(request, new Metadata(), within(PATIENCE_MS), done));
+    await call((done) => this.lease.leaseGrant(request, new Metadata(), within(TIMEOUT_MS), done));
   }
 
   async alarms(): Promise<AlarmMember[]> {
     const request = AlarmRequest.fromPartial({ action: AlarmRequest_AlarmAction.GET });
     const { alarms } = await call<{ alarms: AlarmMember[] }>((done) =>
-      this.maintenance.alarm(request, new Metadata(), within(PATIENCE_MS), done),
+      this.maintenance.alarm(request, new Metadata(), within(TIMEOUT_MS), done),
     );
     return alarms;
   }
@@ -153,7 +153,7 @@ export class TestClient {
       const action = AlarmRequest_AlarmAction.DEACTIVATE;
       const request = AlarmRequest.fromPartial({ action, memberID, alarm });
       await call((done) =>
-        this.maintenance.alarm(request, new Metadata(), within(PATIENCE_MS), done),
+        this.maintenance.alarm(request, new Metadata(), within(TIMEOUT_MS), done),
       );
     }
   }
@@ -161,7 +161,7 @@ export class TestClient {
   async defragment(): Promise<void> {
     const request = DefragmentRequest.create({});
     await call((done) =>
-      this.maintenance.defragment(request, new Metadata(), within(2 * PATIENCE_MS), done),
+      this.maintenance.defragment(request, new Metadata(), within(2 * TIMEOUT_MS), done),
     );
   }
 

@@ -60,13 +60,13 @@ export async function up(dataDir: string, args: string[] = []): Promise<Up> {
       stdio: ['ignore', 'pipe', 'pipe'],
     },
   );
-  let said = '';
+  let output = '';
   child.stderr.on('data', (chunk: Buffer) => {
-    said += chunk.toString();
+    output += chunk.toString();
   });
   const line = await new Promise<string>((resolveLine, reject) => {
     createInterface({ input: child.stdout }).once('line', resolveLine);
-    child.once('exit', (code) => reject(new Error(`raftdeck up exited with ${code}: ${said}`)));
+    child.once('exit', (code) => reject(new Error(`raftdeck up exited with ${code}: ${output}`)));
   });
   const leaderMs = performance.now() - started;
   const parsed = JSON.parse(line) as { endpoints: string[]; nodes: UpNode[] };

@@ -3,7 +3,7 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { writeFileSync } from 'node:fs';
 
-const told = (where, { message, stack }) => `${where}\n${message}\n${stack ?? ''}`;
+const format = (where, { message, stack }) => `${where}\n${message}\n${stack ?? ''}`;
 
 /** When a worker dies, Vitest reports neither the cause nor the file. */
 const deaths = [];
@@ -19,9 +19,9 @@ export default class UnhandledErrors {
     const ofHooks = suites.flatMap((suite) =>
       suite
         .errors()
-        .map((error) => told(`${suite.module.relativeModuleId} > ${suite.fullName}`, error)),
+        .map((error) => format(`${suite.module.relativeModuleId} > ${suite.fullName}`, error)),
     );
-    const others = errors.map((error) => told('outside of every test', error));
+    const others = errors.map((error) => format('outside of every test', error));
     if (deaths.length > 0) {
       const open = modules.filter((module) => /queued|pending/.test(module.state()));
       const files = open.map((module) => module.relativeModuleId);

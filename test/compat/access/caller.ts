@@ -42,8 +42,8 @@ export class AnyCaller {
     headers?: Record<string, string>,
   ): Promise<string> {
     try {
-      const answer = await this.call(method, request, token, headers);
-      const { canceled, cancelReason } = answer as Partial<WatchResponse>;
+      const response = await this.call(method, request, token, headers);
+      const { canceled, cancelReason } = response as Partial<WatchResponse>;
       return canceled === true ? `cancelled: ${cancelReason}` : 'ok';
     } catch (error) {
       const { code, details } = error as ServiceError;

@@ -6,7 +6,7 @@ const { READ, WRITE, READWRITE } = Permission_Type;
 export const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 /** Each test user's permission: its type, key and range end. */
-const RIGHTS: Record<string, [Permission_Type, string, string?] | undefined> = {
+const PERMISSIONS: Record<string, [Permission_Type, string, string?] | undefined> = {
   'no role': undefined,
   'reader of a key': [READ, 'k'],
   'writer of a key': [WRITE, 'k'],
@@ -17,7 +17,7 @@ const RIGHTS: Record<string, [Permission_Type, string, string?] | undefined> = {
   'writer from a key on': [READWRITE, 'x', '\0'],
 };
 
-export const USERS: readonly string[] = [...Object.keys(RIGHTS), 'root'];
+export const USERS: readonly string[] = [...Object.keys(PERMISSIONS), 'root'];
 export const PASSWORD = 'correct horse';
 /** A user who can only authenticate with a certificate. */
 export const KEYLESS = 'without a password';
@@ -28,8 +28,8 @@ export async function moveIn(caller: AnyCaller): Promise<Map<string, string | un
   for (const name of USERS) {
     const user = { name, password: PASSWORD, hashedPassword: '', options };
     await caller.call(AuthService.userAdd, user);
-    const rights = RIGHTS[name];
-    if (rights !== undefined) await giveRole(caller, name, ...rights);
+    const permission = PERMISSIONS[name];
+    if (permission !== undefined) await giveRole(caller, name, ...permission);
   }
   const keyless = {
     name: KEYLESS,
@@ -62,6 +62,6 @@ async function giveRole(
 }
 
 export async function logIn(caller: AnyCaller, name: string): Promise<string> {
-  const answer = await caller.call(AuthService.authenticate, { name, password: PASSWORD });
-  return answer?.token ?? '';
+  const response = await caller.call(AuthService.authenticate, { name, password: PASSWORD });
+  return response?.token ?? '';
 }

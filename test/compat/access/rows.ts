@@ -67,7 +67,7 @@ const RANGES: readonly (readonly [key: string, rangeEnd: string])[] = [
 /** One range per kind of permission, and one that extends one key too far. */
 const FEW_RANGES = [RANGES[0], RANGES[5], RANGES[6], RANGES[8], RANGES[11]] as typeof RANGES;
 
-const told = ([key, end]: readonly [string, string]) =>
+const describeRange = ([key, end]: readonly [string, string]) =>
   JSON.stringify(end === '' ? key : [key, end]);
 const spanOf = ([key, end]: readonly [string, string]) => ({
   key: bytes(key),
@@ -79,22 +79,22 @@ function rangeRows(ranges: typeof RANGES): Row[] {
     const span = spanOf(range);
     const watch = { requestUnion: { $case: 'createRequest' as const, value: span } };
     return [
-      row(told(range), KVService.range, RangeRequest.fromPartial(span)),
-      row(told(range), KVService.rangeStream, RangeRequest.fromPartial(span)),
+      row(describeRange(range), KVService.range, RangeRequest.fromPartial(span)),
+      row(describeRange(range), KVService.rangeStream, RangeRequest.fromPartial(span)),
       row(
-        `${told(range)} from this member`,
+        `${describeRange(range)} from this member`,
         KVService.range,
         RangeRequest.fromPartial({ ...span, serializable: true }),
       ),
-      row(told(range), KVService.deleteRange, DeleteRangeRequest.fromPartial(span)),
+      row(describeRange(range), KVService.deleteRange, DeleteRangeRequest.fromPartial(span)),
       row(
-        `${told(range)} and the old values`,
+        `${describeRange(range)} and the old values`,
         KVService.deleteRange,
         DeleteRangeRequest.fromPartial({ ...span, prevKv: true }),
       ),
-      row(told(range), WatchService.watch, WatchRequest.fromPartial(watch)),
+      row(describeRange(range), WatchService.watch, WatchRequest.fromPartial(watch)),
       row(
-        `comparing ${told(range)}`,
+        `comparing ${describeRange(range)}`,
         KVService.txn,
         TxnRequest.fromPartial({ compare: [Compare.fromPartial(span)] }),
       ),
@@ -116,7 +116,7 @@ function operations(keys: readonly string[]): [name: string, op: RequestOp][] {
     [`put ${key} with a lease`, { key: bytes(key), lease: leaseOf('key', i) }],
     [`put ${key} with a lease of other keys`, { key: bytes(key), lease: leaseOf('foreign', 0) }],
   ]);
-  const spans = FEW_RANGES.map((range) => [told(range), spanOf(range)] as const);
+  const spans = FEW_RANGES.map((range) => [describeRange(range), spanOf(range)] as const);
   return [
     ...puts.map(([name, value]): [string, RequestOp] => [
       name,

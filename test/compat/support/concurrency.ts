@@ -19,7 +19,7 @@ const WAIT_TIMEOUT_MS = 30_000;
 
 /** A cancellable call that may block for a long time. */
 export interface PendingCall<Response> {
-  readonly answer: Promise<Response>;
+  readonly response: Promise<Response>;
   /** Returns undefined while the call is pending. */
   settled(): 'answered' | 'failed' | undefined;
   cancel(): void;
@@ -40,7 +40,7 @@ function pending<Response>(
 ): PendingCall<Response> {
   let started: Cancellable | undefined;
   let state: 'answered' | 'failed' | undefined;
-  const answer = new Promise<Response>((resolve, reject) => {
+  const reply = new Promise<Response>((resolve, reject) => {
     started = start(new Metadata(), { deadline: Date.now() + timeoutMs }, (error, response) => {
       state = error === null ? 'answered' : 'failed';
       if (error === null) resolve(response);
@@ -48,8 +48,8 @@ function pending<Response>(
     });
   });
   // Avoid an unhandled rejection: the result is checked later, or the call is cancelled on purpose.
-  answer.catch(() => {});
-  return { answer, settled: () => state, cancel: () => started?.cancel() };
+  reply.catch(() => {});
+  return { response: reply, settled: () => state, cancel: () => started?.cancel() };
 }
 
 /** The clients of one target, including the lock and election clients. */
@@ -91,7 +91,7 @@ export class ConcurrencyClients extends GrpcClients {
 
   /** Campaigns and waits until elected. */
   async elect(name: string, lease: bigint, value: string): Promise<LeaderKey> {
-    const { leader } = await this.campaign(name, lease, value).answer;
+    const { leader } = await this.campaign(name, lease, value).response;
     if (leader === undefined) throw new Error('the response to a campaign has no leader key');
     return leader;
   }

@@ -70,8 +70,8 @@ async function spawnLeader(hosts: string[], election: string, value: string) {
     cwd: ROOT,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const said = createInterface({ input: child.stdout as NonNullable<typeof child.stdout> });
-  const [line] = await once(said, 'line', { signal: AbortSignal.timeout(CALL_TIMEOUT_MS) });
+  const lines = createInterface({ input: child.stdout as NonNullable<typeof child.stdout> });
+  const [line] = await once(lines, 'line', { signal: AbortSignal.timeout(CALL_TIMEOUT_MS) });
   expect(line).toBe('elected');
   return child;
 }

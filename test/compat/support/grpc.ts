@@ -137,9 +137,9 @@ export interface GrpcFailure {
 }
 
 /** Returns the status of a failed call. Throws if the call succeeds. */
-export async function failure(answer: Promise<unknown>): Promise<GrpcFailure> {
+export async function failure(response: Promise<unknown>): Promise<GrpcFailure> {
   try {
-    await answer;
+    await response;
   } catch (error) {
     const { code, details } = error as ServiceError;
     return { code, message: details };
@@ -151,16 +151,16 @@ export async function failure(answer: Promise<unknown>): Promise<GrpcFailure> {
  * Throws unless the call times out. Either the client or the server may notice the deadline first, and etcd's server
  * has no dedicated status code for it.
  */
-export async function ranOutOfTime(answer: Promise<unknown>): Promise<void> {
-  const { code, message } = await failure(answer);
+export async function ranOutOfTime(response: Promise<unknown>): Promise<void> {
+  const { code, message } = await failure(response);
   if (code === status.DEADLINE_EXCEEDED) return;
   if (code === status.UNKNOWN && message === 'context deadline exceeded') return;
   throw new Error(`not late but ${code}: ${message}`);
 }
 
 /** Returns a call's response, or its status if it fails. */
-export async function outcome(answer: Promise<unknown>): Promise<unknown> {
-  return answer.catch(() => failure(answer));
+export async function outcome(response: Promise<unknown>): Promise<unknown> {
+  return response.catch(() => failure(response));
 }
 
 /** Runs a case with clients that are closed after it. */

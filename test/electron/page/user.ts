@@ -1,20 +1,20 @@
 /** Captures the user input that Electron reports to the app. */
 import type { ContextMenuParams, Input } from 'electron';
 
-export type TellUser = (channel: 'context-menu' | 'before-input-event', details: object) => void;
+export type NotifyUser = (channel: 'context-menu' | 'before-input-event', details: object) => void;
 
-export function followUser(tell: TellUser): void {
+export function followUser(notify: NotifyUser): void {
   // The page's own listeners come first: docs/api/web-contents.md, "Event: 'context-menu'".
   window.addEventListener('contextmenu', (event) =>
     setTimeout(() => {
-      if (!event.defaultPrevented) tell('context-menu', contextOf(event));
+      if (!event.defaultPrevented) notify('context-menu', contextOf(event));
     }),
   );
   window.addEventListener(
     'keydown',
     ({ key, code, ctrlKey, metaKey, altKey, shiftKey }) => {
       const modifiers = { control: ctrlKey, meta: metaKey, alt: altKey, shift: shiftKey };
-      tell('before-input-event', {
+      notify('before-input-event', {
         type: 'keyDown',
         key,
         code,

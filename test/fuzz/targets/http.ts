@@ -82,7 +82,7 @@ function checkErrors({ errors }: Running): void {
 }
 
 /** Sends the parts one at a time and returns everything that the server sent until it finished. */
-async function answerTo(port: number, parts: Buffer[], isThrough: (answer: Buffer) => boolean) {
+async function responseTo(port: number, parts: Buffer[], isThrough: (response: Buffer) => boolean) {
   const socket = connect(port, '127.0.0.1').setNoDelay(true);
   const chunks: Buffer[] = [];
   socket.on('error', () => {});
@@ -98,7 +98,7 @@ async function answerTo(port: number, parts: Buffer[], isThrough: (answer: Buffe
   return Buffer.concat(chunks);
 }
 
-function through(socket: Socket, chunks: Buffer[], isThrough: (answer: Buffer) => boolean) {
+function through(socket: Socket, chunks: Buffer[], isThrough: (response: Buffer) => boolean) {
   return new Promise<void>((resolve) => {
     socket.on('close', resolve).on('end', resolve);
     socket.on('data', (chunk: Buffer) => {
@@ -109,13 +109,13 @@ function through(socket: Socket, chunks: Buffer[], isThrough: (answer: Buffer) =
   });
 }
 
-interface AnswerFrame {
+interface ResponseFrame {
   type: number;
   payload: Buffer;
 }
 
-function framesOf(bytes: Buffer, start = 0): { frames: AnswerFrame[]; end: number } {
-  const frames: AnswerFrame[] = [];
+function framesOf(bytes: Buffer, start = 0): { frames: ResponseFrame[]; end: number } {
+  const frames: ResponseFrame[] = [];
   let at = start;
   while (at + FRAME_HEADER_BYTES <= bytes.length) {
     const end = at + FRAME_HEADER_BYTES + bytes.readUIntBE(at, 3);
@@ -130,9 +130,9 @@ function framesOf(bytes: Buffer, start = 0): { frames: AnswerFrame[]; end: numbe
 }
 
 /** Checks that the server sent only valid HTTP/2. The last frame may be truncated. */
-function checkAnswer(answer: Buffer): void {
+function checkResponse(response: Buffer): void {
   const decoder = new HpackDecoder(4096, 1e6);
-  for (const { type, payload } of framesOf(answer).frames) {
+  for (const { type, payload } of framesOf(response).frames) {
     if (type > FrameType.CONTINUATION || type === FrameType.PUSH_PROMISE) {
       throw new Finding(`the server sends a frame of type ${type}`);
     }
@@ -145,8 +145,8 @@ const LAST_WORD = Buffer.from('fuzzdone');
 /** Fuzzes a real server over a socket. The input is everything that a client sends on one connection. */
 export async function http2Target(): Promise<Target> {
   const running = await serve();
-  const isDone = (answer: Buffer) =>
-    framesOf(answer).frames.some(
+  const isDone = (response: Buffer) =>
+    framesOf(response).frames.some(
       ({ type, payload }) =>
         type === FrameType.GOAWAY || (type === FrameType.PING && payload.equals(LAST_WORD)),
     );
@@ -160,11 +160,11 @@ export async function http2Target(): Promise<Target> {
         input.subarray(0, CLIENT_PREFACE.length).equals(CLIENT_PREFACE) &&
         framesOf(input, CLIENT_PREFACE.length).end === input.length;
       // After a truncated frame, the server would not parse the PING as a frame.
-      const answer = isWhole
+      const response = isWhole
         ? // Send the PING separately, so that a read past the end of a frame is detected.
-          await answerTo(running.port, [input, ping], isDone)
-        : await answerTo(running.port, [input], () => true);
-      if (input[0] === CLIENT_PREFACE[0]) checkAnswer(answer);
+          await responseTo(running.port, [input, ping], isDone)
+        : await responseTo(running.port, [input], () => true);
+      if (input[0] === CLIENT_PREFACE[0]) checkResponse(response);
       checkErrors(running);
     },
     async check() {
@@ -215,8 +215,8 @@ export async function http1Target(): Promise<Target> {
         'latin1',
       ),
     async run(input) {
-      const answer = await answerTo(running.port, [input], () => true);
-      const isHttp = answer.length === 0 || answer.subarray(0, 7).toString() === 'HTTP/1.';
+      const response = await responseTo(running.port, [input], () => true);
+      const isHttp = response.length === 0 || response.subarray(0, 7).toString() === 'HTTP/1.';
       const isH2 = input[0] === CLIENT_PREFACE[0];
       if (!isHttp && !isH2) throw new Finding('the response is neither HTTP/1 nor HTTP/2');
       checkErrors(running);

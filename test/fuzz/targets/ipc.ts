@@ -117,10 +117,10 @@ async function runSession(values: readonly unknown[]): Promise<void> {
   for (let i = 0; i < 4; i++) await new Promise((resolve) => setImmediate(resolve));
   for (const one of sent) checkFrame(one);
   for (const id of calls) {
-    const answers = sent.filter(
+    const responses = sent.filter(
       (one) => (one.t === 'result' || one.t === 'error') && one.id === id,
     );
-    if (answers.length === 0) throw new Finding('a call got no response');
+    if (responses.length === 0) throw new Finding('a call got no response');
   }
   session.dispose();
   if (complaints[0] !== undefined) throw new Finding(complaints[0]);

@@ -119,7 +119,10 @@ async function drained(socket: Socket, bytes: Buffer): Promise<void> {
 }
 
 /** Runs `ask` against a server that sends the input, regardless of what it receives. */
-async function answering(bytes: Buffer, ask: (port: number) => Promise<unknown>): Promise<void> {
+async function respondingWith(
+  bytes: Buffer,
+  ask: (port: number) => Promise<unknown>,
+): Promise<void> {
   const server = createServer((socket) => void drained(socket, bytes));
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -172,10 +175,10 @@ export async function peersTarget(): Promise<Target> {
         const socket = connect(port, '127.0.0.1');
         await drained(socket, bytes);
       } else if (role === 'responds to askMembers') {
-        await answering(bytes, (at) => askMembers(address(at), SELF));
+        await respondingWith(bytes, (at) => askMembers(address(at), SELF));
       } else {
         const header = SnapshotHeader.fromPartial({});
-        await answering(bytes, (at) =>
+        await respondingWith(bytes, (at) =>
           sendSnapshot(new PeerDialer(SELF), address(at), header, noChunks(), () => {}),
         );
       }

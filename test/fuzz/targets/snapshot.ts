@@ -57,7 +57,7 @@ function resummed(stream: Buffer): Buffer {
 /** Fuzzes the state snapshot that one member sends to another. */
 export function stateSnapshotTarget(random: Random): Target {
   const seeds = Array.from({ length: 6 }, () => streamOf(someRows(random)));
-  const sound = new Set(seeds.map((seed) => asText(rowsOf(seed, seed.length)).join('\n')));
+  const valid = new Set(seeds.map((seed) => asText(rowsOf(seed, seed.length)).join('\n')));
   return {
     seeds,
     generate: (chance) => resummed(mutated(chance, seeds, 8192)),
@@ -79,7 +79,7 @@ export function stateSnapshotTarget(random: Random): Target {
       if (new Set(results).size > 1) throw new Finding('the result depends on the chunk size');
       const [result] = results;
       const isResummed = resummed(input).equals(input);
-      if (result !== undefined && !isResummed && !sound.has(result)) {
+      if (result !== undefined && !isResummed && !valid.has(result)) {
         throw new Finding('rows were accepted from a stream with a wrong checksum');
       }
     },

@@ -10,7 +10,7 @@ import type { Recorder } from './recorder.ts';
 const FROZEN_MS = 11_000;
 
 /** Returns the faults to inject into PostgreSQL and the nodes' connections to it. */
-export function databaseHarms(
+export function databaseFaults(
   postgres: TestPostgres,
   recorder: Recorder,
   random: Random,
@@ -46,7 +46,7 @@ export function databaseHarms(
  * Returns the faults for a server that the run has not started. TEST_DATABASE_FAULT is a shell command that breaks and repairs
  * it, for example by killing and restarting a worker. The command gets the database's URL in DATABASE_URL.
  */
-export function engineHarms(
+export function engineFaults(
   database: TestDatabase,
   recorder: Recorder,
   random: Random,

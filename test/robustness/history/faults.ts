@@ -7,7 +7,7 @@ import type { Random } from '#base/prng.ts';
 import { until } from '#base/testing/wait.ts';
 import type { Engine, TestCluster } from '../../support/cluster.ts';
 import type { TestPostgres } from '../../support/postgres.ts';
-import { databaseHarms, engineHarms } from './database-faults.ts';
+import { databaseFaults, engineFaults } from './database-faults.ts';
 import { fillQuota } from './fill.ts';
 import type { Network } from './network.ts';
 import type { PeerProxy } from './peer-proxy.ts';
@@ -23,7 +23,7 @@ const MAX_DELAY_MS = 150;
 /** One chunk in this many is lost. */
 const LOSS = 50;
 /** The amount of stderr to report for an unresponsive member. */
-const SAID_CHARACTERS = 2_000;
+const STDERR_CHARACTERS = 2_000;
 
 export interface Scene {
   recorder: Recorder;
@@ -36,10 +36,10 @@ export interface Scene {
 }
 
 /** Injects a fault into member i. The fault lasts until the promise resolves. */
-type Harm = (i: number) => Promise<void>;
+type Fault = (i: number) => Promise<void>;
 
 /** Returns all faults, ordered so that a short run covers the widest variety. */
-function harmsOf(scene: Scene): Harm[] {
+function faultsOf(scene: Scene): Fault[] {
   const { recorder, cluster, network, engine, random, postgres } = scene;
   const { proxies } = network;
   const count = cluster.members.length;
@@ -73,9 +73,9 @@ function harmsOf(scene: Scene): Harm[] {
     };
     await forAWhile(kind, i, begin, () => network.release(id));
   };
-  const kill: Harm = (i) => restart([i], 'kill');
-  const killAll: Harm = () => restart(all, 'kill all');
-  const stop: Harm = (i) =>
+  const kill: Fault = (i) => restart([i], 'kill');
+  const killAll: Fault = () => restart(all, 'kill all');
+  const stop: Fault = (i) =>
     forAWhile(
       'stop',
       i,
@@ -83,18 +83,18 @@ function harmsOf(scene: Scene): Harm[] {
       () => signal(i, 'SIGCONT'),
     );
   if (postgres !== undefined) {
-    return [kill, ...databaseHarms(postgres, recorder, random), stop, killAll];
+    return [kill, ...databaseFaults(postgres, recorder, random), stop, killAll];
   }
   if (cluster.database !== undefined) {
-    return [kill, ...engineHarms(cluster.database, recorder, random), stop, killAll];
+    return [kill, ...engineFaults(cluster.database, recorder, random), stop, killAll];
   }
-  const ours: Harm[] = [
+  const ours: Fault[] = [
     (i) => silently('mute: outgoing traffic blocked', i, false),
     (i) => silently('isolate: all traffic of one member blocked', i, true),
     (i) => fillDisk(scene, i),
   ];
-  const [mute, isolate, full] = ours as [Harm, Harm, Harm];
-  const harms: Harm[] = [
+  const [mute, isolate, full] = ours as [Fault, Fault, Fault];
+  const faults: Fault[] = [
     kill,
     (i) =>
       forAWhile(
@@ -132,40 +132,40 @@ function harmsOf(scene: Scene): Harm[] {
     () => everywhere('lossy: links break', (proxy) => proxy.lose(() => random.below(LOSS) === 0)),
     () => fillQuota(scene),
   ];
-  if (engine !== 'raftdeck') return harms.filter((harm) => !ours.includes(harm));
-  return network.canMute ? harms : harms.filter((harm) => harm !== mute && harm !== isolate);
+  if (engine !== 'raftdeck') return faults.filter((fault) => !ours.includes(fault));
+  return network.canMute ? faults : faults.filter((fault) => fault !== mute && fault !== isolate);
 }
 
 /**
  * Injects faults one at a time until aborted. After each fault, everything is repaired and the cluster must respond in
  * time; otherwise the promise rejects.
  */
-export async function doHarm(scene: Scene, signal: AbortSignal): Promise<void> {
+export async function injectFaults(scene: Scene, signal: AbortSignal): Promise<void> {
   const { recorder, cluster, network, random } = scene;
   const count = cluster.members.length;
-  const harms = harmsOf(scene);
+  const faults = faultsOf(scene);
   for (let turn = 0; !signal.aborted; turn++) {
     const leader = cluster.members.indexOf(await cluster.leader(undefined, HEAL_MS));
     const i = random.below(2) === 0 ? leader : random.below(count);
-    await harms[turn % harms.length]?.(i);
-    network.mend();
-    const mendedMs = recorder.nowMs;
-    await answers(cluster);
+    await faults[turn % faults.length]?.(i);
+    network.heal();
+    const healedMs = recorder.nowMs;
+    await waitUntilServing(cluster);
     const fault = recorder.history.faults.at(-1);
-    if (fault !== undefined) fault.healedInMs = recorder.nowMs - mendedMs;
+    if (fault !== undefined) fault.healedInMs = recorder.nowMs - healedMs;
   }
 }
 
 /** Waits until every member serves a linearizable read. */
-async function answers(cluster: TestCluster): Promise<void> {
+async function waitUntilServing(cluster: TestCluster): Promise<void> {
   for (const { name, client, process } of cluster.members) {
-    const asks = () => client.get('any', false, 1_000).catch(() => undefined);
+    const read = () => client.get('any', false, 1_000).catch(() => undefined);
     try {
-      await until(`${name} responds after all faults are healed`, asks, HEAL_MS);
+      await until(`${name} responds after all faults are healed`, read, HEAL_MS);
     } catch (error) {
       const { hasEnded, stderr } = process;
       const state = hasEnded ? 'the process has exited' : 'the process is running';
-      throw new Error(`${errorMessage(error)}; ${state}: ${stderr.slice(-SAID_CHARACTERS)}`);
+      throw new Error(`${errorMessage(error)}; ${state}: ${stderr.slice(-STDERR_CHARACTERS)}`);
     }
   }
 }

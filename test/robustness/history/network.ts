@@ -65,8 +65,8 @@ export class Network {
     for (const link of this.#links) link.release(memberId);
   }
 
-  mend(): void {
-    for (const proxy of this.proxies) proxy.mend();
+  heal(): void {
+    for (const proxy of this.proxies) proxy.heal();
   }
 
   close(): void {

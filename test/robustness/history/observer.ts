@@ -66,8 +66,8 @@ async function observeOne(
 export async function hashOf(target: Target, revision: number): Promise<KvHash> {
   const { maintenance } = target.client;
   const request = HashKVRequest.fromPartial({ revision });
-  const answer = await unary(maintenance.hashKv.bind(maintenance), request);
-  const { hash, compactRevision, hashRevision, header } = answer;
+  const response = await unary(maintenance.hashKv.bind(maintenance), request);
+  const { hash, compactRevision, hashRevision, header } = response;
   // etcd 3.4 does not report which revision it hashed.
   return { revision: hashRevision || revision || (header?.revision ?? 0), compactRevision, hash };
 }

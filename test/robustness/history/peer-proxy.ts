@@ -111,7 +111,7 @@ export class PeerProxy {
   }
 
   /** Removes all faults. */
-  mend(): void {
+  heal(): void {
     this.#isDiscarding = false;
     this.#isCut = false;
     this.#delayMs = () => 0;

@@ -8,7 +8,7 @@ import { type Engine, TestCluster } from '../../support/cluster.ts';
 import { ENGINE_URL } from '../../support/database-engines.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { Calls, type Target, unary } from './calls.ts';
-import { doHarm, type Scene } from './faults.ts';
+import { injectFaults, type Scene } from './faults.ts';
 import { QUOTA_BYTES } from './fill.ts';
 import { Network, type NetworkOptions } from './network.ts';
 import { hashOf, observe } from './observer.ts';
@@ -107,18 +107,18 @@ async function load(scene: Scene, { seconds, minAcknowledged = 0 }: RunOptions):
     watchNowAndThen(scene, targets, signal),
     observe(scene, targets, signal),
   ];
-  const harm = doHarm(scene, signal);
+  const injecting = injectFaults(scene, signal);
   try {
     try {
       // A fault from which the cluster does not recover in time fails the run immediately.
-      await Promise.race([sleep(seconds * 1_000), harm]);
+      await Promise.race([sleep(seconds * 1_000), injecting]);
       const isEnough = () => signal.aborted || acknowledged(recorder.history) >= minAcknowledged;
-      await Promise.race([until('enough to judge', isEnough, ENOUGH_MS), harm]);
+      await Promise.race([until('enough to judge', isEnough, ENOUGH_MS), injecting]);
     } finally {
       abort.abort();
       await Promise.all([...clients, ...others]);
     }
-    await harm;
+    await injecting;
     await finish(scene, targets, watchers);
   } finally {
     for (const watcher of watchers) watcher.stop();
@@ -140,8 +140,8 @@ async function finish(
   const { lease } = first.client;
   const leases = async (): Promise<string[]> => {
     const list = lease.leaseLeases.bind(lease);
-    const answer = await unary(list, LeaseLeasesRequest.create({}));
-    return answer.leases.map(({ ID }) => ID.toString(16));
+    const response = await unary(list, LeaseLeasesRequest.create({}));
+    return response.leases.map(({ ID }) => ID.toString(16));
   };
   const gone = async () => ((await leases()).length === 0 ? true : undefined);
   await until('no leases', () => gone().catch(() => undefined), FINISH_MS);

@@ -34,8 +34,8 @@ export async function useKeys(
   const known = new Map<string, KeyValue | undefined>();
   for (let i = 0; !signal.aborted; i++) {
     const to = targets[random.below(targets.length)] as Target;
-    const answer = await useKey(calls, to, `${client}.${i}`, known, random);
-    await sleep(answer === undefined ? PAUSE_AFTER_FAILURE_MS : PAUSE_MS);
+    const response = await useKey(calls, to, `${client}.${i}`, known, random);
+    await sleep(response === undefined ? PAUSE_AFTER_FAILURE_MS : PAUSE_MS);
   }
 }
 
@@ -62,8 +62,8 @@ async function useKey(
   if (roll < 70) return calls.putIf(to, key, seen, value);
   if (roll < 85) {
     const list = seen?.value ?? '';
-    const isAnew = list === '' || list.length > MAX_LIST_CHARACTERS;
-    return calls.putIf(to, key, seen, isAnew ? value : `${list},${value}`, value);
+    const startsNewList = list === '' || list.length > MAX_LIST_CHARACTERS;
+    return calls.putIf(to, key, seen, startsNewList ? value : `${list},${value}`, value);
   }
   const names = [key, other];
   const compares = names.map((one) => ({
@@ -75,11 +75,11 @@ async function useKey(
     { kind: 'delete', key: other },
   ];
   const reads = names.map((one): TxnStep => ({ kind: 'get', key: one }));
-  const answer = await calls.txn(to, compares, success, reads);
-  for (const [at, step] of (answer?.steps ?? []).entries()) {
+  const response = await calls.txn(to, compares, success, reads);
+  for (const [at, step] of (response?.steps ?? []).entries()) {
     if (step.kind === 'get') known.set(names[at] as string, step.kv);
   }
-  return answer;
+  return response;
 }
 
 /** Picks a revision that this client has seen. It may have been compacted since. */

@@ -57,7 +57,7 @@ export class BulkTrial {
   readonly #freed = new Set<string>();
   #bulk: BulkOperations;
   #connection: EtcdConnection;
-  #said: string[] = [];
+  #problems: string[] = [];
 
   constructor(trialTarget: TrialTarget, seed: number) {
     this.seed = seed;
@@ -80,17 +80,17 @@ export class BulkTrial {
       const stopAgain = this.#writeMeanwhile([...plan.before.keys()]);
       const back = await this.#finish((sink) => this.#bulk.undo({ id }, sink));
       await stopAgain();
-      if (back.left !== 0) this.#wrong(`the undo skipped ${back.left} keys`);
+      if (back.left !== 0) this.#wrong(`the undo left ${back.left} keys unrestored`);
       await this.#checkKeys(plan, 'undone');
     } finally {
       await stop();
       this.#connection.dispose();
     }
-    return this.#said;
+    return this.#problems;
   }
 
   #wrong(what: string): void {
-    this.#said.push(`seed ${this.seed}: ${what}`);
+    this.#problems.push(`seed ${this.seed}: ${what}`);
   }
 
   /** Runs an operation to completion, resuming it after each interruption. */

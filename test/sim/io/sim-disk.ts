@@ -23,7 +23,7 @@ export interface DiskTrouble {
   shortWrites: number;
 }
 
-const SOUND: Omit<DiskTrouble, 'syncMs'> = {
+const HEALTHY: Omit<DiskTrouble, 'syncMs'> = {
   full: false,
   ioErrors: 0,
   lies: false,
@@ -59,16 +59,16 @@ export class SimDisk {
     this.world = world;
     this.chance = chance;
     this.#syncMs = chance.pick([0.2, 0.5, 2, 8]) ?? 0.5;
-    this.trouble = this.#sound();
+    this.trouble = this.#healthy();
     this.#count = count;
   }
 
   heal(): void {
-    this.trouble = this.#sound();
+    this.trouble = this.#healthy();
   }
 
-  #sound(): DiskTrouble {
-    return { ...SOUND, syncMs: this.#syncMs };
+  #healthy(): DiskTrouble {
+    return { ...HEALTHY, syncMs: this.#syncMs };
   }
 
   /** Simulates a power cut, which loses some or all unsynced data. */

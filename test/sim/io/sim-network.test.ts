@@ -3,7 +3,7 @@ import { Chance } from '../chance.ts';
 import { World } from '../world.ts';
 import { SimNetwork } from './sim-network.ts';
 
-const WAY = { from: 'a', to: 'b' };
+const LINK = { from: 'a', to: 'b' };
 
 function setUp() {
   const world = new World();
@@ -17,10 +17,10 @@ function setUp() {
     arrived,
     run,
     frame: (name: string) =>
-      network.transmit(WAY, frames, undefined, () => void arrived.push(name)),
+      network.transmit(LINK, frames, undefined, () => void arrived.push(name)),
     piece: (name: string) => {
       const options = { isStream: true };
-      network.transmit(WAY, snapshot, undefined, () => void arrived.push(name), options);
+      network.transmit(LINK, snapshot, undefined, () => void arrived.push(name), options);
     },
   };
 }

@@ -17,7 +17,7 @@ export interface NetworkTrouble {
   stallStream: number;
 }
 
-const SOUND: NetworkTrouble = {
+const HEALTHY: NetworkTrouble = {
   delayMs: 0.3,
   drop: 0,
   duplicate: 0,
@@ -41,7 +41,7 @@ export interface Lane {
 export class SimNetwork {
   readonly world: World;
   readonly chance: Chance;
-  trouble: NetworkTrouble = { ...SOUND };
+  trouble: NetworkTrouble = { ...HEALTHY };
   /** The listening endpoints, by "host:port". */
   readonly endpoints = new Map<string, SimEndpoint>();
   readonly #cuts = new Map<string, { mode: CutMode; count: number }>();
@@ -81,7 +81,7 @@ export class SimNetwork {
   }
 
   heal(): void {
-    this.trouble = { ...SOUND };
+    this.trouble = { ...HEALTHY };
     for (const link of [...this.#cuts.keys()]) this.#healLink(link);
   }
 

@@ -4,10 +4,10 @@ import type { KeyValue, Operation } from '../history.ts';
 export function describeOperation(operation: Operation): string {
   const { id, client, member, key, kind, invokedMs, returnedMs, outcome } = operation;
   const until = Number.isFinite(returnedMs) ? ms(returnedMs) : 'never';
-  const asked = details(operation.input);
-  const answered = outcome.ok ? details(outcome.output) : `${outcome.error} ${outcome.code}`;
+  const request = details(operation.input);
+  const result = outcome.ok ? details(outcome.output) : `${outcome.error} ${outcome.code}`;
   const about = key === '' ? kind : `${kind} ${JSON.stringify(key)}`;
-  return `#${id} client ${client} at ${member} [${ms(invokedMs)}, ${until}] ${about}${asked === '' ? '' : ` ${asked}`} -> ${answered}`;
+  return `#${id} client ${client} at ${member} [${ms(invokedMs)}, ${until}] ${about}${request === '' ? '' : ` ${request}`} -> ${result}`;
 }
 
 export function describeKv(kv: KeyValue | undefined): string {

@@ -32,7 +32,7 @@ describe('the key model', () => {
   });
 
   test('accepts only reads that match the state', () => {
-    const get = (answer: Held | 'absent') => op([{ kind: 'get', answer }]);
+    const get = (response: Held | 'absent') => op([{ kind: 'get', response }]);
     expect(step(held(), get(held()))).toEqual([held()]);
     expect(step(held(), get('absent'))).toEqual([]);
     expect(step('absent', get(held()))).toEqual([]);
@@ -43,8 +43,8 @@ describe('the key model', () => {
 
   test('fills in unknown fields of the state from a read', () => {
     const state = held({ mod: undefined });
-    expect(step(state, op([{ kind: 'get', answer: held() }]))).toEqual([held()]);
-    expect(step('any', op([{ kind: 'get', answer: held() }]))).toEqual([held()]);
+    expect(step(state, op([{ kind: 'get', response: held() }]))).toEqual([held()]);
+    expect(step('any', op([{ kind: 'get', response: held() }]))).toEqual([held()]);
   });
 
   test('accepts a delete only if its result matches whether the key exists', () => {
@@ -96,8 +96,8 @@ describe('a guard', () => {
   test('that holds narrows an unknown field of the state', () => {
     const unsure = held({ mod: undefined });
     const guard: Guard = { target: 'mod', is: '=', operand: 8 };
-    const read: Action = { kind: 'get', answer: held({ mod: 8 }) };
-    const wrong: Action = { kind: 'get', answer: held({ mod: 9 }) };
+    const read: Action = { kind: 'get', response: held({ mod: 8 }) };
+    const wrong: Action = { kind: 'get', response: held({ mod: 9 }) };
     expect(step(unsure, op([read], { guards: [guard] }))).toHaveLength(1);
     expect(step(unsure, op([wrong], { guards: [guard] }))).toEqual([]);
     // With an unknown value, the guard may either fail or hold.

@@ -19,8 +19,8 @@ export type Guard =
 
 export type Action =
   | { kind: 'put'; value: string; before?: KeyState | undefined }
-  /** `answer` is undefined if no response arrived. */
-  | { kind: 'get'; answer: KeyState | undefined }
+  /** `response` is undefined if no response arrived. */
+  | { kind: 'get'; response: KeyState | undefined }
   | { kind: 'delete'; deleted: boolean | undefined; before?: KeyState | undefined };
 
 /** The effect of a call on one key, as an etcd transaction. Put, get and delete are its simplest cases. */
@@ -118,7 +118,7 @@ function run(
 
 function act(state: KeyState, action: Action, revision: number | undefined): KeyState | undefined {
   if (action.kind === 'get')
-    return action.answer === undefined ? state : meet(state, action.answer);
+    return action.response === undefined ? state : meet(state, action.response);
   const before = action.before === undefined ? state : meet(state, action.before);
   if (before === undefined || isOlder(revision, before)) return undefined;
   if (action.kind === 'delete') {

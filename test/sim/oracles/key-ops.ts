@@ -19,7 +19,7 @@ export function keyOpsOf(operation: KvOperation, keys: Iterable<string>): Map<st
     case 'put':
       return plain({ kind: 'put', value: operation.input.value });
     case 'get':
-      return plain({ kind: 'get', answer: answer(operation.outcome) });
+      return plain({ kind: 'get', response: stateRead(operation.outcome) });
     case 'delete': {
       const deleted = operation.outcome.ok ? operation.outcome.output.deleted > 0 : undefined;
       return plain({ kind: 'delete', deleted });
@@ -34,7 +34,9 @@ export function keyOpsOf(operation: KvOperation, keys: Iterable<string>): Map<st
   }
 }
 
-function answer(outcome: Extract<KvOperation, { kind: 'get' }>['outcome']): KeyState | undefined {
+function stateRead(
+  outcome: Extract<KvOperation, { kind: 'get' }>['outcome'],
+): KeyState | undefined {
   return outcome.ok ? shown(outcome.output.kv) : undefined;
 }
 
@@ -46,7 +48,7 @@ function casOp(operation: Extract<KvOperation, { kind: 'cas' | 'append' }>): Key
     succeeded: outcome.ok ? outcome.output.succeeded : undefined,
     revision: outcome.ok && outcome.output.succeeded ? outcome.output.revision : undefined,
     success: [{ kind: 'put', value: input.value }],
-    failure: [{ kind: 'get', answer: outcome.ok ? shown(outcome.output.kv) : undefined }],
+    failure: [{ kind: 'get', response: outcome.ok ? shown(outcome.output.kv) : undefined }],
   };
 }
 
@@ -83,7 +85,7 @@ function actions(key: string, steps: readonly TxnStep[], outputs: TxnStepOutput[
     }
     // A read of a past revision does not constrain the current state.
     if (step.revision !== undefined && step.revision > 0) return [];
-    return [{ kind: 'get', answer: output?.kind === 'get' ? shown(output.kv) : undefined }];
+    return [{ kind: 'get', response: output?.kind === 'get' ? shown(output.kv) : undefined }];
   });
 }
 
@@ -98,7 +100,7 @@ function rangeOps(
   const rows = new Map<string, KeyValue>(kvs.map((kv) => [kv.key, kv]));
   for (const key of new Set([...keys, ...rows.keys()])) {
     if (!inRange(key, start, input.end)) continue;
-    const get: Action = { kind: 'get', answer: shown(rows.get(key)) };
+    const get: Action = { kind: 'get', response: shown(rows.get(key)) };
     ops.set(key, { ...PLAIN, succeeded: true, revision, success: [get] });
   }
   return ops;

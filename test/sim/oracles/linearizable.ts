@@ -136,27 +136,27 @@ function timesOf(
 
 /** Returns a function for the latest time at which a revision became visible: in a response, or applied by a member. */
 function firstSeen(operations: readonly KvOperation[], truth: Truth): (revision: number) => number {
-  const answers = operations.flatMap(({ outcome, returnedMs }) =>
+  const responses = operations.flatMap(({ outcome, returnedMs }) =>
     outcome.ok ? [{ revision: outcome.output.revision, returnedMs }] : [],
   );
   for (const { revision, appliedMs } of truth.revisions.values()) {
-    if (appliedMs !== undefined) answers.push({ revision, returnedMs: appliedMs });
+    if (appliedMs !== undefined) responses.push({ revision, returnedMs: appliedMs });
   }
-  answers.sort((a, b) => b.revision - a.revision);
+  responses.sort((a, b) => b.revision - a.revision);
   let earliest = NEVER;
-  for (const answer of answers) {
-    earliest = Math.min(earliest, answer.returnedMs);
-    answer.returnedMs = earliest;
+  for (const response of responses) {
+    earliest = Math.min(earliest, response.returnedMs);
+    response.returnedMs = earliest;
   }
   return (revision) => {
     let low = 0;
-    let high = answers.length;
+    let high = responses.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((answers[middle]?.revision as number) >= revision) low = middle + 1;
+      if ((responses[middle]?.revision as number) >= revision) low = middle + 1;
       else high = middle;
     }
-    return answers[low - 1]?.returnedMs ?? NEVER;
+    return responses[low - 1]?.returnedMs ?? NEVER;
   };
 }
 

@@ -63,8 +63,8 @@ test('the quota oracle enforces the alarm until a disarm is requested', () => {
 test('the quota oracle ignores a lagging member’s old alarm, but enforces a newly raised one', () => {
   const lagging = [seen(10, true), seen(55, true, 'm1')];
   expect(found(lagging, put(60, 70), disarm(40, 50))).toEqual([]);
-  const anew = [seen(10, true), seen(52, false), seen(55, true)];
-  expect(found(anew, put(60, 70), disarm(40, 50))).toEqual([60]);
+  const raisedAgain = [seen(10, true), seen(52, false), seen(55, true)];
+  expect(found(raisedAgain, put(60, 70), disarm(40, 50))).toEqual([60]);
 });
 
 test('the quota oracle allows deletes during the alarm', () => {

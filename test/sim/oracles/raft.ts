@@ -22,14 +22,14 @@ export function checkRaft(history: History): Violation[] {
 /** Election safety: at most one leader in a term. */
 function checkElections({ observations, logs }: History, findings: Findings): void {
   const leaderOf = new Map<number, string>();
-  const told = new Set<string>();
+  const reported = new Set<string>();
   for (const { role, term, member, atMs } of [...observations, ...logs]) {
     if (role !== 'leader') continue;
     const other = leaderOf.get(term) ?? member;
     leaderOf.set(term, other);
     const name = `${term} ${member}`;
-    if (other === member || told.has(name)) continue;
-    told.add(name);
+    if (other === member || reported.has(name)) continue;
+    reported.add(name);
     findings.add(
       'election safety',
       `term ${term} has two leaders: ${other}, and ${member} at ${atMs} ms`,

@@ -49,15 +49,15 @@ function place(operations: readonly KvOperation[], truth: Truth): Placed[] {
 }
 
 function checkRealTime(placed: readonly Placed[], findings: Findings): void {
-  const byAnswer = placed.filter(({ operation }) => operation.outcome.ok);
-  byAnswer.sort((a, b) => a.operation.returnedMs - b.operation.returnedMs);
+  const byReturn = placed.filter(({ operation }) => operation.outcome.ok);
+  byReturn.sort((a, b) => a.operation.returnedMs - b.operation.returnedMs);
   const byCall = placed.filter(({ operation }) => !isSerializable(operation));
   byCall.sort((a, b) => a.operation.invokedMs - b.operation.invokedMs);
-  let answered = 0;
+  let returned = 0;
   let highest: Placed | undefined;
   for (const later of byCall) {
-    for (; answered < byAnswer.length; answered++) {
-      const earlier = byAnswer[answered] as Placed;
+    for (; returned < byReturn.length; returned++) {
+      const earlier = byReturn[returned] as Placed;
       if (earlier.operation.returnedMs >= later.operation.invokedMs) break;
       if (earlier.revision > (highest?.revision ?? 0)) highest = earlier;
     }

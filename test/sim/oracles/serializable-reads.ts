@@ -35,11 +35,11 @@ function checkFuture(reads: readonly Read[], truth: Truth, findings: Findings): 
     writer === undefined ? [] : [{ revision, writer }],
   );
   writes.sort((a, b) => b.writer.invokedMs - a.writer.invokedMs);
-  const byAnswer = reads.filter(({ outcome }) => outcome.ok);
-  byAnswer.sort((a, b) => b.returnedMs - a.returnedMs);
+  const byReturn = reads.filter(({ outcome }) => outcome.ok);
+  byReturn.sort((a, b) => b.returnedMs - a.returnedMs);
   let called = 0;
   let lowest: (typeof writes)[number] | undefined;
-  for (const read of byAnswer) {
+  for (const read of byReturn) {
     for (; called < writes.length; called++) {
       const write = writes[called] as (typeof writes)[number];
       if (write.writer.invokedMs <= read.returnedMs) break;

@@ -174,7 +174,7 @@ export class Truth {
   }
 
   #takeEvents(item: Extract<WatchItem, { kind: 'events' }>, whole: boolean): void {
-    const told = new Set<Revision>();
+    const reported = new Set<Revision>();
     for (const { type, kv } of item.events) {
       const entry = this.#entry(kv.modRevision);
       const isKnown = entry.effects.some(({ key }) => key === kv.key);
@@ -182,9 +182,9 @@ export class Truth {
         entry.effects.push({ type, key: kv.key, value: kv.value, lease: leaseId(kv.lease) });
       }
       if (!entry.watched.has(kv.key)) entry.watched.set(kv.key, kv);
-      told.add(entry);
+      reported.add(entry);
     }
-    if (whole) for (const entry of told) entry.isComplete = true;
+    if (whole) for (const entry of reported) entry.isComplete = true;
   }
 
   /** Attributes each unclaimed revision to the only operation without a response that could have written it. */
@@ -238,9 +238,9 @@ export class Truth {
     const uncertain = uncertainKeys(operations, history);
     for (let at = 2; at <= this.lastRevision; at++) {
       const entry = this.revisions.get(at);
-      const told = new Set(entry?.effects.map(({ key }) => key));
+      const reported = new Set(entry?.effects.map(({ key }) => key));
       if (entry?.isComplete !== true) {
-        for (const key of uncertain) if (!told.has(key)) this.#push(key, at, 'any');
+        for (const key of uncertain) if (!reported.has(key)) this.#push(key, at, 'any');
       }
       for (const effect of entry?.effects ?? []) this.#apply(effect, entry as Revision);
     }

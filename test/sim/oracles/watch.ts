@@ -174,7 +174,7 @@ class Follower {
   }
 
   /** Reports every relevant revision up to `until` that is not covered and did not arrive. */
-  #expectAll(until: number, rule: string, complaint: string): void {
+  #expectAll(until: number, rule: string, detail: string): void {
     if (this.#covered === undefined || until <= this.#covered) return;
     const isAll = this.#truth.seesAll(this.#watch);
     let at = firstAbove(this.#revisions, this.#covered);
@@ -182,18 +182,18 @@ class Follower {
     for (; at < this.#revisions.length && (this.#revisions[at] as number) <= until; at++) {
       const revision = this.#revisions[at] as number;
       // Every revision has an event, so a watch of all keys must see every revision.
-      if (isAll && revision > expected) this.#missing(expected, rule, complaint);
+      if (isAll && revision > expected) this.#missing(expected, rule, detail);
       expected = revision + 1;
       if (this.#seen.has(revision) || this.#concerned(revision).length === 0) continue;
-      this.#missing(revision, rule, complaint);
+      this.#missing(revision, rule, detail);
     }
     this.#covered = until;
   }
 
-  #missing(revision: number, rule: string, complaint: string): void {
+  #missing(revision: number, rule: string, detail: string): void {
     const { writer } = this.#truth.revisions.get(revision) ?? {};
     const by = writer === undefined ? '' : ` (written by #${writer.id})`;
-    this.#add(rule, `revision ${revision}${by} ${complaint}`);
+    this.#add(rule, `revision ${revision}${by} ${detail}`);
   }
 
   #concerned(revision: number): Effect[] {

@@ -58,7 +58,7 @@ function until(calls: readonly KeyCall[], atMs: number): KeyCall[] {
     const { guards, foreignGuards, success, failure } = call.op;
     const blank = (actions: typeof success) =>
       actions.map((action) => {
-        if (action.kind === 'get') return { kind: 'get', answer: undefined } as const;
+        if (action.kind === 'get') return { kind: 'get', response: undefined } as const;
         return action.kind === 'put' ? action : ({ kind: 'delete', deleted: undefined } as const);
       });
     const branches = { success: blank(success), failure: blank(failure) };

@@ -59,7 +59,7 @@ interface Frame<State> extends Taken {
   /** The definite calls that may take effect next, the most promising last. */
   candidates: number[];
   /** The time of the earliest outstanding response. Calls invoked later cannot take effect yet. */
-  firstAnswer: number;
+  firstResponse: number;
   /** The successors of the current point, the most promising last. */
   open: { candidate: number; point: Point<State> }[];
   /** The point whose unknown calls remain to be tried, which happens only if no definite call works. */
@@ -137,18 +137,18 @@ class Search<State, Op> {
   /** Creates a frame. Any call invoked before all outstanding responses may take effect next. */
   #frame(taken: Taken, point: Point<State>): Frame<State> {
     const candidates: number[] = [];
-    let firstAnswer = Number.POSITIVE_INFINITY;
+    let firstResponse = Number.POSITIVE_INFINITY;
     for (let i = taken.base; i < this.#definite.length; i++) {
       const call = this.#at(this.#definite[i] as number);
-      if (call.invoke > firstAnswer) break;
+      if (call.invoke > firstResponse) break;
       if (((taken.mask >> BigInt(i - taken.base)) & 1n) === 1n) continue;
-      firstAnswer = Math.min(firstAnswer, call.complete);
+      firstResponse = Math.min(firstResponse, call.complete);
       candidates.push(i);
     }
     const completes = (i: number) => this.#at(this.#definite[i] as number).complete;
     candidates.sort((a, b) => completes(b) - completes(a));
     const rest = { points: [point], seen: 0, open: [], unknownFrom: undefined };
-    return { ...taken, candidates, firstAnswer, ...rest };
+    return { ...taken, candidates, firstResponse, ...rest };
   }
 
   /** Expands the frame's next point with each candidate definite call. */
@@ -180,7 +180,7 @@ class Search<State, Op> {
   #tryUnknown(frame: Frame<State>, from: Point<State>): void {
     frame.unknownFrom = undefined;
     for (const [i, index] of this.#unknown.entries()) {
-      if (this.#at(index).invoke > frame.firstAnswer) break;
+      if (this.#at(index).invoke > frame.firstResponse) break;
       const bit = 1n << BigInt(i);
       if ((from.used & bit) !== 0n) continue;
       for (const point of this.#step(from, index)) {

@@ -15,8 +15,8 @@ function search(left: readonly KvOperation[], done: readonly KvOperation[]): boo
     if (isLate) return false;
     const store = new Store();
     for (const operation of done) store.run(operation);
-    const answered = store.run(next);
-    if (next.outcome.ok && !isDeepStrictEqual(answered.outcome, next.outcome)) return false;
+    const completed = store.run(next);
+    if (next.outcome.ok && !isDeepStrictEqual(completed.outcome, next.outcome)) return false;
     return search(
       left.filter((one) => one !== next),
       [...done, next],

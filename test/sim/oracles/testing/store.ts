@@ -16,7 +16,7 @@ export class Store {
     const { key } = operation;
     switch (operation.kind) {
       case 'get':
-        return answered(operation, {
+        return completed(operation, {
           revision,
           kv: this.at(key, operation.input.revision || revision),
         });
@@ -24,15 +24,15 @@ export class Store {
         const at = operation.input.revision || revision;
         const keys = [...this.#versions.keys()].filter((k) => inRange(k, key, operation.input.end));
         const kvs = keys.sort().flatMap((k) => this.at(k, at) ?? []);
-        return answered(operation, { revision, kvs, count: kvs.length });
+        return completed(operation, { revision, kvs, count: kvs.length });
       }
       case 'put':
         this.write([{ kind: 'put', key, ...operation.input }]);
-        return answered(operation, { revision: this.revision });
+        return completed(operation, { revision: this.revision });
       case 'delete': {
         const [output] = this.write([{ kind: 'delete', key }]);
         const deleted = output?.kind === 'delete' ? output.deleted : 0;
-        return answered(operation, { revision: this.revision, deleted });
+        return completed(operation, { revision: this.revision, deleted });
       }
       case 'cas':
       case 'append': {
@@ -41,7 +41,7 @@ export class Store {
         const succeeded = (kv?.modRevision ?? 0) === expectedModRevision;
         if (succeeded) this.write([{ kind: 'put', key, value, lease: '0' }]);
         const shown = succeeded ? undefined : kv;
-        return answered(operation, { revision: this.revision, succeeded, kv: shown });
+        return completed(operation, { revision: this.revision, succeeded, kv: shown });
       }
       case 'txn': {
         const { compares, success, failure } = operation.input;
@@ -49,7 +49,7 @@ export class Store {
           (compare) => (this.at(compare.key)?.modRevision ?? 0) === compare.modRevision,
         );
         const steps = this.write(succeeded ? success : failure);
-        return answered(operation, { revision: this.revision, succeeded, steps });
+        return completed(operation, { revision: this.revision, succeeded, steps });
       }
     }
   }
@@ -91,6 +91,6 @@ export class Store {
   }
 }
 
-function answered(operation: KvOperation, output: object): KvOperation {
+function completed(operation: KvOperation, output: object): KvOperation {
   return { ...operation, outcome: { ok: true, output } } as KvOperation;
 }

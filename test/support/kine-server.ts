@@ -12,7 +12,7 @@ import {
 import { KVClient } from '#remote/clients.ts';
 import { TestServer } from '#remote/testing/server.ts';
 import { compareMod, deleteOp } from '#services/keys/keys.ts';
-import { ensureKine } from './kine.mjs';
+import { builtSqliteKine } from './kine.mjs';
 import { removeDir, tempDir } from './tools.ts';
 
 const CONCURRENT_WRITES = 8;
@@ -27,7 +27,7 @@ export class TestKine {
     const sqlite = `sqlite://${join(this.#dir, 'state.db')}?_journal_mode=WAL&_busy_timeout=30000&_synchronous=OFF&_txlock=immediate`;
     this.url = `unix://${join(this.#dir, 'kine.sock')}`;
     this.#server = new TestServer(
-      [ensureKine({ withSqlite: true }) as string],
+      [builtSqliteKine() as string],
       [
         '--listen-address',
         this.url,

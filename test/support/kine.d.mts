@@ -1,3 +1,3 @@
 export const KINE_VERSION: string;
-export function hasSqliteKine(): boolean;
+export function builtSqliteKine(): string | undefined;
 export function ensureKine(options?: { withSqlite?: boolean }): string | undefined;

@@ -1,5 +1,5 @@
 // Builds kine, which serves part of etcd's API from a SQL database. The app is tested against it, and it is the
-// baseline for benchmarks of our database-backed nodes.
+// baseline for benchmarks of our database-backed nodes. Run as a command, it builds the variant that the tests use.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -11,20 +11,20 @@ export const KINE_VERSION = '0.17.6';
 
 const BUILD_TIMEOUT_MS = 600_000;
 
-/** Returns whether kine with SQLite has been built, or can be. */
-export function hasSqliteKine() {
-  return existsSync(pathOf(true)) || has('go', 'gcc');
+/** Returns the path of kine with SQLite, or undefined. Tests must not build it, because that exceeds their timeouts. */
+export function builtSqliteKine() {
+  return existsSync(pathOf(true)) ? pathOf(true) : undefined;
 }
 
 function pathOf(withSqlite) {
   return inCache(`kine-${KINE_VERSION}${withSqlite ? '-sqlite' : ''}`, 'kine');
 }
 
-/** Returns kine's path, building it once for all checkouts. Returns undefined if it is missing and Go is too. */
+/** Returns kine's path, building it once for all checkouts. Returns undefined if it is missing and cannot be built. */
 export function ensureKine({ withSqlite = false } = {}) {
   const path = pathOf(withSqlite);
   if (existsSync(path)) return path;
-  if (!has('go')) return undefined;
+  if (!has('go') || (withSqlite && !has('gcc'))) return undefined;
   mkdirSync(dirname(path), { recursive: true });
   const env = { ...goEnvironment(), GOBIN: dirname(path) };
   // Optimizing SQLite would take minutes.
@@ -37,4 +37,9 @@ export function ensureKine({ withSqlite = false } = {}) {
   });
   if (status !== 0) throw new Error(`kine was not built: ${stderr}`);
   return path;
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const path = ensureKine({ withSqlite: true });
+  console.log(`kine ${KINE_VERSION}: ${path ?? 'LEFT OUT, it needs Go and gcc to build'}`);
 }

@@ -184,12 +184,19 @@ async function buildEtcds(...versions) {
   await check('etcd in other versions', inSpareTime(start));
 }
 
+async function buildKine() {
+  if (flags['no-download']) return;
+  await check('kine', (options) => spawnFile('test/support/kine.mjs', options));
+}
+
 async function testRest() {
   process.env.TEST_TIER = 'full';
   if (!(await buildIfNeeded()) || !(await provide(ALL_PROGRAMS))) return;
   const before = etcdVersions().map(({ version }) => version);
   const etcds = buildEtcds();
+  const kine = buildKine();
   await vitest(['unit', 'component'], 'full');
+  await kine;
   await playwright('end-to-end tests', 'full', [...ONLY_FULL, '--grep-invert', LOADS]);
   await etcds;
   const added = etcdVersions().filter(({ version }) => !before.includes(version));

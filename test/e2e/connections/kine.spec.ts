@@ -1,6 +1,6 @@
 import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects.ts';
 import { inFull } from '../../support/full.ts';
-import { hasSqliteKine } from '../../support/kine.mjs';
+import { builtSqliteKine } from '../../support/kine.mjs';
 import { TestKine } from '../../support/kine-server.ts';
 import { expect, goTo, healthy, screenshots, test } from '../fixtures.ts';
 
@@ -8,7 +8,7 @@ test(
   'opens kine on a Unix socket read-only, with only the views that it supports',
   inFull,
   async ({ page }) => {
-    test.skip(!hasSqliteKine(), 'kine cannot be built');
+    test.skip(builtSqliteKine() === undefined, 'kine has not been built');
     const kine = await TestKine.start();
     try {
       await kine.create(storedObjects().map(({ key, value }) => [key, value]));

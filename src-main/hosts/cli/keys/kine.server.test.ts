@@ -11,7 +11,7 @@ import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects
 import { bytes, openApp, TestClient, text } from '#services/testing/client.ts';
 import { startMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { hasSqliteKine } from '#test/support/kine.mjs';
+import { builtSqliteKine } from '#test/support/kine.mjs';
 import { TestKine } from '#test/support/kine-server.ts';
 import { TestPostgres } from '#test/support/postgres.ts';
 import { has, programPath } from '#test/support/programs/find.mjs';
@@ -19,10 +19,10 @@ import { removeDir, tempDir } from '#test/support/tools.ts';
 import { type Said, said } from '../testing/in-process.ts';
 
 const TOTAL = 12_009;
-const SET_UP_MS = 900_000;
+const SET_UP_MS = 300_000;
 const TEXT_KEYS = ['!first', '/a', '/a b', '/a/b', 'plain', '~last', 'ÿ/x', '中文/键', '😀'];
 const BINARY_KEYS = [Buffer.from('/a\0b'), Buffer.from([0xff, 0xff, 1])];
-const isAvailable = hasSqliteKine() && has('etcdctl');
+const isAvailable = builtSqliteKine() !== undefined && has('etcdctl');
 
 let dir: string;
 beforeAll(() => {

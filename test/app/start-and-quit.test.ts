@@ -19,7 +19,7 @@ async function run<T = Found>(dir: string, ...args: string[]): Promise<T> {
   return JSON.parse(stdout) as T;
 }
 
-/** Starts the app with these settings, runs `look`, quits the app, and returns the result. */
+/** Starts the app with these settings, runs `check`, quits the app, and returns the result. */
 async function during<T>(dir: string, settings: object, check: () => Promise<T>): Promise<T> {
   await writeFile(join(dir, 'settings.json'), JSON.stringify(settings));
   const app = raftdeck(['serve', '--no-open', '--data-dir', dir]);

@@ -100,6 +100,40 @@ test(
 );
 
 test(
+  'keys that conflict at the same revision each keep their own merge',
+  inFull,
+  async ({ page, etcd3: client }) => {
+    for (const key of ['/port', '/user']) await client.put(key).value('old');
+    await goTo(page, 'keys');
+    await edit(page, '/port', '6000');
+    await edit(page, '/user', 'admin');
+    await client
+      .if('/port', 'Value', '==', 'old')
+      .then(client.put('/port').value('7000'), client.put('/user').value('root'))
+      .commit();
+    await page.getByTestId('changes-review').click();
+    await page.getByTestId('changes-save').click();
+    await page.getByRole('button', { name: 'Merge…' }).first().click();
+    const result = page.getByTestId('merge-result');
+    await expect(result).toHaveText('6000');
+    await result.fill('6500');
+    await row(page, '/user').click();
+    await expect(result).toHaveText('admin');
+    await page.getByTestId('merge-take').getByRole('radio', { name: 'Yours' }).click();
+    await page.getByTestId('merge-later').click();
+    await goTo(page, 'overview');
+    await goTo(page, 'keys');
+    await row(page, '/port').click();
+    await expect(result).toHaveText('6500');
+    await page.getByTestId('merge-later').click();
+    await page.getByTestId('changes-review').click();
+    await page.getByTestId('changes-save').click();
+    await expect(page.getByTestId('toast')).toContainText('Saved 2 changes');
+    expect(await client.getAll().strings()).toEqual({ '/port': '6500', '/user': 'admin' });
+  },
+);
+
+test(
   'changes above the transaction limit are split only on request',
   inFull,
   async ({ page, etcd3: client }) => {

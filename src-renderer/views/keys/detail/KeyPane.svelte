@@ -353,14 +353,13 @@ function choose(next: ViewKind | 'auto'): void {
           <KubernetesWriteWarning places={[{ key, isPrefix: false }]} />
         {/if}
         {#if merge !== null}
-          {#key merge.theirs.modRevision}
+          {#key merge.model}
             <MergePane
               bind:this={mergePane}
               {draft}
               theirs={merge.theirs}
-              base={merge.base}
+              model={merge.model}
               {hasOtherChanges}
-              theirText={merge.theirText}
               {refusal}
               onsave={async (merged) => afterSave(await editor.saveMerged(draft, merged))}
               ondiscard={() => editor.discard(draft)}

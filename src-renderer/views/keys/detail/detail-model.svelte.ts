@@ -89,17 +89,7 @@ export class DetailModel {
     return detail.modRevision === draft.baseModRevision ? null : detail.modRevision;
   });
 
-  /** The inputs for a line merge after a conflict, in the draft's notation. Null if a line merge is not possible. */
-  readonly merge: { theirs: KeyDetail; theirText: string; base: string } | null = $derived.by(
-    () => {
-      const { draft } = this;
-      if (draft?.save.kind !== 'conflict' || draft.save.theirs === null) return null;
-      const { theirs } = draft.save;
-      const theirText = draft.mode === 'base64' ? null : draft.shownAs(theirs.value);
-      const base = draft.baseText;
-      return theirText === null || base === null ? null : { theirs, theirText, base };
-    },
-  );
+  readonly merge = $derived(this.draft?.merge() ?? null);
 
   /**
    * Starts a draft. Returns `open` if the key already has one, `full` if there are too many drafts, `refused` if

@@ -1,5 +1,4 @@
 <script lang="ts">
-import { untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import type { KeyDetail } from '#contract/keys/rows.ts';
@@ -12,13 +11,12 @@ import { kindLabel } from '../kind-label.ts';
 import { keyDetailMessages } from '../messages.ts';
 import { TextIssue } from '../text-issue.svelte.ts';
 import ConflictHead from './ConflictHead.svelte';
-import { type Choice, type Decision, MergeModel } from './merge.svelte.ts';
+import type { Choice, Decision, MergeModel } from './merge.svelte.ts';
 
 interface Props {
   draft: Draft;
   theirs: KeyDetail;
-  base: string;
-  theirText: string;
+  model: MergeModel;
   /** The reason that saving is disabled, or null. */
   refusal: string | null;
   onsave: (text: string) => void;
@@ -28,17 +26,8 @@ interface Props {
   hasOtherChanges: boolean;
 }
 
-const {
-  draft,
-  theirs,
-  base,
-  theirText,
-  refusal,
-  onsave,
-  ondiscard,
-  onkeep,
-  hasOtherChanges,
-}: Props = $props();
+const { draft, theirs, model, refusal, onsave, ondiscard, onkeep, hasOtherChanges }: Props =
+  $props();
 const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
@@ -48,7 +37,6 @@ const MAX_BLOCKS = 200;
 /** The maximum number of lines shown for each side of a block. */
 const MAX_LINES = 60;
 
-const model = untrack(() => new MergeModel(base, theirText, draft.text));
 const checked = new TextIssue(() => ({ language: draft.checkedAs, text: model.text }));
 let list: HTMLElement | undefined = $state();
 let editor: CodeEditor | undefined = $state();
@@ -201,12 +189,12 @@ function choose(index: number, choice: Choice): void {
     <Button onclick={onkeep} testid="merge-keep">{viewMessages('keepEditing')}</Button>
     <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
     {#if hasOtherChanges}
-      <Button disabled={model.open > 0} testid="merge-later" onclick={() => draft.rebase(model.text)}>
+      <Button variant="primary" disabled={model.open > 0} testid="merge-later" onclick={() => draft.rebase(model.text)}>
         {viewMessages('saveLater')}
       </Button>
     {/if}
     <Button
-      variant="primary"
+      variant={hasOtherChanges ? 'default' : 'primary'}
       kbd={app.shortcuts.display('mod+s')}
       disabled={model.open > 0 || refusal !== null}
       title={refusal ?? (model.open > 0 ? w('mergeSaveRefused') : '')}

@@ -38,12 +38,13 @@ export class MergeModel {
     this.decisions = decisions;
   }
 
-  readonly conflicts: number = $derived(
-    this.decisions.filter((decision) => decision.chunk.kind === 'conflict').length,
-  );
-  readonly open: number = $derived(
-    this.decisions.filter((decision) => decision.choice === null).length,
-  );
+  get conflicts(): number {
+    return this.decisions.filter((decision) => decision.chunk.kind === 'conflict').length;
+  }
+
+  get open(): number {
+    return this.decisions.filter((decision) => decision.choice === null).length;
+  }
 
   choose(index: number, choice: Choice): void {
     const chosen = this.decisions[index];

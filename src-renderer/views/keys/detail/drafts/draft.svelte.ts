@@ -6,6 +6,7 @@ import { parseHexText, toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson, minifyJson } from '#lib/text/json-text.ts';
 import { countChanged, diffLines, splitLines } from '#lib/text/line-diff.ts';
 import { format, type Language } from '../code-editor/languages.ts';
+import { MergeModel } from '../conflicts/merge.svelte.ts';
 import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
 
 /** The notations in which a value can be edited. */
@@ -67,6 +68,7 @@ export class Draft {
   /** The editor uses LF only, so CRLF is restored on save. Values with mixed line endings are edited as hex. */
   readonly lineEnding: LineEnding;
   readonly #wasJson: boolean;
+  readonly #merges = new WeakMap<SaveState, MergeModel>();
   /** The value that the draft is based on. */
   baseValue = $state.raw<Uint8Array>(new Uint8Array());
   /** The mod revision that a save expects. 0 means that the key does not exist and the save creates it. */
@@ -182,6 +184,17 @@ export class Draft {
   /** Returns bytes in the draft's notation, or null if that notation cannot represent them. */
   shownAs(bytes: Uint8Array): string | null {
     return decode(bytes, this.mode, this.oneLine);
+  }
+
+  /** Returns the merge of the current conflict, which lasts as long as the conflict. Null if lines cannot be merged. */
+  merge(): { theirs: KeyDetail; model: MergeModel } | null {
+    const { save, baseText } = this;
+    if (save.kind !== 'conflict' || save.theirs === null) return null;
+    const theirText = this.mode === 'base64' ? null : this.shownAs(save.theirs.value);
+    if (theirText === null || baseText === null) return null;
+    const model = this.#merges.get(save) ?? new MergeModel(baseText, theirText, this.text);
+    this.#merges.set(save, model);
+    return { theirs: save.theirs, model };
   }
 
   record(): DraftRecord {

@@ -136,6 +136,35 @@ test(
   },
 );
 
+test(
+  'the History tab of a key reports a change, and restores nothing over it',
+  inFull,
+  async ({ page, target: { client } }) => {
+    for (const value of ['first', 'second']) await client.put('/a', value);
+    await goTo(page, 'keys');
+    await page.getByTestId('key-row').click();
+    await page.getByRole('tab', { name: 'History' }).click();
+    const versions = page.getByTestId('history-row');
+    const outdated = page.getByTestId('history-outdated');
+    await versions.nth(1).click();
+    await page.getByTestId('history-restore').click();
+    await client.put('/a', 'third');
+    await expect(outdated).toBeVisible();
+    await expect(page.getByTestId('key-version')).toHaveText('3');
+    await expect(versions).toHaveText([/put(?!.*current)/s, /created/]);
+    await screenshots(page, 'live-history');
+    await page.getByTestId('restore-confirm').click();
+    await expect(page.getByTestId('toast')).toContainText('nothing was written');
+    await expect(versions).toHaveText([/current/, /put/, /created/]);
+
+    await client.delete('/a');
+    await expect(page.getByTestId('key-tab')).toContainText('deleted');
+    await outdated.getByRole('button', { name: 'Refresh' }).click();
+    await expect(versions.first()).toHaveAttribute('data-kind', 'delete');
+    await expect(outdated).toBeHidden();
+  },
+);
+
 test.describe('on a hung etcd', inFull, () => {
   test.use({ where: 'a remote etcd' });
   test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');

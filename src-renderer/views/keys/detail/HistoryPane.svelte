@@ -18,6 +18,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
 import { isTextField } from '#lib/keyboard.ts';
 import { undoAction } from '#lib/undo-edit.ts';
+import { keysMessages } from '../messages.ts';
 import CopyAs from './CopyAs.svelte';
 import type { ViewKind } from './content.ts';
 import { type HistoryEntry, KeyHistory } from './key-history.svelte.ts';
@@ -28,8 +29,12 @@ interface Props {
   key: Uint8Array;
   client: ContractClient;
   clusterId: string;
-  /** The current mod revision of the key, or 0 if the key does not exist. */
+  /** The mod revision of the key when the list was read, or 0 if the key did not exist. */
   modRevision: number;
+  /** Whether the key has changed since. */
+  isOutdated: boolean;
+  /** Whether `modRevision` was read at a past revision. */
+  isPast: boolean;
   view: ViewKind;
   /** Whether the user chose to see the stored bytes instead of the decoded value. */
   isRaw: boolean;
@@ -38,8 +43,8 @@ interface Props {
   reach: Reach;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  onrestored: (revision: number) => void;
-  onundone: () => void;
+  /** Reads the key again. */
+  onrefresh: () => void;
   onback: () => void;
 }
 
@@ -48,17 +53,19 @@ const {
   client,
   clusterId,
   modRevision,
+  isOutdated,
+  isPast,
   view,
   isRaw,
   isWritable,
   reach,
   refusal,
-  onrestored,
-  onundone,
+  onrefresh,
   onback,
 }: Props = $props();
 const app = useApp();
 const w = useMessages(keyDetailMessages);
+const viewMessages = useMessages(keysMessages);
 
 const history = untrack(() => new KeyHistory(client, clusterId, key));
 let list: VirtualList | undefined = $state();
@@ -70,6 +77,7 @@ const revisions = () => entries.map(({ revision }) => revision);
 const times = untrack(() => useRevisionTimes(client, clusterId, revisions));
 const restoreRefusal = $derived.by(() => {
   if (refusal !== null) return refusal;
+  if (isOutdated) return w('restoreOutdated');
   if (entry === null || entry.kind === 'delete') return w('restoreDeletion');
   return entry.revision === modRevision ? w('restoreCurrent') : null;
 });
@@ -117,18 +125,20 @@ function cancelRestore(): void {
 }
 
 async function restore(): Promise<void> {
-  if (entry === null || restoreRefusal !== null) return;
+  if (entry === null) return;
   const { revision } = entry;
   const names = { key: displayShort(key, 80), cluster: app.cluster?.name ?? clusterId };
   try {
-    const now = await history.restore(revision, modRevision);
-    const undo = undoAction(app, client, clusterId, { key, undoId: history.undoId }, onundone);
+    await history.restore(revision, modRevision);
+    const undo = undoAction(app, client, clusterId, { key, undoId: history.undoId }, onrefresh);
     app.toasts.done(w('restored', { ...names, revision }), undo);
-    onrestored(now);
+    onrefresh();
   } catch (error) {
-    const isConflict = asCallError(error).code === 'Conflict';
-    problem = isConflict ? w('restoreConflict') : w('restoreFailed', { error: errorText(error) });
-    if (isConflict) onrestored(modRevision);
+    if (asCallError(error).code === 'Conflict') {
+      // A toast outlasts this pane, which the refresh replaces.
+      app.toasts.failed(w('restoreConflict'));
+      onrefresh();
+    } else problem = w('restoreFailed', { error: errorText(error) });
   } finally {
     history.cancelRestore();
   }
@@ -190,7 +200,7 @@ function onkey(event: KeyboardEvent): void {
                   {item.kind === 'put' ? formatVersion(item.version.version) : ''}
                 </span>
                 <span role="gridcell" class="ell" class:t-danger={item.kind === 'delete'}>
-                  {change(item)}{#if item.revision === modRevision}<span class="faint">&nbsp;· {w('current')}</span>{/if}
+                  {change(item)}{#if item.revision === modRevision && !isOutdated && !isPast}<span class="faint">&nbsp;· {w('current')}</span>{/if}
                   {#if item.kind === 'put' && item.version.lease !== null}
                     <span class="faint" title={item.version.lease}>· {w('changeLease')}</span>
                   {/if}
@@ -271,6 +281,12 @@ function onkey(event: KeyboardEvent): void {
     {/if}
   </div>
 </div>
+{#if isOutdated}
+  <Notice tone="warn" testid="history-outdated">
+    {w('historyOutdated')}
+    {#snippet action()}<Button size="sm" onclick={onrefresh}>{viewMessages('refresh')}</Button>{/snippet}
+  </Notice>
+{/if}
 {#if problem !== null}
   <Notice tone="danger" testid="restore-problem">{problem}</Notice>
 {/if}
@@ -290,6 +306,7 @@ function onkey(event: KeyboardEvent): void {
       <Button
         bind:element={confirmButton}
         variant="primary"
+        disabled={refusal !== null}
         busy={history.restoring}
         busyLabel={w('restoring')}
         testid="restore-confirm"

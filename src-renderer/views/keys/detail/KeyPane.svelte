@@ -102,14 +102,20 @@ const hasOtherChanges = $derived(editor.changed.some((other) => other !== draft)
 const isBinary = $derived(content?.text === null && kind !== 'kubernetes');
 
 const live = untrack(() => new LiveKey(client, clusterId));
-/** The History tab would start again at every change. */
 const isFollowed = $derived(
-  tab === 'value' && browser.past === null && app.cluster !== null && can(app.cluster, 'watch'),
+  browser.past === null && app.cluster !== null && can(app.cluster, 'watch'),
 );
 $effect(() => {
   const followed = isFollowed && !opened.isDenied ? key : null;
   if (followed === null) return undefined;
   return untrack(() => live.follow(followed, () => opened.update()));
+});
+
+const modRevision = $derived(detail?.modRevision ?? 0);
+/** The mod revision at which the History tab starts. It ignores live changes, each of which would reset the tab. */
+const historyRevision = $derived.by(() => {
+  void [tab, opened.loads];
+  return untrack(() => modRevision);
 });
 
 $effect(() => void decoding.load());
@@ -300,7 +306,7 @@ function choose(next: ViewKind | 'auto'): void {
         {/snippet}
       </Notice>
     {/if}
-    {#if live.isOutdated && detail !== null}
+    {#if live.isOutdated && (detail !== null || isGone)}
       <Notice tone="warn" testid="key-outdated">{w('outdated')}</Notice>
     {/if}
     {#if detail !== null && browser.past === null && app.cluster !== null && can(app.cluster, 'clients')}
@@ -325,19 +331,20 @@ function choose(next: ViewKind | 'auto'): void {
     <div class="panel" id="key-tabpanel" role={detail === null ? undefined : 'tabpanel'} {@attach showEdit}>
       <ChangeHighlight changes={opened.changes} testid="key-changed" />
       {#if tab === 'history'}
-        {#key `${text} ${detail?.modRevision ?? 0}`}
+        {#key `${text} ${historyRevision}`}
           <HistoryPane
             {key}
             {client}
             {clusterId}
-            modRevision={detail?.modRevision ?? 0}
+            modRevision={historyRevision}
+            isOutdated={(detail !== null || isGone) && modRevision !== historyRevision}
+            isPast={browser.past !== null}
             view={kind}
             isRaw={model.chosen !== null && !isDecodedKind(kind)}
             {isWritable}
-            onundone={() => void browser.refresh()}
             reach={cluster}
             {refusal}
-            onrestored={() => void browser.refresh()}
+            onrefresh={() => void browser.refresh()}
             {onback}
           />
         {/key}

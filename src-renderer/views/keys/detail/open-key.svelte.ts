@@ -18,12 +18,14 @@ export class OpenKey {
   reloading = $state(false);
   /** Counts the changes that `update` has found since the key was opened. */
   changes = $state(0);
+  /** Counts the reads that replaced the data, except the updates of a key that was already shown. */
+  loads = $state(0);
   /** The revision to read at, or null for the latest. */
   pinned: number | null = null;
   readonly #client: ContractClient;
   readonly #clusterId: string;
   #abort: AbortController | null = null;
-  /** The first read of the key, which an update must not cancel. */
+  /** The last read by `open` or `reload`, which an update must not cancel. */
   #reading = Promise.resolve();
 
   constructor(client: ContractClient, clusterId: string) {
@@ -47,7 +49,8 @@ export class OpenKey {
 
   /** Reads the key again, and keeps showing the old data until the response arrives. */
   reload(): Promise<void> {
-    return this.key === null ? Promise.resolve() : this.#read(this.key);
+    if (this.key !== null) this.#reading = this.#read(this.key);
+    return this.#reading;
   }
 
   /** Reads the key again, and changes nothing if it is the same, so that a revealed value stays revealed. */
@@ -74,7 +77,8 @@ export class OpenKey {
       if (abort.signal.aborted) return;
       const wasRead = this.state.kind === 'ready' || this.state.kind === 'gone';
       const isSame = wasRead && isSameVersion(detail, this.detail);
-      if (isUpdate && wasRead && !isSame) this.changes++;
+      if (!isUpdate || !wasRead) this.loads++;
+      else if (!isSame) this.changes++;
       if (!isUpdate || !isSame) {
         this.state = detail === null ? { kind: 'gone' } : { kind: 'ready', detail };
       }

@@ -27,6 +27,7 @@ export class LiveKey {
     let timer: ReturnType<typeof setTimeout> | undefined;
     let reading = Promise.resolve();
     let isStopped = false;
+    let failures = 0;
     const reopenAfter = (delayMs: number): void => {
       watch.cancel();
       clearTimeout(timer);
@@ -34,6 +35,7 @@ export class LiveKey {
       timer = setTimeout(() => void reading.then(() => isStopped || open()), delayMs);
     };
     const onFailure = (): void => {
+      failures++;
       this.isOutdated = true;
       reopenAfter(REOPEN_MS);
     };
@@ -42,8 +44,10 @@ export class LiveKey {
       watch.run(this.#client, 'watch.open', input, {
         onItems: (items) => {
           if (items[0]?.kind === 'opened') {
-            this.isOutdated = false;
-            reading = reread();
+            const before = failures;
+            reading = reread().then(() => {
+              if (failures === before && !isStopped) this.isOutdated = false;
+            });
           }
           if (items.some(({ kind }) => kind !== 'opened' && kind !== 'events')) onFailure();
           else if (items.some(({ kind }) => kind === 'events')) reopenAfter(this.#rereadMs);

@@ -38,7 +38,7 @@ it('waits for a slow read before it watches again', async () => {
 });
 
 it.each(['reconnecting', 'failed', 'ended'])(
-  'is outdated from "%s" until a watch opens',
+  'is outdated from "%s" until the key has been read again',
   async (kind) => {
     const { live, watch } = setup();
     if (kind === 'ended') watch().end(new ContractCallError('Unavailable', 'lost'));
@@ -46,6 +46,8 @@ it.each(['reconnecting', 'failed', 'ended'])(
     await vi.advanceTimersByTimeAsync(REOPEN_MS);
     expect(live.isOutdated).toBe(true);
     watch().push(OPENED);
+    expect(live.isOutdated).toBe(true);
+    await vi.advanceTimersByTimeAsync(0);
     expect(live.isOutdated).toBe(false);
   },
 );

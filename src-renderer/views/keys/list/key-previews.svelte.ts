@@ -17,7 +17,10 @@ const BYTES_PER_MS = 4_000;
 export class KeyPreviews {
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  readonly #cache = new SvelteMap<string, { modRevision: number; value: KeyPreview | null }>();
+  readonly #cache = new SvelteMap<
+    string,
+    { modRevision: number | null; value: KeyPreview | null }
+  >();
   #clears = $state(0);
   /** The rows for the next read, or null if `load` was not called since the last one started. */
   #wanted: readonly KeyRow[] | null = null;
@@ -42,7 +45,7 @@ export class KeyPreviews {
     return this.#cache.get(toHex(row.key))?.modRevision === row.modRevision;
   }
 
-  /** Reads what is missing for these rows, instead of the previous ones. An effect that calls it reruns after `clear`. */
+  /** Reads what is missing for these rows, instead of the previous ones. An effect that calls it reruns after `clear` and `expire`. */
   load(rows: readonly KeyRow[], revision: number | null): void {
     void this.#clears;
     if (revision !== this.#revision) {
@@ -52,6 +55,14 @@ export class KeyPreviews {
     this.#revision = revision;
     this.#wanted = rows;
     this.#schedule();
+  }
+
+  /** Has every preview read again, but keeps showing it until then. */
+  expire(): void {
+    this.dispose();
+    for (const [name, { value }] of this.#cache)
+      this.#cache.set(name, { modRevision: null, value });
+    this.#clears++;
   }
 
   clear(): void {

@@ -46,6 +46,12 @@ export function useLiveList(model: KeysModel, list: List): void {
 
   $effect(() => (isFollowing && isUnsettled ? settler.start() : undefined));
 
+  // While nothing is watched, the cluster can be restored or re-created, and then has other values at the same revisions.
+  const isWatching = $derived(isFollowing && live.state !== 'lost');
+  $effect(() => {
+    if (isWatching) untrack(() => previews.expire());
+  });
+
   $effect(() => {
     if (!list.showsValues()) return;
     // Values that could not be read during an outage are requested again after it.

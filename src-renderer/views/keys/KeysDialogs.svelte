@@ -79,7 +79,7 @@ async function deleted({ row, undoId }: DeletePlan, revision: number): Promise<v
   onclose();
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
   app.toasts.done(w('deleted', { ...named(row.key), revision }), undoOf(row.key, undoId));
-  await browser.deleted(isIt, revision);
+  await browser.deleted(isIt);
 }
 
 function collected(key: Uint8Array): void {

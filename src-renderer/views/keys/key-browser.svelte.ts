@@ -54,8 +54,6 @@ export class KeyBrowser {
   marked = $state.raw<ReadonlyMap<string, KeyRow>>(new Map());
   /** The selected folders and their exclusions. Keys inside these folders are not in `marked`. */
   readonly folders = new MarkedFolders();
-  /** The revision of the last write made from this view. */
-  savedRevision = $state(0);
 
   /** The scroll positions, which outlast the list components until the next search. */
   readonly scroll = { flat: { topPx: 0 }, tree: { topPx: 0 } };
@@ -78,7 +76,7 @@ export class KeyBrowser {
     this.live = new LiveRows(client, clusterId);
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);
-    this.editor = new Editor(client, clusterId, (key, revision) => this.wrote(revision, key));
+    this.editor = new Editor(client, clusterId, (key) => this.#wrote(key));
   }
 
   /** Shows the keys for a text immediately. With `isRequested`, even a large cluster is scanned. */
@@ -242,9 +240,8 @@ export class KeyBrowser {
   }
 
   /** Refreshes after a write made from this view. */
-  wrote(revision: number, key?: Uint8Array): void {
-    this.savedRevision = Math.max(this.savedRevision, revision);
-    if (key !== undefined && this.opened.key !== null && !equalBytes(this.opened.key, key)) {
+  #wrote(key: Uint8Array): void {
+    if (this.opened.key !== null && !equalBytes(this.opened.key, key)) {
       void this.results.refresh(false);
     } else {
       void this.refresh();
@@ -252,8 +249,7 @@ export class KeyBrowser {
   }
 
   /** Refreshes after a deletion made from this view. If the open key was deleted, opens the row that replaces it. */
-  async deleted(keys: (key: Uint8Array) => boolean, revision: number): Promise<void> {
-    this.savedRevision = Math.max(this.savedRevision, revision);
+  async deleted(keys: (key: Uint8Array) => boolean): Promise<void> {
     this.clearMarks();
     const { key } = this.opened;
     const place = this.cursor;

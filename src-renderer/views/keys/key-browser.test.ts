@@ -199,7 +199,7 @@ test('saving reloads the list and the key, and keeps the cursor', async () => {
   await bench.settled();
   expect(bench.searches.length).toBeGreaterThan(listed);
   expect(bench.reads).toEqual(['k3', 'k3']);
-  expect([bench.browser.cursor, bench.browser.savedRevision]).toEqual([3, 11]);
+  expect([bench.browser.cursor, bench.browser.editor.lastSave?.revision]).toEqual([3, 11]);
 });
 
 test('a row that is not loaded yet is opened when it arrives', async () => {
@@ -224,7 +224,7 @@ test('after a delete the row at the cursor is opened, but a key deleted elsewher
   await bench.browser.start('');
   bench.browser.moveTo(7, true);
   await bench.settled();
-  await bench.browser.deleted((key) => plain(key) === 'k7', 12);
+  await bench.browser.deleted((key) => plain(key) === 'k7');
   await bench.settled();
   // The fake lists the same keys again, so the same key is at this position.
   expect(bench.browser.cursor).toBe(7);

@@ -206,11 +206,11 @@ export async function save(): Promise<void> {
 }
 
 async function afterSave(outcome: SaveOutcome): Promise<void> {
-  if (outcome !== 'saved') return;
-  const edit = { key: editor.savedKey, undoId: editor.undoId };
+  const edit = editor.lastSave;
+  if (outcome !== 'saved' || edit === null) return;
   const undo = undoAction(app, client, clusterId, edit, () => void browser.refresh());
   const place = { key: displayShort(edit.key, 80), cluster: clusterName };
-  app.toasts.done(viewMessages('saved', { ...place, revision: browser.savedRevision }), undo);
+  app.toasts.done(viewMessages('saved', { ...place, revision: edit.revision }), undo);
   await tick();
   // The focused element may have been removed with the editor.
   if (isFocusLost()) onback();

@@ -16,13 +16,17 @@ export interface Encoded {
   value: Uint8Array;
 }
 
+interface SavedEdit {
+  key: Uint8Array;
+  revision: number;
+  /** The operation that undoes the save, if it was recorded. */
+  undoId: string | undefined;
+}
+
 /** The drafts of one cluster. A draft lasts until it is saved or discarded, even while another key is open. */
 export class Editor {
   drafts = $state.raw<readonly Draft[]>([]);
-  /** The operation that undoes the last save, if it was recorded. */
-  undoId: string | undefined;
-  /** The key of the last save. */
-  savedKey: Uint8Array = new Uint8Array();
+  lastSave: SavedEdit | null = null;
   readonly decoder: DecoderClient;
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -81,11 +85,14 @@ export class Editor {
     if (!draft.isChanged) this.discard(draft);
   }
 
-  /** Adds stored drafts. An open draft of the same key is newer and takes precedence. */
+  /** Adds stored drafts. An unsaved change to the same key is newer and takes precedence. */
   restore(records: readonly DraftRecord[]): void {
-    const kept = records.filter((record) => this.of(record.key) === null);
-    const freeSlots = MAX_DRAFTS - this.drafts.length;
-    this.drafts = [...this.drafts, ...kept.slice(0, Math.max(0, freeSlots)).map(Draft.restore)];
+    const kept = records.filter((record) => this.changeOf(record.key) === null);
+    const others = this.drafts.filter(
+      (draft) => !kept.some(({ key }) => equalBytes(key, draft.key)),
+    );
+    const freeSlots = MAX_DRAFTS - others.length;
+    this.drafts = [...others, ...kept.slice(0, Math.max(0, freeSlots)).map(Draft.restore)];
   }
 
   /**
@@ -165,7 +172,6 @@ export class Editor {
     const encoded =
       message === null ? { typed: bytes.bytes, value: bytes.bytes } : await this.encode(draft);
     if (encoded === null) return 'refused';
-    this.undoId = undefined;
     try {
       const { revision, undoId } = await this.#client.call('keys.put', {
         clusterId: this.#clusterId,
@@ -176,8 +182,7 @@ export class Editor {
         lease: draft.lease,
         undoable: true,
       });
-      this.undoId = undoId;
-      return this.#saved(draft, encoded, revision);
+      return this.#saved(draft, encoded, revision, undoId);
     } catch (error) {
       if (asCallError(error).code === 'Conflict') return this.#conflict(draft, encoded);
       draft.save = { kind: 'failed', error };
@@ -202,9 +207,9 @@ export class Editor {
     }
   }
 
-  #saved(draft: Draft, encoded: Encoded, revision: number): SaveOutcome {
+  #saved(draft: Draft, encoded: Encoded, revision: number, undoId?: string): SaveOutcome {
     this.markSaved(draft, encoded, revision);
-    this.savedKey = draft.key;
+    this.lastSave = { key: draft.key, revision, undoId };
     this.#onSaved(draft.key, revision);
     return 'saved';
   }
@@ -213,7 +218,8 @@ export class Editor {
     try {
       const input = { clusterId: this.#clusterId, key: draft.key };
       const theirs = await this.#client.call('keys.get', input);
-      if (theirs !== null && equalBytes(theirs.value, encoded.value)) {
+      const hasLease = draft.lease === undefined || sameLease(draft.lease, theirs?.lease ?? '0');
+      if (theirs !== null && hasLease && equalBytes(theirs.value, encoded.value)) {
         // An earlier save succeeded although its response was lost, or another client wrote the same value.
         return this.#saved(draft, encoded, theirs.modRevision);
       }
@@ -224,4 +230,9 @@ export class Editor {
       return 'failed';
     }
   }
+}
+
+/** A typed lease ID can have leading zeros. */
+function sameLease(a: string, b: string): boolean {
+  return BigInt(`0x${a}`) === BigInt(`0x${b}`);
 }

@@ -74,6 +74,26 @@ describe('saving', () => {
     expect(editor.drafts).toEqual([]);
   });
 
+  test('reports the revision of each save, even if it is lower after a restore', async () => {
+    const store = new Store(null);
+    const editor = store.editor();
+    for (const revision of [40, 5]) {
+      store.now = detail('a', 'one', revision);
+      const draft = begun(editor, store.now);
+      draft.text = 'two';
+      await editor.save(draft);
+      expect(editor.lastSave?.revision).toBe(revision + 1);
+    }
+  });
+
+  test.each([
+    [null, 'conflict'],
+    ['1f', 'saved'],
+  ])('a new key on a lease that finds its value on lease %s ends as %s', async (lease, outcome) => {
+    const editor = new Store({ ...detail('a', 'one'), lease }).editor();
+    expect(await editor.save(Draft.ofNewKey(utf8('a'), utf8('one'), '001f'))).toBe(outcome);
+  });
+
   test('conflicts with a different value at the same revision, as after a restore', async () => {
     const store = new Store(detail('a', 'of another life'));
     const editor = store.editor();
@@ -236,7 +256,7 @@ describe('a draft', () => {
     expect(draft.bytes).toEqual({ ok: false, problem: { kind: 'base64' } });
   });
 
-  test('is restored from its record, but does not replace an open draft', () => {
+  test('is restored from its record, and replaces only an unchanged draft', () => {
     const draft = new Draft(detail('a', 'one\r\ntwo', 7));
     draft.text = 'one\nthree';
     const again = Draft.restore(draft.record());
@@ -246,6 +266,7 @@ describe('a draft', () => {
     const editor = new Store(null).editor();
     const open = begun(editor, detail('a', 'newer'));
     open.text = 'typed since';
+    begun(editor, detail('b', 'opened but not changed'));
     editor.restore([draft.record(), { ...draft.record(), key: utf8('b') }]);
     expect(editor.of(utf8('a'))).toBe(open);
     expect(editor.of(utf8('b'))?.text).toBe('one\nthree');

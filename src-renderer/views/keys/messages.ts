@@ -44,7 +44,7 @@ const en = {
   retry: 'Try again',
 
   detailGone: 'This key has been deleted.',
-  detailGoneText: 'It was listed at revision {revision} but no longer exists.',
+  detailGoneText: 'Its history has the previous values until they are compacted.',
   detailFailed: 'Cannot read the key.',
   createRev: 'Create rev',
   modRev: 'Mod rev',
@@ -86,8 +86,9 @@ const en = {
   conflictTitle: 'Someone else changed this key',
   conflictText:
     'Your edit is based on mod revision {base}, but the key is now at {theirs}. Nothing was written.',
-  conflictGoneTitle: 'Someone else deleted this key',
-  conflictGoneText: 'Your edit is based on mod revision {base}. Nothing was written.',
+  conflictGoneTitle: 'This key was deleted, or its lease expired',
+  conflictGoneText:
+    'Nothing was written. If you recreate the key, it has no lease and never expires.',
   theirs: 'Current value, revision {revision}',
   yours: 'Your edit',
   takeTheirs: 'Discard my edit',
@@ -181,7 +182,7 @@ const zh: Translation<typeof en> = {
   retry: '重试',
 
   detailGone: '这个键已被删除。',
-  detailGoneText: '它在修订版本 {revision} 时还在列表中，现在已不存在。',
+  detailGoneText: '在被压缩之前，可在其历史中查看以前的值。',
   detailFailed: '无法读取这个键。',
   createRev: '创建于',
   modRev: '修改于',
@@ -223,8 +224,8 @@ const zh: Translation<typeof en> = {
   conflictTitle: '这个键已被他人修改',
   conflictText:
     '你的编辑基于修订版本 {base}，但此键已在修订版本 {theirs} 被修改。没有写入任何内容。',
-  conflictGoneTitle: '这个键已被他人删除',
-  conflictGoneText: '你的编辑基于修订版本 {base}。没有写入任何内容。',
+  conflictGoneTitle: '这个键已被删除，或其租约已过期',
+  conflictGoneText: '没有写入任何内容。重新创建的键没有租约，永不过期。',
   theirs: '当前值，修订版本 {revision}',
   yours: '你的编辑',
   takeTheirs: '放弃我的编辑',

@@ -89,6 +89,7 @@ const rows = $derived.by(() => {
     <div class="line">
       <p class="t-warn grow">
         {save.theirs === null ? w('removed') : w('modified', { revision: save.theirs.modRevision })}
+        {#if save.theirs === null && kind === 'edit'}{w('recreates')}{/if}
       </p>
       <Button size="sm" testid="change-rebase" onclick={onrebase}>{w('useMine')}</Button>
     </div>

@@ -26,7 +26,8 @@ const en = {
   invalid: 'This value cannot be saved. Open the key to correct it.',
   modified:
     'Another client wrote this key at revision {revision}. Your change would replace that value.',
-  removed: 'Another client deleted this key.',
+  removed: 'This key was deleted, or its lease expired.',
+  recreates: 'Your change would recreate it without a lease.',
   conflict:
     'The last transaction wrote nothing, because another client changed {keys}. Your changes are kept.',
   failed: 'The last transaction wrote nothing: {error}',
@@ -73,7 +74,8 @@ const zh: Translation<typeof en> = {
   blocked: '请先解决冲突并更正无效的值。',
   invalid: '该值无法保存。请打开该键进行更正。',
   modified: '其他客户端在修订版本 {revision} 写入了该键。你的更改将替换该值。',
-  removed: '其他客户端已删除该键。',
+  removed: '该键已被删除，或其租约已过期。',
+  recreates: '你的更改将重新创建该键，且不带租约。',
   conflict: '该事务未写入任何内容，因为其他客户端修改了 {keys}。你的更改已保留。',
   failed: '该事务未写入任何内容：{error}',
   unknown: '无法确定标记的更改是否已保存。再次保存即可确认，不会重复写入。',

@@ -353,7 +353,7 @@ function choose(next: ViewKind | 'auto'): void {
           <RevealButton isRevealed={false} onchange={() => (model.revealedDraft = draft)} />
         </EmptyState>
       {:else if draft !== null}
-        {#if isGone && draft.change !== 'create'}
+        {#if isGone && draft.change !== 'create' && draft.save.kind !== 'conflict'}
           <p class="note sm t-warn" role="status">{viewMessages('detailGone')}</p>
         {/if}
         {#if draft.save.kind === 'conflict'}
@@ -419,7 +419,7 @@ function choose(next: ViewKind | 'auto'): void {
         <EmptyState
           title={browser.past === null ? viewMessages('detailGone') : pastMessages('title')}
           text={browser.past === null
-            ? viewMessages('detailGoneText', { revision: browser.pages.revision })
+            ? viewMessages('detailGoneText')
             : pastMessages('gone', { revision: browser.past })}
           testid="key-gone"
         >

@@ -34,7 +34,7 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
   <ConflictHead
     title={theirs === null ? viewMessages('conflictGoneTitle') : viewMessages('conflictTitle')}
     text={theirs === null
-      ? viewMessages('conflictGoneText', { base: draft.baseModRevision })
+      ? viewMessages('conflictGoneText')
       : viewMessages('conflictText', { base: draft.baseModRevision, theirs: theirs.modRevision })}
   />
   <div class="sides" class:one={theirs === null}>

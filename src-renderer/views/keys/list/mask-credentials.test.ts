@@ -15,6 +15,9 @@ it.each([
   ['/app/env', 'DB_HOST=db DB_PASS=hunter2'],
   ['/app/STRIPE_KEY', 'hunter2'],
   ['/app/header', 'Bearer hunter2hunter2'],
+  ['/app/stripe', `sk_live_${'x'.repeat(12)}`],
+  ['/app/github', `ghp_${'x'.repeat(12)}`],
+  ['/app/alerts', 'https://hooks.slack.com/services/T0/B0/x'],
   ['/app/nested', '{"config":"{\\"password\\":\\"hunter2\\"}"}'],
   ['/apisix/consumers/jack', '{"plugins":{"key-auth":{"key":"hunter2"}}}'],
 ])('masks %s = %s', (key, text) => expect(shown(key, text)).toBe(''));

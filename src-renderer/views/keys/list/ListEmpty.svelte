@@ -5,12 +5,14 @@ import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { Reach } from '#contract/clusters/summary.ts';
+import { displayShort, typedBytes } from '#lib/bytes.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { isDenied } from '../search/key-results.svelte.ts';
 import { keysSearchMessages } from '../search/messages.ts';
+import { meantPrefix } from '../search/query.ts';
 import { isEveryKey, listedText } from './listed.ts';
 import { keysListMessages } from './messages.ts';
 
@@ -39,6 +41,7 @@ const isLoading = $derived(
   browser.isTyping || results.isAwaited || (!pages.loaded && !model.access.isLoaded),
 );
 const isStoreEmpty = $derived(pages.loaded && isEveryKey(pages.listed));
+const meant = $derived(meantPrefix(results.query));
 let hasV2Keys = $state(false);
 
 $effect(() => {
@@ -51,6 +54,15 @@ $effect(() => {
     <Button icon="plus" disabled={refusal !== null} title={refusal ?? ''} onclick={() => model.create()}
       >{viewMessages('newKey')}</Button
     >
+  {/if}
+{/snippet}
+
+{#snippet suggestion()}
+  {#if meant !== null}
+    {@const prefix = meant}
+    <Button variant="primary" testid="find-prefix" onclick={() => browser.type(prefix)}>
+      {searchMessages('showPrefix', { prefix: displayShort(typedBytes(prefix), 24) })}
+    </Button>
   {/if}
 {/snippet}
 
@@ -67,7 +79,9 @@ $effect(() => {
 {:else if scanProblem !== null || (isDenied(pages.problem) && !pages.loaded && scan.plan === null)}
   <EmptyState title={viewMessages('listDenied')} text={viewMessages('listDeniedText')} testid="keys-denied" />
 {:else if scan.state === 'waiting' || scan.state === 'cancelled'}
-  <EmptyState title={searchMessages('waitingTitle')} text={searchMessages('waitingText')} testid="find-waiting" />
+  <EmptyState title={searchMessages('waitingTitle')} text={searchMessages('waitingText')} testid="find-waiting">
+    {@render suggestion()}
+  </EmptyState>
 {:else if scan.state === 'done'}
   {@const inValues = scan.progress?.unsearched ? 'noneInSomeValues' : 'noneInValues'}
   <EmptyState
@@ -76,6 +90,7 @@ $effect(() => {
     testid="keys-none"
   >
     <div class="acts">
+      {@render suggestion()}
       {#if !results.query.inValues}
         <Button icon="search" testid="find-in-values" onclick={() => browser.setOptions({ inValues: true })}
           >{searchMessages('inValuesHint')}</Button

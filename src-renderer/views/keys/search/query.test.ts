@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { excerptOf, foldsCase, matchSpans, parseQuery, wordSpans } from './query.ts';
+import { excerptOf, foldsCase, matchSpans, meantPrefix, parseQuery, wordSpans } from './query.ts';
 
 const TEXT = { isRegex: false, inValues: false };
 const REGEX = { isRegex: true, inValues: false };
@@ -13,6 +13,17 @@ test.each([
   ['/app/ x y', { isFolder: false, within: { folder: '/app/', terms: ['x', 'y'] } }],
 ])('parses the text %j', (text, expected) => {
   expect(parseQuery(text, TEXT, '/')).toMatchObject(expected);
+});
+
+test.each([
+  ['/app/ --prefix', '/app/'],
+  ['etcdctl get --prefix --keys-only "/app/db"', '/app/db'],
+  ["'/app/*'", '/app/'],
+  ['/app/', null],
+  ['eu timeouts', null],
+  ['--prefix', null],
+])('suggests for the text %j the prefix %j', (text, prefix) => {
+  expect(meantPrefix(parseQuery(text, TEXT, '/'))).toBe(prefix);
 });
 
 test('a pattern is neither split into words nor read as a range', () => {

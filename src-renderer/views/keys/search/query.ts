@@ -44,6 +44,18 @@ function wordsOf(text: string): string[] {
   return [...new Set(words.map((word) => decoder.decode(typedBytes(word))))];
 }
 
+/** Returns the prefix in a text that was typed as for etcdctl or a shell, such as `get /app/ --prefix` or `/app/*`. */
+export function meantPrefix({ text, isRegex }: Query): string | null {
+  const words = text
+    .trim()
+    .replace(/^(?:etcdctl\s+)?get\s+/, '')
+    .split(/\s+/);
+  const [word, ...others] = words.filter((one) => !/^--(?:prefix|keys-only)(?:=true)?$/.test(one));
+  if (isRegex || word === undefined || others.length > 0) return null;
+  const prefix = word.replace(/^(["'])(.*)\1$/, '$2').replace(/\*$/, '');
+  return prefix === '' || prefix === text.trim() ? null : prefix;
+}
+
 /** Case is ignored, except in a pattern with a capital letter that is not part of an escape. */
 export function foldsCase({ isRegex }: QueryOptions, terms: readonly string[]): boolean {
   return !isRegex || !/\p{Lu}/u.test(terms.join('').replace(/\\[pP]\{\w*\}|\\./g, ''));

@@ -200,6 +200,21 @@ test(
 );
 
 test(
+  'the active tab stays visible when the pane narrows',
+  inFull,
+  async ({ page, etcd3: client }) => {
+    const keys = Array.from({ length: 8 }, (_, i) => `/${i}-${'long-name-'.repeat(5)}`);
+    for (const key of keys) await client.put(key).value('v');
+    await page.setViewportSize({ width: 1920, height: 1080 });
+    await goTo(page, 'keys');
+    for (const key of keys) await row(page, key).dblclick();
+    await page.setViewportSize({ width: 1000, height: 800 });
+    await expect(page.getByTestId('tabs-count')).toHaveText('8 tabs');
+    await expect(page.getByTestId('key-tab').last()).toBeInViewport({ ratio: 0.99 });
+  },
+);
+
+test(
   'Secrets are masked in a comparison and a review, and their drafts survive another view',
   inFull,
   async ({ page, etcd3: client }) => {

@@ -260,7 +260,6 @@ function choose(next: ViewKind | 'auto'): void {
       label={w('viewAs')}
       hideLabel
       size="sm"
-      width="168px"
       options={[
         {
           value: 'auto' as ViewKind | 'auto',

@@ -46,10 +46,13 @@ function reload(): void {
 </script>
 
 {#snippet side(sign: string, key: Uint8Array, { opened, live }: FollowedKey)}
-  <p>
-    <span class="mono">{sign} <ExactText shown={displayBytes(key)} /></span>
-    {#if opened.state.kind === 'gone'}<span class="sm t-danger">{w('missing')}</span>{/if}
-    {#if live.isOutdated}<span class="sm t-warn">{w('outdated')}</span>{/if}
+  <p class="sm">
+    <span class="mono {sign === '+' ? 't-ok' : 't-danger'}">{sign}</span>
+    <span>
+      <span class="mono"><ExactText shown={displayBytes(key)} /></span>
+      {#if opened.state.kind === 'gone'}<span class="t-danger">{w('missing')}</span>{/if}
+      {#if live.isOutdated}<span class="t-warn">{w('outdated')}</span>{/if}
+    </span>
   </p>
 {/snippet}
 
@@ -89,8 +92,11 @@ function reload(): void {
     padding: var(--s-2) var(--s-2) var(--s-1) var(--gutter);
   }
   p {
+    display: grid;
+    grid-template-columns: 16px minmax(0, 1fr);
     flex: none;
-    max-height: 80px;
+    max-height: 5lh;
+    margin-bottom: var(--s-1);
     padding: 0 var(--gutter);
     overflow: auto;
     overflow-wrap: anywhere;

@@ -42,14 +42,7 @@ const isDeleted = $derived(
 );
 </script>
 
-<li
-  class:active={isActive}
-  data-testid="key-tab"
-  data-preview={isPreview}
-  {@attach (item) => {
-    if (isActive) item.scrollIntoView({ block: 'nearest', inline: 'nearest' });
-  }}
->
+<li class:active={isActive} data-testid="key-tab" data-preview={isPreview}>
   <button
     type="button"
     class:preview={isPreview}
@@ -84,9 +77,12 @@ const isDeleted = $derived(
     display: flex;
     align-items: center;
     flex: none;
+    max-width: max(50%, 160px);
     padding-right: 2px;
     border-right: 1px solid var(--line-1);
+    box-shadow: inset 0 -1px var(--line-1);
     color: var(--fg-2);
+    scroll-snap-align: start;
   }
   .active {
     background: var(--bg-0);
@@ -97,6 +93,7 @@ const isDeleted = $derived(
     display: flex;
     align-items: center;
     gap: var(--s-1);
+    min-width: 0;
     max-width: 240px;
     height: 30px;
     padding: 0 0 0 var(--s-3);

@@ -31,6 +31,16 @@ const { active, compared } = $derived(tabs);
 let strip: HTMLElement | undefined = $state();
 let anchor: HTMLButtonElement | undefined = $state();
 let isMenuOpen = $state(false);
+let widthPx = $state(0);
+let hasHiddenTabs = $state(false);
+
+// The rows wrap differently whenever the width, the tabs or their marks change.
+$effect(() => {
+  void [widthPx, active, tabs.list, model.browser.editor.changed.length];
+  if (!strip) return;
+  strip.querySelector('[aria-current=true]')?.scrollIntoView({ block: 'nearest' });
+  hasHiddenTabs = strip.scrollHeight > strip.clientHeight;
+});
 
 /** Changes the tabs. A focus in the strip follows the active tab, and a lost one returns to the list. */
 async function change(action: () => void): Promise<void> {
@@ -97,11 +107,12 @@ function onkeydown(event: KeyboardEvent): void {
   {#if active !== null}
     <div class="strip">
       <!-- svelte-ignore a11y_no_noninteractive_element_interactions (key events bubble up from the buttons) -->
-      <ul bind:this={strip} aria-label={w('label')} {onkeydown}>
+      <ul bind:this={strip} bind:clientWidth={widthPx} aria-label={w('label')} {onkeydown}>
         {#each tabs.list as tab (tab)}
           <TabItem {tab} {model} {client} {clusterId} onclose={() => void change(() => tabs.close(tab))} />
         {/each}
       </ul>
+      {#if hasHiddenTabs}<span class="xs faint" data-testid="tabs-count">{w('count', { n: tabs.list.length })}</span>{/if}
       <IconButton
         bind:element={anchor}
         icon="down"
@@ -157,9 +168,10 @@ function onkeydown(event: KeyboardEvent): void {
     flex: 1;
     min-width: 0;
     flex-wrap: wrap;
-    /* Two and a half rows, so that further tabs are noticeable. */
-    max-height: min(75px, 10vh);
+    /* One to three complete rows, depending on the height of the window. */
+    max-height: clamp(30px, round(down, 10vh, 30px), 90px);
     overflow-y: auto;
+    scroll-snap-type: y mandatory;
     list-style: none;
     scrollbar-width: thin;
   }

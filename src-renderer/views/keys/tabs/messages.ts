@@ -2,6 +2,7 @@ import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 const en = {
   label: 'Open keys',
+  count: '{n} tabs',
   previewHint: 'Preview. Double-click to keep it open.',
   unsaved: 'unsaved',
   deleted: 'deleted',
@@ -24,6 +25,7 @@ const en = {
 
 const zh: Translation<typeof en> = {
   label: '打开的键',
+  count: '{n} 个标签页',
   previewHint: '预览。双击可保持打开。',
   unsaved: '未保存',
   deleted: '已删除',

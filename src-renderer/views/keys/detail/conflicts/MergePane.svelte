@@ -214,6 +214,8 @@ function choose(index: number, choice: Choice): void {
     overflow-y: auto;
   }
   .foot-bar {
+    position: sticky;
+    bottom: 0;
     flex-wrap: wrap;
     justify-content: flex-end;
     padding-block: var(--s-1);

@@ -37,7 +37,8 @@ function discardAll(): void {
   const records = changed.map((draft) => draft.record());
   const run = editor.restore.bind(editor, records);
   editor.drafts = [];
-  app.toasts.done(w('discarded', { n: records.length }), { label: w('restoreDiscarded'), run });
+  const message = records.some(({ mayBeSaved }) => mayBeSaved) ? 'discardedUnknown' : 'discarded';
+  app.toasts.done(w(message, { n: records.length }), { label: w('restoreDiscarded'), run });
   onback();
 }
 </script>

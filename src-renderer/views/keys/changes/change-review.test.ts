@@ -40,6 +40,16 @@ test.each([
   expect([review.stop?.kind, editor.changed.length]).toEqual([kind, 3]);
 });
 
+test('a draft is stored with an unknown outcome while it is being saved', async () => {
+  const { fake, editor, review } = setup();
+  const stored = () => editor.changed.map((draft) => draft.record().mayBeSaved === true);
+  fake.answer('keys.putAll', () => Promise.reject(new ContractCallError('PermissionDenied', 'no')));
+  const saving = review.save();
+  expect(stored()).toEqual([true, true, true]);
+  await saving;
+  expect(stored()).toEqual([false, false, false]);
+});
+
 test('an invalid draft prevents the entire save', async () => {
   const { editor, review } = setup();
   editor.begin(detailOf('d'), 'hex')?.type('zz');

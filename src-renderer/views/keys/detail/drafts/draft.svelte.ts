@@ -209,7 +209,8 @@ export class Draft {
       lease,
       deleteAt,
     };
-    if (this.mayBeSaved) record.mayBeSaved = true;
+    // A window that closes during a save never learns its outcome.
+    if (this.mayBeSaved || this.save.kind === 'saving') record.mayBeSaved = true;
     return message === null ? record : { ...record, message };
   }
 

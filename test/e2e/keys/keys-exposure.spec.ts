@@ -45,6 +45,8 @@ test.describe('after a switch to a restricted user', inFull, () => {
     await page.keyboard.press('e');
     await expect(page.getByTestId('draft-input')).toBeFocused();
     await page.keyboard.insertText('new');
+    await rows.last().click({ button: 'right' });
+    await page.getByRole('menuitem', { name: 'Delete later' }).click();
     await rows.last().click();
     for (const command of [
       'user add root:word',
@@ -68,6 +70,9 @@ test.describe('after a switch to a restricted user', inFull, () => {
     await expect(rows).toHaveCount(1);
     await expect(page.getByTestId('key-failed')).toContainText('Permission denied');
     await expect(page.getByTestId('keys-view')).not.toContainText('confidential');
-    await expect(page.getByTestId('changes-bar')).toContainText('1 unsaved change');
+    await expect(page.getByTestId('changes-bar')).toContainText('2 unsaved changes');
+    await page.getByTestId('changes-review').click();
+    const denied = page.getByTestId('change-item').filter({ hasText: 'no permission to write' });
+    await expect(denied).toHaveText(/\/private/);
   });
 });

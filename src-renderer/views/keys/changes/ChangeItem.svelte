@@ -4,11 +4,13 @@ import Badge from '#components/Badge.svelte';
 import Button from '#components/controls/Button.svelte';
 import DiffView from '#components/DiffView.svelte';
 import ExactText from '#components/ExactText.svelte';
+import { writeMessages } from '#components/overlays/write-messages.ts';
 import { valueMessages } from '#components/values/messages.ts';
 import PreviewText from '#components/values/PreviewText.svelte';
 import RevealButton from '#components/values/RevealButton.svelte';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { plainPreview } from '#contract/values/preview.ts';
+import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
@@ -36,6 +38,8 @@ const w = useMessages(keyChangesMessages);
 const viewMessages = useMessages(keysMessages);
 const detailMessages = useMessages(keyDetailMessages);
 const valueText = useMessages(valueMessages);
+const writeText = useMessages(writeMessages);
+const access = useAccess();
 
 /** A longer diff scrolls in its own box. */
 const MAX_INLINE_ROWS = 16;
@@ -85,6 +89,9 @@ const rows = $derived.by(() => {
     </Button>
   </div>
   {#if draft.lease !== undefined}<p class="dim">{viewMessages('lease')} {draft.lease}</p>{/if}
+  {#if !access.canWrite(draft.key)}
+    <p class="t-danger">{writeText('notAllowed', { user: access.user?.name ?? '' })}</p>
+  {/if}
   {#if save.kind === 'conflict'}
     <div class="line">
       <p class="t-warn grow">

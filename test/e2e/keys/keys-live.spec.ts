@@ -1,4 +1,6 @@
+import { rm } from 'node:fs/promises';
 import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { expectAccessible, stumbles } from '../a11y.ts';
 import { expect, goTo, putMany, screenshots, test } from '../fixtures.ts';
@@ -165,9 +167,26 @@ test(
   },
 );
 
-test.describe('on a hung etcd', inFull, () => {
+test.describe('on a hung or wiped etcd', inFull, () => {
   test.use({ where: 'a remote etcd' });
   test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
+
+  test('rows show another value at the same revision', async ({
+    page,
+    target: { etcd, nodes },
+  }) => {
+    if (etcd === undefined) throw new Error('no etcd');
+    etcdctl(nodes, 'put', '/a', 'first');
+    await goTo(page, 'keys');
+    await expect(page.getByTestId('key-row')).toContainText('first');
+    await goTo(page, 'leases');
+    await etcd.kill();
+    await rm(etcd.dataDir, { recursive: true });
+    await etcd.start();
+    etcdctl(nodes, 'put', '/a', 'second');
+    await goTo(page, 'keys');
+    await expect(page.getByTestId('key-row')).toContainText('second');
+  });
 
   test('rows are marked as outdated, and recover', async ({ page, target: { client, etcd } }) => {
     await client.put('/a', 'first');

@@ -145,6 +145,8 @@ export interface DiffSummary {
   right: string | null;
   /** The number of differing lines; 0 if it is unknown. */
   lines: number;
+  /** The text is left out, because it looks like a credential. */
+  isMasked?: true;
 }
 
 export interface DiffEntry {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { kindOf, locateSides, mergeScans, type Scan } from './merge.ts';
-import { summarizeTexts } from './summary.ts';
 
 interface Row {
   key: Buffer;
@@ -75,17 +74,4 @@ it('recognises one store by its id and by interleaving revisions', async () => {
   expect(await locate('a', 5, 6, 8)).toMatchObject({ isSameStore: true, left: { revision: 6 } });
   expect(await locate('a', 5, 3, 5)).toMatchObject({ isSameStore: false, left: { revision: 5 } });
   expect((await locate('b', 5, 5, 5)).isSameStore).toBe(false);
-});
-
-it.each([
-  ['2500', '9000', { left: '2500', right: '9000', lines: 1 }],
-  [
-    '{"a":1,"tries":3,"ms":1}',
-    '{"a":1,"tries":5,"ms":2}',
-    { left: 'tries: 3', right: '5', lines: 2 },
-  ],
-  ['{"id":9007199254740993}', '{"id":9007199254740992}', { right: '9007199254740992' }],
-  ['a: 1\n', 'a: 1\nb: 2\n', { left: null, right: 'b: 2', lines: 1 }],
-])('summarises %j against %j', (before, after, summary) => {
-  expect(summarizeTexts(before, after)).toMatchObject(summary);
 });

@@ -1,6 +1,8 @@
-/** Describes a difference in one line. Secrets stay masked, because the text comes from the decoder. */
+/** Describes a difference in one line. The decoder masks Kubernetes Secrets, and other credentials are guessed. */
+import { diffArrays } from 'diff';
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import { utf8Decode } from '#contract/escapes.ts';
+import { mayBeCredential } from '#contract/values/credentials.ts';
 import { plainPreview } from '#contract/values/preview.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { notableFields, partsByRelevance } from './object-fields.ts';
@@ -8,9 +10,18 @@ import { notableFields, partsByRelevance } from './object-fields.ts';
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
 const MAX_CHARS = 120;
+/** Texts that differ in more lines get no summary, because the cost of a diff grows quadratically. */
+const MAX_EDITS = 400;
+/** A longer common start of two values is left out, so that their difference fits into a column. */
+const MAX_COMMON_CHARS = 16;
 export const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
-/** A member of a JSON object or a YAML mapping, up to its value. */
-const FIELD = /^(?:- )?"?([^":]{1,60})"?: /;
+const MASKED: DiffSummary = { ...NO_SUMMARY, isMasked: true };
+/** Does not match an INI file, which also starts with a bracket. */
+const JSON_START = /^\s*(?:\{|\[\s*(?:["{[\]\d-]|true|false|null))/;
+/** A member of a JSON object or a YAML mapping, from its indentation up to its value. */
+const FIELD = /^ *"?([^":]{1,60})"?: /;
+/** A member whose value follows on the next lines. */
+const HEADING = /: ?[|>]?-?$/;
 
 export type Decoder = Pick<ValueDecoder, 'decode'>;
 
@@ -20,18 +31,23 @@ interface Version {
   decoder: Decoder;
 }
 
+/** A line before and after the change. One is missing if the line was added or removed. */
+interface LineChange {
+  from: string | undefined;
+  to: string | undefined;
+  /** The nearest earlier line that opens a nested object or list. */
+  heading: string;
+}
+
 export async function summarize(left: Version | null, right: Version | null): Promise<DiffSummary> {
-  if (left === null || right === null) {
-    return {
-      left: left && (await startOf(left)),
-      right: right && (await startOf(right)),
-      lines: 0,
-    };
-  }
+  if (left === null) return right === null ? NO_SUMMARY : startOf(right, 'right');
+  if (right === null) return startOf(left, 'left');
   const [before, after] = [await textOf(left), await textOf(right)];
   if (before.text === null || after.text === null) return NO_SUMMARY;
-  const areObjects = before.isObject && after.isObject;
-  return (areObjects ? summarizeObjects : summarizeTexts)(before.text, after.text);
+  if (before.isObject && after.isObject) return summarizeObjects(before.text, after.text);
+  const isSecret = (text: string) =>
+    mayBeCredential(left.key, text) || mayBeCredential(right.key, text);
+  return summarizeTexts(before.text, after.text, isSecret);
 }
 
 /** Describes the most relevant part of a Kubernetes object that differs, and counts the lines of all parts. */
@@ -44,30 +60,78 @@ function summarizeObjects(before: string, after: string): DiffSummary {
   return { ...first, lines: parts.reduce((sum, { lines }) => sum + lines, 0) };
 }
 
-/** Returns the first line that only each text has. If both set the same field, only the left names it. */
-export function summarizeTexts(before: string, after: string): DiffSummary {
-  const [left, right] = [linesOf(before), linesOf(after)];
-  const [removed, added] = [without(left, right), without(right, left)];
-  const lines = Math.max(removed.length, added.length);
-  const [from, to] = [removed[0], added[0]];
-  const [field, other] = [FIELD.exec(from ?? ''), FIELD.exec(to ?? '')];
-  if (field !== null && field[0] === other?.[0]) {
-    const rest = (line = '') => line.slice(field[0].length);
-    return { left: cut(`${field[1]}: ${rest(from)}`), right: cut(rest(to)), lines };
+/** Describes the first field whose value has changed, or else the first differing line. Only the left names the field. */
+export function summarizeTexts(
+  before: string,
+  after: string,
+  isSecret: (text: string) => boolean = () => false,
+): DiffSummary {
+  const changes = changedLines(linesOf(before), linesOf(after)).filter(
+    ({ from, to }) => from?.trim() !== to?.trim(),
+  );
+  const lines = changes.length;
+  for (const { from = '', to = '', heading } of changes) {
+    const [field, name] = FIELD.exec(from) ?? [];
+    if (field === undefined || !to.startsWith(field)) continue;
+    if (isSecret(`${heading} ${from}\n${to}`)) return MASKED;
+    const [left, right] = withoutCommonStart(from.slice(field.length), to.slice(field.length));
+    return { left: cut(`${name}: ${left}`), right: cut(right), lines };
   }
-  return { left: cut(from), right: cut(to), lines };
+  if (changes[0] === undefined) return NO_SUMMARY;
+  // A line of a certificate or a list does not reveal what it is part of.
+  if (isSecret(before) || isSecret(after)) return MASKED;
+  const { from, to } = changes[0];
+  const [left, right] = from && to ? withoutCommonStart(from.trim(), to.trim()) : [from, to];
+  return { left: cut(left), right: cut(right), lines };
+}
+
+/** Aligns fields by their names, so that a value is not mistaken for the equal one of another field. */
+function changedLines(before: readonly string[], after: readonly string[]): LineChange[] {
+  const names = (lines: readonly string[]) => lines.map((line) => FIELD.exec(line)?.[0] ?? line);
+  const runs = diffArrays(names(before), names(after), { maxEditLength: MAX_EDITS }) ?? [];
+  const changes: LineChange[] = [];
+  let [left, right, heading] = [0, 0, ''];
+  /** The removed lines that an added line can still replace. */
+  let removals: LineChange[] = [];
+  for (const { added, removed, count } of runs) {
+    if (!added) removals = [];
+    for (let i = 0; i < count; i++) {
+      const from = added ? undefined : before[left++];
+      const to = removed ? undefined : after[right++];
+      const replaced = added ? removals.shift() : undefined;
+      const change = { from, to, heading };
+      if (replaced !== undefined) replaced.to = to;
+      else if (from !== to) changes.push(change);
+      if (removed) removals.push(change);
+      if (HEADING.test(to ?? '')) heading = to ?? '';
+    }
+  }
+  return changes;
+}
+
+/** Keeps the last word of a long common start. */
+function withoutCommonStart(from: string, to: string): [string, string] {
+  let common = 0;
+  while (common < from.length && from[common] === to[common]) common++;
+  if (common <= MAX_COMMON_CHARS) return [from, to];
+  const kept = /[^\s/?&,;:]{0,8}.$/su.exec(from.slice(0, common))?.[0] ?? '';
+  return [`…${from.slice(common - kept.length)}`, `…${to.slice(common - kept.length)}`];
 }
 
 function cut(text: string | undefined): string | null {
-  return text?.slice(0, MAX_CHARS) ?? null;
+  return text?.trim().slice(0, MAX_CHARS) || null;
 }
 
-async function startOf({ key, value, decoder }: Version): Promise<string | null> {
+async function startOf(
+  { key, value, decoder }: Version,
+  side: 'left' | 'right',
+): Promise<DiffSummary> {
   const [decoded] = await decoder.decode([{ key, value }]);
-  if (decoded?.format === 'kubernetes' && !decoded.isSensitive) {
-    return cut(notableFields(decoded.text ?? '') || decoded.title);
-  }
-  return cut((decoded?.title ?? plainPreview(key, value).text) || undefined);
+  const isObject = decoded?.format === 'kubernetes' && !decoded.isSensitive;
+  const described = (isObject && notableFields(decoded.text ?? '')) || decoded?.title;
+  const text = described ?? plainPreview(key, value).text;
+  if (!described && text !== '' && mayBeCredential(key, text)) return MASKED;
+  return { ...NO_SUMMARY, [side]: cut(text) };
 }
 
 async function textOf({
@@ -83,21 +147,11 @@ async function textOf({
 
 /** JSON is split at its members. It is not parsed and printed, because that would round large numbers. */
 function linesOf(text: string): string[] {
-  const isJson = /^\s*[{[]/.test(text);
-  const lines = isJson
-    ? (text.match(/(?:"(?:[^"\\]|\\.)*"?|[^"{}[\],])+/g) ?? [])
-    : text.split('\n');
-  const spaced = (line: string) => (isJson ? line.replace(/^("[^"]*")\s*:\s*/, '$1: ') : line);
-  return lines.map((line) => spaced(line.trim())).filter((line) => line !== '');
-}
-
-/** Returns the lines that remain after each of `others` has cancelled one equal line. */
-function without(lines: readonly string[], others: readonly string[]): string[] {
-  const counts = new Map<string, number>();
-  for (const line of others) counts.set(line, (counts.get(line) ?? 0) + 1);
-  return lines.filter((line) => {
-    const count = counts.get(line) ?? 0;
-    counts.set(line, count - 1);
-    return count <= 0;
-  });
+  const lines = JSON_START.test(text)
+    ? (text.match(/(?:"(?:[^"\\]|\\.)*"?|[^"{}[\],])+/g) ?? []).map((member) =>
+        member.trim().replace(/^("[^"]*")\s*:\s*/, '$1: '),
+      )
+    : // A list item's dash moves to another field when that field becomes the first.
+      text.split('\n').map((line) => line.trimEnd().replace(/^( *)- (?=[^":]+:(?: |$))/, '$1  '));
+  return lines.filter((line) => line !== '');
 }

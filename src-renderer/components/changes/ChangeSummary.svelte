@@ -24,7 +24,7 @@ const { left, right, lines } = $derived(summary);
 {/snippet}
 
 {#if left === null && right === null}
-  <span class="faint ell">{fallback}</span>
+  <span class="faint ell">{summary.isMasked ? w('maskedPreview') : fallback}</span>
 {:else if left !== null && right !== null}
   {@render text(left, 'faint')}<span class="faint">→</span>{@render text(right, '')}
 {:else}

@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest';
+import { type Decoder, summarize } from './summary.ts';
+
+const decoder: Decoder = { decode: async () => [] };
+
+function summaryOf(key: string, before: string | null, after: string | null) {
+  const version = (value: string | null) =>
+    value === null ? null : { key: Buffer.from(key), value: Buffer.from(value), decoder };
+  return summarize(version(before), version(after));
+}
+
+it.each([
+  ['2500', '9000', { left: '2500', right: '9000', lines: 1 }],
+  [
+    '{"a":1,"tries":3,"ms":1}',
+    '{"a":1,"tries":5,"ms":2}',
+    { left: 'tries: 3', right: '5', lines: 2 },
+  ],
+  ['{"id":9007199254740993}', '{"id":9007199254740992}', { right: '9007199254740992' }],
+  ['a: 1\n', 'a: 1\nb: 2\n', { left: null, right: 'b: 2', lines: 1 }],
+  [
+    '{"a":{"port":80},"b":{"port":81}}',
+    '{"a":{"port":81},"b":{"port":82}}',
+    { left: 'port: 80', right: '81', lines: 2 },
+  ],
+  [
+    '{"eu":{"on":true},"us":{"on":false}}',
+    '{"eu":{"on":false},"us":{"on":true}}',
+    { left: 'on: true', right: 'false', lines: 2 },
+  ],
+  ['{"replicas":4}', '{"name":"x","replicas":9}', { left: 'replicas: 4', right: '9', lines: 2 }],
+  ['- image: a\n', '- env: x\n  image: a\n', { left: null, right: 'env: x', lines: 1 }],
+  ['status: {}\n', 'status:\n  ready:\n    status: no\n', { left: 'status: {}', right: 'status:' }],
+  ['[main]\nhosts=a,b', '[main]\nhosts=a,c', { left: 'hosts=a,b', right: 'hosts=a,c' }],
+  [
+    'https://pay.example.com/v2?timeout=30',
+    'https://pay.example.com/v2?timeout=90',
+    { left: '…timeout=30', right: '…timeout=90' },
+  ],
+  ['{"password":"a","n":1}', '{"password":"a","n":2}', { left: 'n: 1', right: '2' }],
+])('summarises %j against %j', async (before, after, summary) => {
+  expect(await summaryOf('/app', before, after)).toMatchObject(summary);
+});
+
+it.each([
+  ['/db/password', 'one', 'two'],
+  ['/db/password', 'one', null],
+  ['/db', null, 'postgres://shop:one@db/shop'],
+  ['/db', '{"password":"one"}', '{"password":"two"}'],
+  ['/db', '{"credentials":{"shop":"one"}}', '{"credentials":{"shop":"two"}}'],
+  ['/tls', '-----BEGIN PRIVATE KEY-----\none', '-----BEGIN PRIVATE KEY-----\ntwo'],
+])('masks the credential in %s: %j against %j', async (key, before, after) => {
+  expect(await summaryOf(key, before, after)).toMatchObject({
+    left: null,
+    right: null,
+    isMasked: true,
+  });
+});

@@ -48,3 +48,15 @@ it('ignores a damaged file', () => {
   writeFileSync(file, '{"schemaVersion":1,');
   expect(restarted(at(HOUR_MS, 20)).timesOf([12])).toEqual([null]);
 });
+
+it('keeps a period without writes across a restart', () => {
+  const idle = restarted(at(HOUR_MS, 12));
+  for (let minute = 1; minute <= 60; minute++) idle.record(at(HOUR_MS + minute * 60_000, 12));
+  idle.dispose();
+  const times = restarted(at(2 * HOUR_MS + 30_000, 13));
+  expect(times.revisionsAt([2 * HOUR_MS - 600_000])).toEqual([12]);
+});
+
+it('knows every earlier revision of a cluster that was first seen empty', () => {
+  expect(restarted({ ...at(HOUR_MS, 1), clusterId: 'new' }).revisionsAt([0])).toEqual([1]);
+});

@@ -13,6 +13,7 @@ import { RevisionTimeline } from '../storage/revision-timeline.ts';
 /** A change between two samples that are further apart than this has no known time. */
 const MAX_GAP_MS = 90_000;
 const SAVE_INTERVAL_MS = 60_000;
+const EMPTY_REVISION = 1;
 const FIRST_OBSERVATION_TIMEOUT_MS = 5_000;
 
 /** The last observed state. The term and the log index are the leader's, and null without Raft. */
@@ -38,6 +39,7 @@ export class RevisionTimes implements Disposable {
   #timeline = new RevisionTimeline();
   /** Null until the cluster has been observed. Saved times are not used before that. */
   #last: Position | null = null;
+  #firstAtMs = Number.POSITIVE_INFINITY;
   #savedAtMs = Number.NEGATIVE_INFINITY;
   #hasUnsavedRevisions = false;
   #firstObservation: Promise<unknown> | null = null;
@@ -58,14 +60,15 @@ export class RevisionTimes implements Disposable {
     return this;
   }
 
-  observe({ atMs, revision, clusterIdHex, nodes }: ClusterOverview): void {
-    if (revision === null) return;
+  observe({ atMs, revision, clusterIdHex, nodes, cluster }: ClusterOverview): void {
+    if (revision === null || !can(cluster, 'live')) return;
     const leader = nodes.find(({ role }) => role === 'leader');
     const [term, index] = [leader?.term ?? null, leader?.commitIndex ?? null];
     this.record({ atMs, revision, clusterId: clusterIdHex, term, index });
   }
 
   record(now: Position): void {
+    this.#firstAtMs = Math.min(this.#firstAtMs, now.atMs);
     let last = this.#last ?? this.#load();
     if (last !== null && isOtherHistory(last, now)) {
       this.#timeline = new RevisionTimeline();
@@ -102,7 +105,9 @@ export class RevisionTimes implements Disposable {
     return timesMs.map((atMs) => {
       const index = firstIndex(0, samples.length, (i) => (samples[i]?.atMs ?? 0) > atMs);
       const before = samples[index - 1];
-      if (before === undefined) return null;
+      // Nothing was written before the store was seen empty.
+      if (before === undefined)
+        return samples[0]?.revision === EMPTY_REVISION ? EMPTY_REVISION : null;
       const isKnown =
         atMs - before.atMs <= MAX_GAP_MS || samples[index]?.revision === before.revision;
       return isKnown ? before.revision : null;
@@ -110,6 +115,8 @@ export class RevisionTimes implements Disposable {
   }
 
   dispose(): void {
+    // A period without writes is worth saving too, because it dates the start of "the last 10 minutes".
+    this.#hasUnsavedRevisions ||= (this.#last?.atMs ?? 0) - this.#firstAtMs > MAX_GAP_MS;
     this.#save();
   }
 

@@ -56,10 +56,10 @@ const refusal = $derived.by(() => {
 const sentence = $derived.by(() => {
   if (isEmpty) return w('summaryNone');
   const watches = w('summaryMany', { n: board.sessions.length });
-  const [rate, kept, size] = [board.eventsPerSecond, board.kept, formatBytes(board.bytes)];
+  const [rate, n, size] = [board.eventsPerSecond, board.kept, formatBytes(board.bytes)];
   return rate === null
-    ? w('summaryWithoutRate', { watches, kept, size })
-    : w('summary', { watches, rate, kept, size });
+    ? w('summaryWithoutRate', { watches, n, size })
+    : w('summary', { watches, rate, n, size });
 });
 
 $effect(() => {
@@ -312,6 +312,7 @@ function menuOf(session: WatchSession): MenuItem[] {
 <RulesDialog
   open={areRulesOpen}
   rules={board.rules}
+  isWatched={(rule) => board.feeds(rule)}
   onsave={() => host.saveRules()}
   onclose={() => (areRulesOpen = false)}
 />

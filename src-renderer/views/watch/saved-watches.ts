@@ -166,5 +166,5 @@ function toRule(raw: unknown): NoticeRule[] {
   const { threshold, seconds } = raw;
   if (prefix === null || type === undefined) return [];
   if (!isCount(threshold, 1, MAX_THRESHOLD) || !isCount(seconds, 1, MAX_WINDOW_SECONDS)) return [];
-  return [{ prefix, type, threshold, seconds }];
+  return [{ prefix, type, threshold, seconds, ...(raw.isOff === true && { isOff: true }) }];
 }

@@ -2,10 +2,14 @@ import type { ContractClient } from '#api/client.ts';
 import type { Schedule } from './frame-schedule.ts';
 import type { Arrival } from './hold.svelte.ts';
 import { ObservedRevisions } from './lag.svelte.ts';
-import { NoticeRules, type Notifier } from './notifications/notice-rules.svelte.ts';
+import {
+  type NoticeRule,
+  NoticeRules,
+  type Notifier,
+} from './notifications/notice-rules.svelte.ts';
 import type { SavedWatches } from './saved-watches.ts';
 import { WatchSession } from './watch-session.svelte.ts';
-import { covers, sameTarget, type WatchTarget } from './watch-target.ts';
+import { covers, sameTarget, startsWith, type WatchTarget } from './watch-target.ts';
 
 /** The maximum number of open watches. Each has its own stream and event log. */
 export const MAX_SESSIONS = 8;
@@ -106,6 +110,15 @@ export class WatchBoard {
     for (const session of this.sessions) if (session.status === 'lost') session.restart();
   }
 
+  /** Returns whether an open watch receives any events that the rule matches. */
+  feeds({ prefix, type }: NoticeRule): boolean {
+    return this.sessions.some(({ isOpen, target }) => {
+      const key = startsWith(target.key, prefix) ? target.key : prefix;
+      const isDelete = (type === 'any' ? target.only : type) === 'delete';
+      return isOpen && covers(target, key, isDelete);
+    });
+  }
+
   /** Returns the watches to reopen after a reload. */
   saved(): SavedWatches {
     const running = this.sessions.filter(
@@ -123,7 +136,11 @@ export class WatchBoard {
   }
 
   tick(): void {
-    for (const session of this.sessions) session.tick();
+    for (const session of this.sessions) {
+      // Rules must not wait for the user to open the view. The list shows the gap.
+      if (session.status === 'compacted' && this.rules.isAnyOn) session.continueFromEarliest();
+      session.tick();
+    }
     this.rules.tick();
   }
 

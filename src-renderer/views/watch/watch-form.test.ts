@@ -140,8 +140,9 @@ describe('watch persistence', () => {
   test('saves rules per cluster, and ignores invalid ones', () => {
     const store = new Memory();
     const rule = { prefix: new Uint8Array([255]), type: 'put', threshold: 3, seconds: 9 } as const;
-    saveRules(store, 'dev', [rule]);
-    expect(loadRules(store, 'dev')).toEqual([rule]);
+    const rules = [rule, { ...rule, isOff: true } as const];
+    saveRules(store, 'dev', rules);
+    expect(loadRules(store, 'dev')).toEqual(rules);
     expect(loadRules(store, 'other')).toEqual([]);
     store.values.set('raftdeck.watch-rules.dev', '[{"prefix":"","type":"any","threshold":0}]');
     expect(loadRules(store, 'dev')).toEqual([]);

@@ -106,7 +106,7 @@ function createWatchHost(
       saveRules(
         workspace,
         clusterId,
-        board.rules.list.map(({ rule }) => rule),
+        board.rules.list.map(({ saved }) => saved),
       ),
     onServing() {
       for (const session of restored) if (session.status === 'failed') session.restart();

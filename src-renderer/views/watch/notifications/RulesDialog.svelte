@@ -22,11 +22,12 @@ import { RuleForm } from './rule-form.svelte.ts';
 interface Props {
   open: boolean;
   rules: NoticeRules;
+  isWatched: (rule: NoticeRule) => boolean;
   onsave: () => void;
   onclose: () => void;
 }
 
-const { open, rules, onsave, onclose }: Props = $props();
+const { open, rules, isWatched, onsave, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
@@ -90,11 +91,15 @@ function submit(event: SubmitEvent): void {
           <Checkbox
             checked={running.isOn}
             label={w('ruleOn', { prefix: prefix === '' ? w('everyKey') : prefix })}
-            onchange={(on) => (running.isOn = on)}
+            onchange={(on) => {
+              running.isOn = on;
+              onsave();
+            }}
           />
           <div class="what">
             <p class="mono ell" title={prefix}>{prefix === '' ? w('everyKey') : `${prefix}*`}</p>
             <p class="xs faint">{describeRule(running.rule)}</p>
+            {#if !isWatched(running.rule)}<p class="xs t-warn">{w('ruleUnwatched')}</p>{/if}
           </div>
           <p class="xs faint met">
             {w('ruleMet', { n: running.met })}

@@ -4,7 +4,7 @@ import { startsWith } from '../watch-target.ts';
 export const MAX_RULES = 20;
 export const MAX_THRESHOLD = 100_000;
 export const MAX_WINDOW_SECONDS = 3_600;
-/** The cooldown after a notification. The rule keeps counting events during it. */
+/** The cooldown after a notification. A rule that is met again during it notifies when it ends. */
 export const COOLDOWN_MS = 30_000;
 
 export interface NoticeRule {
@@ -15,6 +15,8 @@ export interface NoticeRule {
   threshold: number;
   /** The time window for the threshold. It is ignored for a threshold of 1. */
   seconds: number;
+  /** The user has disabled the rule. */
+  isOff?: true;
 }
 
 export type Permission = 'default' | 'granted' | 'denied' | 'unsupported';
@@ -26,6 +28,12 @@ export interface Notice {
   count: number;
   /** The key of the last matching event. */
   key: string;
+  isDelete: boolean;
+  sessionId: number;
+}
+
+interface MatchedEvent {
+  key: Uint8Array;
   isDelete: boolean;
   sessionId: number;
 }
@@ -53,11 +61,18 @@ export class RunningRule {
   #filled = 0;
   #seen = 0;
   #seenAtNotice = 0;
+  /** The last event, if the rule has been met since the last notification. */
+  #due: MatchedEvent | null = null;
 
-  constructor(id: number, rule: NoticeRule) {
+  constructor(id: number, { isOff, ...rule }: NoticeRule) {
     this.id = id;
     this.rule = rule;
+    this.isOn = !isOff;
     this.#times = new Float64Array(rule.threshold);
+  }
+
+  get saved(): NoticeRule {
+    return this.isOn ? this.rule : { ...this.rule, isOff: true };
   }
 
   matches(key: Uint8Array, isDelete: boolean): boolean {
@@ -66,8 +81,7 @@ export class RunningRule {
     return startsWith(key, prefix);
   }
 
-  /** Counts an event. Returns the number of events since the last notification if one is due, and otherwise 0. */
-  count(nowMs: number): number {
+  count(event: MatchedEvent, nowMs: number): void {
     const { threshold, seconds } = this.rule;
     this.#times[this.#at] = nowMs;
     this.#at = (this.#at + 1) % threshold;
@@ -76,12 +90,20 @@ export class RunningRule {
     // Once the ring is full, the next slot holds the oldest time.
     const spanMs = nowMs - (this.#times[this.#at] ?? 0);
     const isMet = this.#filled === threshold && (threshold === 1 || spanMs <= seconds * 1_000);
-    if (!isMet || nowMs - this.notifiedMs < COOLDOWN_MS) return 0;
+    if (isMet || this.#due !== null) this.#due = event;
+  }
+
+  /** Returns the notification that is due, if any, and starts the cooldown. */
+  takeNotice(nowMs: number): Notice | null {
+    if (!this.isOn) this.#due = null;
+    const event = this.#due;
+    if (event === null || nowMs - this.notifiedMs < COOLDOWN_MS) return null;
+    this.#due = null;
     const count = this.#seen - this.#seenAtNotice;
     this.#seenAtNotice = this.#seen;
     this.#filled = 0;
     this.notifiedMs = nowMs;
-    return count;
+    return { ...event, key: displayBytes(event.key), ruleId: this.id, rule: this.rule, count };
   }
 
   /** Publishes the count to the UI. Call it about once a second. */
@@ -127,23 +149,22 @@ export class NoticeRules {
   }
 
   tick(): void {
-    for (const running of this.list) running.tick();
+    for (const running of this.list) {
+      running.tick();
+      this.#notify(running);
+    }
   }
 
   observe(key: Uint8Array, isDelete: boolean, sessionId: number): void {
     for (const running of this.list) {
       if (!running.matches(key, isDelete)) continue;
-      const count = running.count(this.#nowMs());
-      if (count === 0 || this.permission !== 'granted') continue;
-      const { id, rule } = running;
-      this.#notifier?.show({
-        ruleId: id,
-        rule,
-        count,
-        key: displayBytes(key),
-        isDelete,
-        sessionId,
-      });
+      running.count({ key, isDelete, sessionId }, this.#nowMs());
+      this.#notify(running);
     }
+  }
+
+  #notify(running: RunningRule): void {
+    const notice = running.takeNotice(this.#nowMs());
+    if (notice !== null && this.permission === 'granted') this.#notifier?.show(notice);
   }
 }

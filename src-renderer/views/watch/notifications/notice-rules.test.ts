@@ -87,3 +87,55 @@ test('overlapping watches count an event once, and ignore historical events', ()
   wide?.push(batch(event(13, { name: '/b' })));
   expect(desktop.shown).toMatchObject([{ count: 3, key: '/b', sessionId: 2 }]);
 });
+
+test('an event during the cooldown is notified once, when the cooldown ends', () => {
+  const desktop = new Desktop();
+  let nowMs = 100_000;
+  const rules = new NoticeRules(() => nowMs, desktop);
+  rules.add(rule(''));
+  rules.observe(utf8('/a'), false, 1);
+  rules.observe(utf8('/b'), true, 1);
+  rules.tick();
+  expect(desktop.shown).toHaveLength(1);
+  for (let i = 0; i < 2; i++) {
+    nowMs += COOLDOWN_MS;
+    rules.tick();
+  }
+  expect(desktop.shown).toMatchObject([{ key: '/a' }, { key: '/b', isDelete: true, count: 1 }]);
+});
+
+test('a disabled rule is saved and restored as disabled', () => {
+  const rules = new NoticeRules(() => 0);
+  rules.add(rule('', { isOff: true }));
+  expect(rules.list).toMatchObject([{ isOn: false, saved: { isOff: true } }]);
+  for (const running of rules.list) running.isOn = true;
+  expect(rules.list[0]?.saved).toEqual(rule(''));
+});
+
+test('a watch continues after a compaction if a rule depends on it', () => {
+  const bench = new Bench();
+  const desktop = new Desktop();
+  bench.nowMs = 100_000;
+  const board = bench.board(desktop);
+  board.start(target('', { startRevision: 5 }));
+  bench.send(opened, { kind: 'compacted', compactRevision: 9 });
+  board.tick();
+  expect(board.active?.status).toBe('compacted');
+  board.rules.add(rule(''));
+  board.tick();
+  bench.send(opened, batch(event(11, { name: '/a' })));
+  expect(desktop.shown).toMatchObject([{ key: '/a' }]);
+});
+
+test.each([
+  [rule(''), true],
+  [rule('/app/db/'), true],
+  [rule('/other/'), false],
+  [rule('/app/', { type: 'put' }), false],
+])('a watch on the deletes under /app/ feeds the rule %#', (one, isFed) => {
+  const board = new Bench().board();
+  board.start(target('/app/', { only: 'delete' }));
+  expect(board.feeds(one)).toBe(isFed);
+  board.active?.stop();
+  expect(board.feeds(one)).toBe(false);
+});

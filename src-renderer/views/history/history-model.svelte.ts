@@ -10,6 +10,8 @@ import { AGES_MS, filterOf, type HistoryQuery } from './query.ts';
 
 /** Each entry costs the server two reads, so a busy cluster is polled less often. */
 const PAUSE_MS_PER_ENTRY = 50;
+/** The start of a period such as "the last hour" moves in steps of this length. */
+const PERIOD_STEP_MS = 30_000;
 
 interface StartOptions {
   nowMs: number;
@@ -39,6 +41,7 @@ export class HistoryModel {
   readonly #abort = new AbortController();
   #polledRevision = 0;
   #nextPollAtMs = 0;
+  #periodAtMs = 0;
 
   constructor(operations: OperationsModel, query: HistoryQuery) {
     this.operations = operations;
@@ -64,7 +67,8 @@ export class HistoryModel {
     if (!log?.shown) return [];
     // Journals reach back further than a compacted history.
     const after = log.end === 'unread' ? log.shown.after : since.revision;
-    return mergeRows(log.shown.entries, this.#own, { after, upTo: log.shown.upTo });
+    const entries = log.shown.entries.filter(({ revision }) => revision > since.revision);
+    return mergeRows(entries, this.#own, { after, upTo: log.shown.upTo });
   });
 
   get isLoading(): boolean {
@@ -90,10 +94,13 @@ export class HistoryModel {
   }
 
   async start(options: StartOptions): Promise<void> {
+    this.#periodAtMs = options.nowMs;
     try {
-      this.since = await this.#findStart(options);
-      if (this.since !== 'unknown' && this.query.only !== 'own')
-        await this.#openLog(this.since.revision, options);
+      const since = await this.#findStart(options);
+      this.since = since;
+      if (since === 'unknown' || this.query.only === 'own') this.log = null;
+      else if (this.log !== null) this.log.since = since.revision;
+      else await this.#openLog(since.revision, options);
     } catch (error) {
       this.#error = error;
     }
@@ -136,6 +143,13 @@ export class HistoryModel {
     this.#nextPollAtMs = nowMs + (await log.readNewer()) * PAUSE_MS_PER_ENTRY;
   }
 
+  /** Moves the start of a period that ends now, which removes the entries that have become too old. */
+  async movePeriod(nowMs: number): Promise<void> {
+    if (AGES_MS[this.query.since] === undefined || this.isStarting) return;
+    if (nowMs - this.#periodAtMs < PERIOD_STEP_MS) return;
+    await this.start({ nowMs, visit: null, span: null, selected: 0 });
+  }
+
   async readOlder(): Promise<void> {
     await this.log?.readOlder(this.#own.flatMap(({ spans }) => spans).filter(isLong));
   }
@@ -145,6 +159,7 @@ export class HistoryModel {
   }
 
   async #openLog(since: number, { span, selected }: StartOptions): Promise<void> {
+    this.isStarting = true;
     const { clusterId, filter } = this;
     const { signal } = this.#abort;
     const log = new EventLog(
@@ -163,7 +178,10 @@ export class HistoryModel {
       await log.open(selected);
   }
 
-  async #findStart({ nowMs, visit }: StartOptions): Promise<NonNullable<HistoryModel['since']>> {
+  async #findStart({
+    nowMs,
+    visit,
+  }: Pick<StartOptions, 'nowMs' | 'visit'>): Promise<NonNullable<HistoryModel['since']>> {
     const { clusterId, query, filter } = this;
     if (query.since === 'visit') {
       const { newest } = await this.client.call('keys.bounds', {

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
+import type { HistoryEntry } from '#contract/history/history.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { HistoryModel } from './history-model.svelte.ts';
 import { queryOf } from './query.ts';
@@ -33,4 +34,23 @@ it('reports an operation that it could not describe', async () => {
   const timeout = new Error('the member is not responding');
   fake.lastCall('history.operation').reject(timeout);
   await expect.poll(() => model.error).toBe(timeout);
+});
+
+it('moves the start of the last 10 minutes while the view stays open', async () => {
+  const { fake, model: other } = await open();
+  const entries = [{ revision: 9 }, { revision: 8 }] as HistoryEntry[];
+  const page = { newest: 9, compactedAt: 0, after: 7, upTo: 9, entries, isConfirmed: true };
+  fake.answer('history.page', () => page);
+  const starts = [null, 7, 8, null];
+  fake.answer('history.revisions', () => starts.splice(0, 1));
+  const model = new HistoryModel(other.operations, queryOf({ since: '10m' }));
+  await model.start({ nowMs: 0, visit: null, span: null, selected: 0 });
+  const listed = async (nowMs: number) => {
+    await model.movePeriod(nowMs);
+    return model.since === 'unknown' ? 'unknown' : model.rows.map(({ id }) => id);
+  };
+  expect(await listed(1_000)).toBe('unknown');
+  expect(await listed(60_000)).toEqual(['9', '8']);
+  expect(await listed(120_000)).toEqual(['9']);
+  expect(await listed(180_000)).toBe('unknown');
 });

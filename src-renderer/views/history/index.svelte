@@ -99,6 +99,7 @@ $effect(() => model?.describe(operations.all ?? []));
 $effect(() => {
   const atMs = Math.round(app.nowMs);
   untrack(() => {
+    if (selectedId === '' && scroll.topPx === 0) void model?.movePeriod(atMs);
     if (!overview?.revision) return;
     void model?.poll(overview.revision, atMs);
     if (model?.log?.shown) visits.record({ atMs, revision: model.log.shown.upTo });

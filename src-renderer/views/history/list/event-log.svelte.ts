@@ -17,20 +17,20 @@ export class EventLog {
   error = $state.raw<unknown>(null);
   /** The cluster's revision has decreased, so the entries belong to its former history. */
   isReplaced = $state(false);
+  /** Only the revisions above it are read. It may increase. */
+  since = $state(0);
   readonly #readPage: ReadPage;
-  readonly #since: number;
 
-  /** Only the revisions above `since` are read. */
   constructor(readPage: ReadPage, since: number) {
     this.#readPage = readPage;
-    this.#since = since;
+    this.since = since;
   }
 
   /** Why the list ends. */
   get end(): 'unread' | 'compacted' | 'complete' {
     if (this.shown === null) return 'unread';
     const { after, compactedAt } = this.shown;
-    if (after <= Math.max(1, this.#since)) return 'complete';
+    if (after <= Math.max(1, this.since)) return 'complete';
     return after <= compactedAt ? 'compacted' : 'unread';
   }
 
@@ -45,7 +45,7 @@ export class EventLog {
 
   /** Replaces the list with the page that ends at a revision, by default the current one. */
   open(upTo?: number): Promise<void> {
-    return this.#read('older', { after: this.#since, upTo }, (page) => {
+    return this.#read('older', { after: this.since, upTo }, (page) => {
       this.shown = page;
       this.held = null;
     });
@@ -56,7 +56,7 @@ export class EventLog {
     const { shown } = this;
     if (shown === null || this.end !== 'unread' || this.isFull) return;
     const skipped = known.find(({ after, upTo }) => after < shown.after && shown.after <= upTo);
-    await this.#read('older', { after: this.#since, upTo: (skipped ?? shown).after }, (page) => {
+    await this.#read('older', { after: this.since, upTo: (skipped ?? shown).after }, (page) => {
       this.shown = concatenate(shown, page);
     });
   }
@@ -66,7 +66,7 @@ export class EventLog {
     const newest = this.held ?? this.shown;
     if (newest === null) return 0;
     let count = 0;
-    await this.#read('newer', { after: Math.max(newest.upTo, this.#since) }, (page) => {
+    await this.#read('newer', { after: Math.max(newest.upTo, this.since) }, (page) => {
       this.held = this.held === null ? page : prepend(page, this.held);
       count = page.entries.length;
     });

@@ -20,3 +20,18 @@ it.each([
   stream.end(new ContractCallError('Unavailable', 'lost'));
   expect(failed.mock.calls).toEqual([[message]]);
 });
+
+it('names the cluster of the edit, even after a switch to another one', () => {
+  const fake = new FakeClient();
+  const done = vi.fn();
+  const i18n = { messages: () => (_id: string, params?: object) => params };
+  const app = { toasts: { done }, i18n, cluster: { id: 'r-1', name: 'prod' } };
+  const edit = { key: new Uint8Array([1]), undoId: '1' };
+  const action = undoAction(app as unknown as AppContext, fake.client, 'r-1', edit);
+  app.cluster = { id: 'dev', name: 'dev' };
+  action?.run();
+  const stream = fake.lastStream('keys.bulkUndo');
+  stream.push({ changed: 1, conflicts: 0, leaseEnded: 0, revision: 5 });
+  stream.end(null);
+  expect(done.mock.calls[0]?.[0]).toEqual({ cluster: 'prod', revision: 5 });
+});

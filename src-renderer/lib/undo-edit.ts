@@ -18,6 +18,8 @@ export function undoAction(
 ): Toast['action'] {
   const w = app.i18n.messages(undoMessages);
   const isInStore = storePrefixOf(app.cluster ?? {}, key) !== null;
+  // The toast stays when the user switches to another cluster.
+  const cluster = app.cluster?.id === clusterId ? app.cluster.name : clusterId;
   const action = (id: string, isRedo: boolean) => ({
     label: w(isRedo ? 'redo' : 'undo'),
     run: () => run(id, isRedo),
@@ -48,7 +50,7 @@ export function undoAction(
       const reverse = action(last.id, !isRedo);
       if (skipped > 0)
         app.toasts.failed(w('partial', { changed, total: changed + skipped }), reverse);
-      else app.toasts.done(w(done, { revision }), reverse);
+      else app.toasts.done(w(done, { cluster, revision }), reverse);
       onundone();
     };
     client.open('keys.bulkUndo', { clusterId, id, stays: true }, { onItems, onEnd });

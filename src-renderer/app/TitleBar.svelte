@@ -131,6 +131,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
     color: var(--fg-2);
   }
   .where {
+    font-variant-numeric: normal;
     display: flex;
     align-items: baseline;
     gap: var(--s-2);
@@ -159,7 +160,8 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
     color: var(--fg-3);
   }
   .kind {
-    flex-shrink: 1000;
+    /* It takes only the space that the name leaves. */
+    flex: 1 1 0;
     overflow: hidden;
     text-overflow: ellipsis;
     font-size: var(--text-sm);

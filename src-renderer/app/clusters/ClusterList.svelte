@@ -168,6 +168,8 @@ function reveal(entry: HTMLElement): void {
     flex: 1;
     min-width: 0;
     white-space: nowrap;
+    /* Tabular figures also widen hyphens. */
+    font-variant-numeric: normal;
   }
   @media (max-width: 800px) {
     .name {

@@ -167,7 +167,7 @@ function closeCopy(hasWritten: boolean): void {
   {#each captions.notices as { text, tone } (text)}<Notice {tone} testid="diff-notice">{text}</Notice>{/each}
   <div class="body">
     {#if !request.isReady}
-      {@const isAlone = !clusters?.some((other) => can(other, 'write'))}
+      {@const isAlone = clusters !== null && !clusters.some((other) => can(other, 'write'))}
       {@const aloneText = can(cluster, 'etcd') ? 'noLiveText' : 'noEtcdText'}
       <EmptyState title={w('chooseTitle')} text={w(isAlone ? aloneText : 'chooseText')} />
     {:else if result === null}

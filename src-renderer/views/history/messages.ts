@@ -34,6 +34,8 @@ const en = {
   noneAfter: 'No matching changes after revision {revision}',
   noneBetween: 'No matching changes between revisions {after} and {upTo}',
   noneFound: 'No matching changes in the history that could be read',
+  nonePrefix:
+    'Only keys that start with exactly “{prefix}” are listed. Wildcards, quotes and flags are not interpreted.',
   noneOwn: 'No matching operations',
   noneOwnText:
     'The keys that you save, create, delete, move or import appear here, and you can undo each change.',
@@ -144,6 +146,7 @@ const zh: Translation<typeof en> = {
   noneAfter: '修订版本 {revision} 之后没有符合条件的变更',
   noneBetween: '修订版本 {after} 与 {upTo} 之间没有符合条件的变更',
   noneFound: '可读取的历史中没有符合条件的变更',
+  nonePrefix: '仅列出以“{prefix}”开头的键。通配符、引号和命令行参数均按普通字符处理。',
   noneOwn: '没有符合条件的操作',
   noneOwnText: '保存、创建、删除、移动或导入键的操作会列在这里，并可逐一撤销。',
   end_complete: '列表已回溯到第一个修订版本。',

@@ -132,7 +132,7 @@ function compare(to?: number): void {
         {#if before >= oldest}<Button size="sm" variant="quiet" onclick={() => compare(revision)}>{w('allKeys')}</Button>{/if}
       {/if}
     </div>
-    <div class="keys" style:height="{Math.min(changes.length, MAX_KEY_ROWS) * app.rowPx + 1}px">
+    <div class="keys" style:height="{Math.min(changes.length, MAX_KEY_ROWS) * app.rowPx + 2}px">
       <VirtualList count={changes.length} label={w('keys')} kind="listbox" active={index} selected={index} onactive={pick} testid="history-keys" row={keyRow} />
     </div>
   {/if}
@@ -187,7 +187,7 @@ function compare(to?: number): void {
   .keys {
     display: flex;
     flex: none;
-    border-top: 1px solid var(--line-1);
+    border-block: 1px solid var(--line-1);
   }
   .key {
     height: 100%;

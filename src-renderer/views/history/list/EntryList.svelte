@@ -37,6 +37,11 @@ let pointedAtMs = $state(0);
 /** The number of rows at the last automatic read. A page that adds none is not followed by another. */
 let readAtRows = 0;
 const isHeld = $derived(selected >= 0 || isScrolled || isPast);
+/** Times of other days need a wider column. */
+const hasDates = $derived.by(() => {
+  const atMs = rows.reduce((min, { entry }) => Math.min(min, entry?.atMs ?? min), app.nowMs);
+  return new Date(atMs).toDateString() !== new Date(app.nowMs).toDateString();
+});
 
 $effect(() => {
   if (!log?.shown) return;
@@ -70,7 +75,7 @@ function onrange(_from: number, to: number): void {
 </script>
 
 {#if rows.length > 0}
-  <div class="place" role="presentation" onpointermove={() => (pointedAtMs = app.nowMs)}>
+  <div class="place" class:dated={hasDates} role="presentation" onpointermove={() => (pointedAtMs = app.nowMs)}>
     <VirtualList
       bind:this={list}
       bind:active
@@ -115,12 +120,15 @@ function onrange(_from: number, to: number): void {
   }
   .cells {
     display: grid;
-    grid-template-columns: minmax(0, 5fr) minmax(0, 4fr) 148px 76px;
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr) 64px 76px;
     align-items: center;
     gap: var(--s-3);
     height: 100%;
     padding: 0 var(--gutter);
     white-space: nowrap;
+  }
+  .dated .cells {
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr) 148px 76px;
   }
   .heads {
     height: 26px;
@@ -137,7 +145,7 @@ function onrange(_from: number, to: number): void {
     font-variant-numeric: tabular-nums;
   }
   @container (max-width: 680px) {
-    .cells {
+    .place .cells {
       grid-template-columns: minmax(0, 3fr) minmax(0, 2fr) 92px;
     }
     .cells > :global(:nth-child(4)) {
@@ -145,7 +153,7 @@ function onrange(_from: number, to: number): void {
     }
   }
   @container (max-width: 480px) {
-    .cells {
+    .place .cells {
       grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
     }
     .cells > :global(:nth-child(n + 3)) {

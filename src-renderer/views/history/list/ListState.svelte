@@ -34,6 +34,11 @@ const emptyTitle = $derived.by(() => {
   if (upTo < newest) return w('noneBetween', { after, upTo });
   return log.end === 'complete' ? w('none') : w('noneAfter', { revision: after });
 });
+const emptyText = $derived.by(() => {
+  const { prefix, isKey } = model.query;
+  if (prefix !== '' && !isKey) return w('nonePrefix', { prefix });
+  return log === null ? w('noneOwnText') : undefined;
+});
 </script>
 
 {#snippet retry()}
@@ -63,5 +68,5 @@ const emptyTitle = $derived.by(() => {
     <Button onclick={() => onchoose({ since: '' })}>{w('showAll')}</Button>
   </EmptyState>
 {:else if model.rows.length === 0}
-  <EmptyState title={emptyTitle} text={log === null ? w('noneOwnText') : undefined} testid="history-none" />
+  <EmptyState title={emptyTitle} text={emptyText} testid="history-none" />
 {/if}

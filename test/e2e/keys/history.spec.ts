@@ -1,7 +1,7 @@
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { inFull } from '../../support/full.ts';
 import { expectAccessible } from '../a11y.ts';
-import { copied, expect, goTo, inShell, putMany, screenshots, test } from '../fixtures.ts';
+import { copied, expect, goTo, inShell, ownApp, putMany, screenshots, test } from '../fixtures.ts';
 
 const DEPLOYMENTS = '/shops/deployments/payments-production-eu-west/checkout-gateway-canary-';
 
@@ -42,59 +42,59 @@ test('History follows changes with their previous values, and reverts an edit', 
   await expect(id('value-pane')).toContainText('typo');
 });
 
-test(
-  'History restores deleted keys, and states a compaction and an unknown period',
-  inFull,
-  async ({ page, target: { client } }) => {
-    test.skip(!hasEtcd, 'etcdctl is not on PATH');
-    const id = (name: string) => page.getByTestId(name);
-    const rows = id('history-entry');
-    const stored = async (key: string) => (await client.get(key)).kvs[0]?.value.toString();
-    for (const key of ['/t/a', '/t/b', '/t/c', '/other']) await client.put(key, `last of ${key}`);
-    for (const key of ['/t/a', '/t/b', '/other']) await client.delete(key);
-    await goTo(page, 'keys');
-    await id('keys-list').focus();
-    await page.keyboard.press('b');
-    await expect(rows).toHaveText([/\/other/, /\/t\/b/, /\/t\/a/]);
-    await expect(id('history-entries')).toBeFocused();
+test('History restores deleted keys, and states a compaction and an unknown period', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, target: { client } }) => {
+  test.skip(!hasEtcd, 'etcdctl is not on PATH');
+  const id = (name: string) => page.getByTestId(name);
+  const rows = id('history-entry');
+  const stored = async (key: string) => (await client.get(key)).kvs[0]?.value.toString();
+  for (const key of ['/t/a', '/t/b', '/t/c', '/other']) await client.put(key, `last of ${key}`);
+  for (const key of ['/t/a', '/t/b', '/other']) await client.delete(key);
+  await goTo(page, 'keys');
+  await id('keys-list').focus();
+  await page.keyboard.press('b');
+  await expect(rows).toHaveText([/\/other/, /\/t\/b/, /\/t\/a/]);
+  await expect(id('history-entries')).toBeFocused();
 
-    await rows.first().click();
-    await id('history-restore-code').getByRole('button', { name: 'Copy' }).click();
-    inShell(await copied(page));
-    expect(await stored('/other')).toBe('last of /other');
+  await rows.first().click();
+  await id('history-restore-code').getByRole('button', { name: 'Copy' }).click();
+  inShell(await copied(page));
+  expect(await stored('/other')).toBe('last of /other');
 
-    await id('history-prefix').fill('/t/');
-    await page.keyboard.press('Enter');
-    await expect(rows).toHaveCount(2);
-    await rows.last().click();
-    await expect(id('history-values')).toContainText('last of /t/a');
-    await screenshots(page, 'history-deletions');
-    await id('history-revert').click();
-    await id('revert-run').click();
-    await id('revert-close').click();
-    expect(await stored('/t/a')).toBe('last of /t/a');
+  await id('history-prefix').fill('/t/');
+  await page.keyboard.press('Enter');
+  await expect(rows).toHaveCount(2);
+  await rows.last().click();
+  await expect(id('history-values')).toContainText('last of /t/a');
+  await screenshots(page, 'history-deletions');
+  await id('history-revert').click();
+  await id('revert-run').click();
+  await id('revert-close').click();
+  expect(await stored('/t/a')).toBe('last of /t/a');
 
-    const { header } = await client.put('/t/b', 'created again');
-    await rows.first().click();
-    await id('history-revert').click();
-    await expect(id('revert-skipped')).toContainText('1 key has changed again');
-    await expect(id('revert-run')).toBeDisabled();
-    await page.keyboard.press('Escape');
+  const { header } = await client.put('/t/b', 'created again');
+  await rows.first().click();
+  await id('history-revert').click();
+  await expect(id('revert-skipped')).toContainText('1 key has changed again');
+  await expect(id('revert-run')).toBeDisabled();
+  await page.keyboard.press('Escape');
 
-    await client.compact(header?.revision ?? 0);
-    await id('history-revert').click();
-    await expect(id('revert-error')).toContainText('no longer in the history');
-    await page.reload();
-    await expect(id('history-none')).toContainText('after revision');
-    await expect(id('history-reach')).toContainText('have been compacted');
-    await screenshots(page, 'history-compacted');
-    await id('history-only').getByRole('radio', { name: 'All' }).click();
-    await expect(rows).toHaveText([/Revert revision.*last of \/t\/a/s]);
-    await id('history-since').selectOption('1h');
-    await expect(id('history-unknown')).toContainText('records no times');
-    await expect(rows).toHaveCount(0);
-  },
-);
+  await client.compact(header?.revision ?? 0);
+  await id('history-revert').click();
+  await expect(id('revert-error')).toContainText('no longer in the history');
+  await page.reload();
+  await expect(id('history-none')).toContainText('after revision');
+  await expect(id('history-reach')).toContainText('have been compacted');
+  await screenshots(page, 'history-compacted');
+  await id('history-only').getByRole('radio', { name: 'All' }).click();
+  await expect(rows).toHaveText([/Revert revision.*last of \/t\/a/s]);
+  // The cluster has been observed since it was empty, so only a later hour is unknown.
+  await page.clock.setSystemTime(Date.now() + 7_200_000);
+  await id('history-since').selectOption('1h');
+  await expect(id('history-unknown')).toContainText('records no times');
+  await expect(rows).toHaveCount(0);
+});
 
 test(
   'History pages backwards, and keeps its place and unfinished input',

@@ -31,6 +31,7 @@ it.each([
   ['{"replicas":4}', '{"name":"x","replicas":9}', { left: 'replicas: 4', right: '9', lines: 2 }],
   ['- image: a\n', '- env: x\n  image: a\n', { left: null, right: 'env: x', lines: 1 }],
   ['status: {}\n', 'status:\n  ready:\n    status: no\n', { left: 'status: {}', right: 'status:' }],
+  ['{"a":1,"b":2,"c":3}', '{"a":1,"c":3}', { left: '"b": 2', right: null, lines: 1 }],
   ['[main]\nhosts=a,b', '[main]\nhosts=a,c', { left: 'hosts=a,b', right: 'hosts=a,c' }],
   [
     'https://pay.example.com/v2?timeout=30',

@@ -1,5 +1,4 @@
 /** Describes a difference in one line. The decoder masks Kubernetes Secrets, and other credentials are guessed. */
-import { diffArrays } from 'diff';
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import { utf8Decode } from '#contract/escapes.ts';
 import { mayBeCredential } from '#contract/values/credentials.ts';
@@ -10,8 +9,8 @@ import { notableFields, partsByRelevance } from './object-fields.ts';
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
 const MAX_CHARS = 120;
-/** Texts that differ in more lines get no summary, because the cost of a diff grows quadratically. */
-const MAX_EDITS = 400;
+/** The longest run of added or removed lines that is recognised as such. It limits the cost of a summary. */
+const MAX_RUN_LINES = 200;
 /** A longer common start of two values is left out, so that their difference fits into a column. */
 const MAX_COMMON_CHARS = 16;
 export const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
@@ -66,9 +65,7 @@ export function summarizeTexts(
   after: string,
   isSecret: (text: string) => boolean = () => false,
 ): DiffSummary {
-  const changes = changedLines(linesOf(before), linesOf(after)).filter(
-    ({ from, to }) => from?.trim() !== to?.trim(),
-  );
+  const changes = changedLines(linesOf(before), linesOf(after));
   const lines = changes.length;
   for (const { from = '', to = '', heading } of changes) {
     const [field, name] = FIELD.exec(from) ?? [];
@@ -88,25 +85,26 @@ export function summarizeTexts(
 /** Aligns fields by their names, so that a value is not mistaken for the equal one of another field. */
 function changedLines(before: readonly string[], after: readonly string[]): LineChange[] {
   const names = (lines: readonly string[]) => lines.map((line) => FIELD.exec(line)?.[0] ?? line);
-  const runs = diffArrays(names(before), names(after), { maxEditLength: MAX_EDITS }) ?? [];
+  const [leftNames, rightNames] = [names(before), names(after)];
   const changes: LineChange[] = [];
   let [left, right, heading] = [0, 0, ''];
-  /** The removed lines that an added line can still replace. */
-  let removals: LineChange[] = [];
-  for (const { added, removed, count } of runs) {
-    if (!added) removals = [];
-    for (let i = 0; i < count; i++) {
-      const from = added ? undefined : before[left++];
-      const to = removed ? undefined : after[right++];
-      const replaced = added ? removals.shift() : undefined;
-      const change = { from, to, heading };
-      if (replaced !== undefined) replaced.to = to;
-      else if (from !== to) changes.push(change);
-      if (removed) removals.push(change);
-      if (HEADING.test(to ?? '')) heading = to ?? '';
-    }
+  while (left < before.length || right < after.length) {
+    const added = distanceTo(leftNames[left], rightNames, right);
+    const removed = distanceTo(rightNames[right], leftNames, left);
+    const from = added < removed ? undefined : before[left++];
+    const to = removed < added ? undefined : after[right++];
+    if (from?.trim() !== to?.trim()) changes.push({ from, to, heading });
+    if (to !== undefined && HEADING.test(to)) heading = to;
   }
   return changes;
+}
+
+function distanceTo(name: string | undefined, names: readonly string[], from: number): number {
+  const limit = Math.min(MAX_RUN_LINES, names.length - from);
+  for (let distance = 0; distance < limit; distance++) {
+    if (names[from + distance] === name) return distance;
+  }
+  return MAX_RUN_LINES;
 }
 
 /** Keeps the last word of a long common start. */

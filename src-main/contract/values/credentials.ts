@@ -12,6 +12,8 @@ const IN_TEXT = [
   /:\/\/[^/\s:]*:[^/\s]+@|:[^\s:]+@tcp\(/,
   // A private key, a bearer token and a JSON Web Token.
   /PRIVATE KEY|\bBearer \S{8}|\beyJ[\w-]{8}/,
+  // The tokens of Stripe, GitHub, GitLab, Slack, Vault and Google, and a Slack webhook.
+  /\b(?:[sr]k_live_|whsec_|gh[oprsu]_|github_pat_|glpat-|xox[abp]-|hvs\.|AIza)[\w-]{10}|hooks\.slack\.com\/services\//,
 ];
 
 /** Guesses from the key's name and a part of its value whether the value holds a credential. */

@@ -2,7 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 
-const etcd = new Etcd3({ hosts: process.argv[2] ?? '127.0.0.1:2379' });
+const [, , hosts] = process.argv;
+if (!hosts) throw new Error('Pass the address of a node, as shown in Overview.');
+const etcd = new Etcd3({ hosts });
 const key = '/shop/stock/lamp';
 
 await etcd.put(key).value('100');

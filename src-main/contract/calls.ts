@@ -3,10 +3,10 @@ import type { z } from 'zod';
 import { APP_CALLS } from './app/app.ts';
 import { BACKUP_CALLS } from './backups/backups.ts';
 import { CLIENT_CALLS } from './clients/clients.ts';
+import { CLUSTER_APPEARANCE_CALLS } from './clusters/appearance.ts';
 import { CLUSTER_CALLS, NODE_CALLS } from './clusters/clusters.ts';
 import { KUBERNETES_CALLS } from './clusters/kubernetes.ts';
 import { LOCAL_CLUSTER_CALLS } from './clusters/local.ts';
-import { CLUSTER_LOOK_CALLS } from './clusters/looks.ts';
 import { PROFILE_CALLS } from './clusters/profiles.ts';
 import { SECRET_CALLS } from './clusters/secrets.ts';
 import { SSH_CALLS } from './clusters/ssh.ts';
@@ -40,7 +40,7 @@ import { VALUE_CALLS } from './values/values.ts';
 export const CALLS = {
   ...APP_CALLS,
   ...CLUSTER_CALLS,
-  ...CLUSTER_LOOK_CALLS,
+  ...CLUSTER_APPEARANCE_CALLS,
   ...LOCAL_CLUSTER_CALLS,
   ...PROFILE_CALLS,
   ...SECRET_CALLS,

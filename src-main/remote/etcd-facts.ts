@@ -13,7 +13,7 @@ interface Fact {
 }
 
 export const ETCD_FACTS = {
-  tellsTooLittle: {
+  statusIsIncomplete: {
     behaviour: 'Status does not report learners, the applied index or errors.',
     versions: [['0.0.0', '3.3.99']],
     workaround: 'The connection test reports that the version is too old.',

@@ -109,8 +109,8 @@ describe('a request to a guarded cluster', () => {
   });
 
   it('is not resent if it was cancelled or disconnected during the prompt', async () => {
-    let say: (name: string) => void = () => {};
-    const ask = () => new Promise<string>((resolve) => (say = resolve));
+    let confirm: (name: string) => void = () => {};
+    const ask = () => new Promise<string>((resolve) => (confirm = resolve));
     for (const end of ['cancel', 'lose'] as const) {
       const { client, refuse, sent, lose } = guarded(ask);
       const stop = new AbortController();
@@ -121,7 +121,7 @@ describe('a request to a guarded cluster', () => {
       await expect(killed).rejects.toMatchObject({
         code: end === 'cancel' ? 'Cancelled' : 'Unavailable',
       });
-      say('prod');
+      confirm('prod');
       await Promise.resolve();
       expect(sent.filter((frame) => frame.t === 'call')).toHaveLength(1);
     }

@@ -18,8 +18,8 @@ import ConnectionNotice from './ConnectionNotice.svelte';
 import AddCluster from './clusters/AddCluster.svelte';
 import AllowWritingDialog from './clusters/AllowWritingDialog.svelte';
 import CloneClusterDialog from './clusters/CloneClusterDialog.svelte';
+import ClusterAppearanceDialog from './clusters/ClusterAppearanceDialog.svelte';
 import ClusterGone from './clusters/ClusterGone.svelte';
-import ClusterLookDialog from './clusters/ClusterLookDialog.svelte';
 import ConnectionDialog from './clusters/ConnectionDialog.svelte';
 import DatabaseDialog from './clusters/DatabaseDialog.svelte';
 import GuardDialog from './clusters/GuardDialog.svelte';
@@ -302,7 +302,7 @@ onMount(() => {
   {@const about = app.dialogCluster}
   <RemoveClusterDialog {app} cluster={about} />
   <AllowWritingDialog {app} cluster={about} />
-  <ClusterLookDialog {app} cluster={about} />
+  <ClusterAppearanceDialog {app} cluster={about} />
   <ConnectionDialog {app} cluster={about} />
   {#if can(about, 'processes')}
     <StopClusterDialog {app} cluster={about} />

@@ -1,15 +1,15 @@
 /** Runs the copied connection snippets against a real etcd with TLS and authentication. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { hasOpenssl } from '#remote/testing/certificates.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { has, programPath } from '#test/support/programs/find.mjs';
 import { type ConnectionForm, connectionText } from './connection-code.ts';
 
-const plain: Reach = { endpoints: ['http://a:1', 'http://b:2'] };
-const copied = (form: ConnectionForm, facts: Reach): string => {
+const plain: ClientSettings = { endpoints: ['http://a:1', 'http://b:2'] };
+const copied = (form: ConnectionForm, facts: ClientSettings): string => {
   const { text } = connectionText(form, facts);
   return typeof text === 'string' ? text : String(text('bash'));
 };
@@ -47,7 +47,7 @@ describe.skipIf(!has('gofmt'))('the Go snippet', () => {
   const tls = { ...files, serverName: null, skipVerify: false };
   const endpoints = ['https://a:1'];
 
-  it.each<Reach>([
+  it.each<ClientSettings>([
     plain,
     { endpoints },
     { endpoints, tls },
@@ -60,7 +60,7 @@ describe.skipIf(!has('gofmt'))('the Go snippet', () => {
 
 describe.skipIf(!hasEtcd || !hasOpenssl)('a copied connection snippet', () => {
   let etcd: SecureEtcd;
-  let facts: Reach;
+  let facts: ClientSettings;
   const env = { ...process.env, ETCDCTL_API: '3', ETCD_PASSWORD: 'secret' };
   const run = (program: string, args: string[], input = '') =>
     execFileSync(program, args, { env, encoding: 'utf8', timeout: 30_000, input });

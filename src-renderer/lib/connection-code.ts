@@ -1,6 +1,6 @@
 /** Generates the flags, variables and code that connect another client to a cluster. Passwords are never included. */
 import { readSocket } from '#contract/clusters/address.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { settingFor } from '#contract/shell/command.ts';
 import { inShell, linesOf, type ShellText } from './code/command.ts';
 import { accessFlags, accessSettings } from './code/etcdctl.ts';
@@ -11,7 +11,7 @@ const CONNECTION_FORMS = ['etcdctl', 'env', 'typescript', 'go', 'python', 'java'
 export type ConnectionForm = (typeof CONNECTION_FORMS)[number];
 
 /** Returns the forms whose client can connect to the endpoints. Only etcd's own clients take a unix socket. */
-export function connectionForms({ endpoints }: Reach): readonly ConnectionForm[] {
+export function connectionForms({ endpoints }: ClientSettings): readonly ConnectionForm[] {
   return endpoints.some(readSocket) ? ['etcdctl', 'env', 'go'] : CONNECTION_FORMS;
 }
 
@@ -34,7 +34,7 @@ export interface ConnectionText {
   notes: ConnectionNote[];
 }
 
-export function connectionText(form: ConnectionForm, reach: Reach): ConnectionText {
+export function connectionText(form: ConnectionForm, reach: ClientSettings): ConnectionText {
   const { tls, user } = reach;
   const isShell = form === 'etcdctl' || form === 'env';
   const notes: ConnectionNote[] = [];
@@ -47,7 +47,7 @@ export function connectionText(form: ConnectionForm, reach: Reach): ConnectionTe
   return { text: WRITERS[form](reach), notes };
 }
 
-const WRITERS: Readonly<Record<ConnectionForm, (reach: Reach) => string | ShellText>> = {
+const WRITERS: Readonly<Record<ConnectionForm, (reach: ClientSettings) => string | ShellText>> = {
   etcdctl: (reach) => inShell({ words: ['etcdctl', ...accessFlags(reach), 'endpoint', 'status'] }),
   env: (reach) =>
     linesOf(

@@ -1,6 +1,6 @@
 import { createContext, getContext, setContext } from 'svelte';
 import type { AppInfo } from '#contract/app/app.ts';
-import type { ClusterSummary, Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings, ClusterSummary } from '#contract/clusters/summary.ts';
 import type { NodeFaults } from '#contract/raft/raft.ts';
 import type { Shell } from '#contract/shell/command.ts';
 import type { Messages, ParamsOf } from './i18n/catalogue.ts';
@@ -105,12 +105,12 @@ export function useApp(): AppContext {
 const VIA = Symbol('via');
 
 /** Sets the cluster's tunnel for the commands shown in child components, which warn that other clients need it too. */
-export function setVia(via: () => Reach['via']): void {
+export function setVia(via: () => ClientSettings['via']): void {
   setContext(VIA, via);
 }
 
-export function useVia(): () => Reach['via'] {
-  return getContext<(() => Reach['via']) | undefined>(VIA) ?? (() => undefined);
+export function useVia(): () => ClientSettings['via'] {
+  return getContext<(() => ClientSettings['via']) | undefined>(VIA) ?? (() => undefined);
 }
 
 /** Returns the lookup for the app's own messages: `const t = useT()`, then `t('common.cancel')`. */

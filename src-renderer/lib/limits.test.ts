@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import * as contract from '#contract/calls.ts';
-import { MAX_GROUP_CHARS } from '#contract/clusters/looks.ts';
+import { MAX_GROUP_CHARS } from '#contract/clusters/appearance.ts';
 import * as profiles from '#contract/clusters/profiles.ts';
 import { MAX_KEY_BYTES } from '#contract/fields.ts';
 import * as operations from '#contract/keys/operations.ts';
@@ -18,7 +18,7 @@ it('the limits in the renderer equal those of the contract', () => {
   expect(limits.MAX_EDIT_BYTES_KEPT).toBe(operations.MAX_EDIT_BYTES_KEPT);
   expect(limits.MAX_TXN_ROWS).toBe(txn.MAX_TXN_ROWS);
   expect(limits.MAX_OWN_NOTE_CHARS).toBe(notes.MAX_OWN_NOTE_CHARS);
-  expect(limits.MAX_LOOKED_AT).toBe(leases.MAX_LOOKED_AT);
+  expect(limits.MAX_REFRESHED_LEASES).toBe(leases.MAX_REFRESHED_LEASES);
   expect(limits.MANY_LEASES).toBe(leases.MANY_LEASES);
   expect(limits.MAX_GROUP_CHARS).toBe(MAX_GROUP_CHARS);
   expect(limits.MIN_KEEP_ALIVE_SECONDS).toBe(profiles.MIN_KEEP_ALIVE_SECONDS);

@@ -4,7 +4,7 @@ import { symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { said } from '#hosts/cli/testing/in-process.ts';
+import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { inFull } from '../support/full.ts';
 import { has, programPath } from '../support/programs/find.mjs';
 import { appEnv, removeDir, tempDir } from '../support/tools.ts';
@@ -15,9 +15,9 @@ const dataDir = join(dir, 'data');
 
 beforeAll(async () => {
   symlinkSync(BIN, join(dir, 'raftdeck'));
-  await said(['clusters', 'create', 'dev', '--no-start', '--data-dir', dataDir]);
+  await runInProcess(['clusters', 'create', 'dev', '--no-start', '--data-dir', dataDir]);
   const remote = ['--endpoints', '127.0.0.1:1', '--no-test', '--data-dir', dataDir];
-  await said(['connections', 'add', 'prod $(eu)', ...remote]);
+  await runInProcess(['connections', 'add', 'prod $(eu)', ...remote]);
 });
 afterAll(() => removeDir(dir));
 
@@ -37,7 +37,7 @@ it.each([
   ['exec --cluster dev -- ke', []],
 ])('completes "%s"', async (line, expected) => {
   const words = ['--data-dir', dataDir, ...line.split(' ')];
-  const { stdout } = await said(['__complete', '--', ...words]);
+  const { stdout } = await runInProcess(['__complete', '--', ...words]);
   expect(stdout.split('\n').slice(0, -1)).toEqual(expected);
 });
 

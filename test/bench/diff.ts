@@ -51,7 +51,7 @@ async function startEtcd(dir: string, name: string): Promise<{ url: string; serv
     [ETCD],
     Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`),
   );
-  await server.answers(url);
+  await server.waitUntilReady(url);
   return { url, server };
 }
 

@@ -103,7 +103,7 @@ describe.skipIf(!has('etcd') || !has('etcdctl'))('a folder from `snapshot restor
       const flags = ['--listen-client-urls', clientUrl, '--listen-peer-urls', peerUrl];
       const node = runNode(flags, { cwd: dir });
       onTestFinished(async () => void (await node.kill()));
-      await node.answers(clientUrl);
+      await node.waitUntilReady(clientUrl);
       expect((await client.put('saved', 'again')).header?.revision).toBe(revision);
       await node.kill();
     }

@@ -82,11 +82,11 @@ export class TestMember {
 
   /** Starts the member and waits until it responds and knows a leader. */
   async start(...flags: string[]): Promise<void> {
-    await this.run(...flags).answers();
+    await this.run(...flags).waitUntilReady();
   }
 
-  answers(): Promise<void> {
-    return this.process.answers(this.clientUrl);
+  waitUntilReady(): Promise<void> {
+    return this.process.waitUntilReady(this.clientUrl);
   }
 
   /** The most recent process. */

@@ -22,7 +22,7 @@ export type ClusterHealth =
   | 'starting';
 
 /** The settings, without passwords, with which another client can connect as this app does. */
-export interface Reach {
+export interface ClientSettings {
   endpoints: string[];
   /** Absent if no TLS settings are needed beyond the URL scheme. */
   tls?: TlsFacts | undefined;
@@ -47,7 +47,7 @@ export interface TlsFacts {
 }
 
 /** The configuration of a cluster, as opposed to its observed state. */
-export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
+export interface ClusterTraits extends Omit<ClientSettings, 'endpoints'> {
   name: string;
   /** What the nodes run; null for a remote cluster. */
   engine: 'bundled' | 'binary' | 'database' | null;
@@ -135,7 +135,7 @@ export interface QuotaWarning {
   fullInMinutes: number | null;
 }
 
-export interface ClusterSummary extends ClusterTraits, Reach {
+export interface ClusterSummary extends ClusterTraits, ClientSettings {
   id: string;
   kind: ClusterKind;
   /**

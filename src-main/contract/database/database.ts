@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
-import type { MemberReach, NodeRole } from '../overview/overview.ts';
+import type { MemberReachability, NodeRole } from '../overview/overview.ts';
 
 export const DATABASE_CALLS = {
   /** Returns the samples since a given time. Samples are collected only while the cluster is monitored. */
@@ -49,7 +49,7 @@ export interface DatabaseNodeView {
   ownId: string | null;
   clientUrl: string;
   role: NodeRole;
-  reach: MemberReach;
+  reach: MemberReachability;
   error: string | null;
   /** Counted since the node started; null if its metrics are unavailable. */
   lostRaces: number | null;

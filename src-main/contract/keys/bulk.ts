@@ -156,7 +156,7 @@ export interface UndoCheck {
   sample: { key: Uint8Array; isDeleted: boolean }[];
 }
 
-export interface BulkLeftAlone {
+export interface BulkSkippedKey {
   key: Uint8Array;
   expectModRevision: number;
   /** 0 if the key does not exist. */
@@ -169,7 +169,7 @@ export interface BulkProgress {
   changed: number;
   /** Keys that were skipped because they changed after the preview. */
   conflicts: number;
-  conflictSample: BulkLeftAlone[];
+  conflictSample: BulkSkippedKey[];
   transactions: number;
   /** The revision of the last transaction; 0 if there was none. */
   revision: number;

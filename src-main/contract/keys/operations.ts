@@ -1,7 +1,7 @@
 /** Calls on recorded operations, which stay on disk until the user dismisses them. */
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
-import { type BulkAction, type BulkLeftAlone, type BulkProgress, bulkId, stays } from './bulk.ts';
+import { type BulkAction, type BulkProgress, type BulkSkippedKey, bulkId, stays } from './bulk.ts';
 
 /** The number of finished bulk operations that are kept per cluster. */
 export const MAX_OPERATIONS_KEPT = 10;
@@ -75,7 +75,7 @@ export interface KeyOperation {
   error: string | null;
 }
 
-export interface LeftKey extends BulkLeftAlone {
+export interface LeftKey extends BulkSkippedKey {
   /**
    * changed: another client modified the key. leaseEnded: its lease has expired. tooLarge: the cluster rejects its
    * size.

@@ -4,7 +4,7 @@ import { hexId, inCluster } from '../fields.ts';
 import type { LockList } from './locks.ts';
 
 /** The maximum number of leases in one `leases.look`. It exceeds what any window can show. */
-export const MAX_LOOKED_AT = 200;
+export const MAX_REFRESHED_LEASES = 200;
 /** Reading the TTL takes one request per lease, so more leases than this take seconds. */
 export const MANY_LEASES = 2_000;
 
@@ -63,7 +63,7 @@ export const LEASE_CALLS = {
 
   /** Reads these leases again, including their keys. The changes arrive through `leases.follow`. */
   'leases.look': {
-    input: inCluster({ ids: z.array(hexId).min(1).max(MAX_LOOKED_AT) }),
+    input: inCluster({ ids: z.array(hexId).min(1).max(MAX_REFRESHED_LEASES) }),
     /** The number of leases read. The others are not listed, or were read very recently. */
     output: gives<{ read: number }>(),
     effect: 'read',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberReach, NodeProcessState, NodeView } from '../overview/overview.ts';
+import type { MemberReachability, NodeProcessState, NodeView } from '../overview/overview.ts';
 import { areSurvivorsKnown, hasLostQuorum, survivors } from './survivors.ts';
 
-function node(state: NodeProcessState, reach: MemberReach, role = 'unknown'): NodeView {
+function node(state: NodeProcessState, reach: MemberReachability, role = 'unknown'): NodeView {
   return { role, reach, process: { state, pid: state === 'stopped' ? null : 1 } } as NodeView;
 }
 

@@ -33,7 +33,7 @@ export type NodeRole =
  * - silent: it should respond at a known address, but does not.
  * - unseen: it is not routable from this machine.
  */
-export type MemberReach = 'answers' | 'refuses' | 'silent' | 'unseen';
+export type MemberReachability = 'answers' | 'refuses' | 'silent' | 'unseen';
 
 export interface NodeView {
   /** Unique within the cluster, even if members share a name. */
@@ -41,7 +41,7 @@ export interface NodeView {
   /** Member id in hex, once known. */
   memberId: string | null;
   role: NodeRole;
-  reach: MemberReach;
+  reach: MemberReachability;
   isLearner: boolean;
   /** Whether the member makes progress, and so counts towards the quorum; null if that is unknown. */
   isWorking: boolean | null;

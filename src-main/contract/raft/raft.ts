@@ -1,7 +1,7 @@
 /** The data of the Raft view. */
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
-import type { MemberReach, NodeProcessState, NodeRole } from '../overview/overview.ts';
+import type { MemberReachability, NodeProcessState, NodeRole } from '../overview/overview.ts';
 
 /** How a leader sees one other member (Raft thesis, 10.2.1; the states are those of etcd's progress). */
 export interface FollowerView {
@@ -46,7 +46,7 @@ export interface RaftMemberView {
    * inspect: a bundled node reports all fields. status: etcd reports only role, term and indexes. null: no response.
    */
   source: 'inspect' | 'status' | null;
-  reach: MemberReach;
+  reach: MemberReachability;
   /** Why the member is unreachable. */
   error: string | null;
   process: NodeProcessState | null;

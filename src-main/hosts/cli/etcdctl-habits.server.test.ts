@@ -5,7 +5,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { programPath } from '#test/support/programs/find.mjs';
-import { said } from './testing/in-process.ts';
+import { runInProcess } from './testing/in-process.ts';
 
 describe.skipIf(!hasEtcd)("a command line in etcdctl's style", () => {
   let member: TestMember;
@@ -21,7 +21,7 @@ describe.skipIf(!hasEtcd)("a command line in etcdctl's style", () => {
 
   const ctl = (...args: string[]) => etcdctl('--endpoints', member.clientUrl, ...args);
   const run = (line: string) =>
-    said([`--endpoints=${member.clientUrl}`, '--data-dir', dir, ...line.split(' ')]);
+    runInProcess([`--endpoints=${member.clientUrl}`, '--data-dir', dir, ...line.split(' ')]);
 
   it('puts, gets and deletes with the flags before the command', async () => {
     expect((await run('--command-timeout=30s keys put foo bar')).code).toBe(0);

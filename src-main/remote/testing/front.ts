@@ -43,7 +43,7 @@ export class TestFront {
     const flags = ['start', '--endpoints', endpoints, '--listen-addr', address];
     const server = new TestServer(command, [...flags, ...more(address, dir)]);
     const front = new TestFront(`http://${address}`, dir, server);
-    await server.answers(front.url);
+    await server.waitUntilReady(front.url);
     return front;
   }
 

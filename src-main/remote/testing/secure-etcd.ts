@@ -76,7 +76,7 @@ export class SecureEtcd {
       },
     });
     this.#process = new TestServer([ETCD], args);
-    await this.#process.answers(this.url, access);
+    await this.#process.waitUntilReady(this.url, access);
   }
 
   /** Runs etcdctl and returns its output. */

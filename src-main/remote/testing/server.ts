@@ -77,7 +77,7 @@ export class TestServer {
   }
 
   /** Waits until a member responds at this address and knows a leader. */
-  async answers(url: string, access?: Access): Promise<void> {
+  async waitUntilReady(url: string, access?: Access): Promise<void> {
     const options = { timeoutMs: 500, ...(access === undefined ? {} : { access }) };
     const connection = new EtcdConnection([url], options);
     const ask = async () => {

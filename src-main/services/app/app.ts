@@ -100,7 +100,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     const clusters = await ClustersService.open({
       registry,
       marks: { readOnly, guarded, distinct },
-      looks: await ClusterAppearances.open(dataDir, logger),
+      appearances: await ClusterAppearances.open(dataDir, logger),
       workspace: await Workspace.open(dataDir, logger),
       logger,
       times,

@@ -21,10 +21,10 @@ it.each([
   ['v0.8.9', null],
   ['nightly', null],
   [null, null],
-])('findNewer in 0.9.0, with the latest release %s, finds %s', async (newest, told) => {
+])('findNewer in 0.9.0, with the latest release %s, finds %s', async (newest, expected) => {
   const releases = await repositoryWith(newest);
   const found = await findNewer(releases, '0.9.0');
-  expect(found).toEqual(told === null ? null : { version: told, url: releases });
+  expect(found).toEqual(expected === null ? null : { version: expected, url: releases });
 });
 
 it('releasesOf returns a URL only for a GitHub repository', () => {

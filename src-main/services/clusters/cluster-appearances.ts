@@ -2,20 +2,20 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
-import { clusterColor, clusterGroup } from '#contract/clusters/looks.ts';
+import { clusterColor, clusterGroup } from '#contract/clusters/appearance.ts';
 import type { ClusterTraits } from '#contract/clusters/summary.ts';
 import { JsonFile } from '../shared/json-file.ts';
 
 const FILE = 'cluster-looks.json';
 
-const lookSchema = z.object({
+const appearanceSchema = z.object({
   id: z.string(),
   color: clusterColor.nullable(),
   group: clusterGroup.nullable(),
 });
 const schema = z.object({
   schemaVersion: z.literal(1),
-  clusters: z.array(lookSchema),
+  clusters: z.array(appearanceSchema),
   /** Cluster ids. Clusters that are not listed come last. */
   order: z.array(z.string()),
 });
@@ -29,7 +29,7 @@ export class ClusterAppearances {
   readonly #file: JsonFile<z.infer<typeof schema>>;
   /** Each change starts from the result of the previous one. */
   readonly #queue = new Sequencer();
-  #looks: ReadonlyMap<string, ClusterAppearance>;
+  #appearances: ReadonlyMap<string, ClusterAppearance>;
   #order: readonly string[];
 
   private constructor(
@@ -37,7 +37,7 @@ export class ClusterAppearances {
     { clusters, order }: Pick<z.infer<typeof schema>, 'clusters' | 'order'>,
   ) {
     this.#file = file;
-    this.#looks = new Map(clusters.map(({ id, ...look }) => [id, look]));
+    this.#appearances = new Map(clusters.map(({ id, ...appearance }) => [id, appearance]));
     this.#order = order;
   }
 
@@ -47,17 +47,17 @@ export class ClusterAppearances {
   }
 
   of(id: string): ClusterAppearance {
-    return this.#looks.get(id) ?? PLAIN;
+    return this.#appearances.get(id) ?? PLAIN;
   }
 
   /** Throws DataDir, in which case nothing has changed. */
   set(id: string, { color, group }: ClusterAppearance): Promise<void> {
     return this.#queue.take(async () => {
-      const looks = new Map(this.#looks);
+      const appearances = new Map(this.#appearances);
       const isPlain = color === null && group === null;
-      if (isPlain && !looks.delete(id)) return;
-      if (!isPlain) looks.set(id, { color, group });
-      await this.#save(looks, this.#order);
+      if (isPlain && !appearances.delete(id)) return;
+      if (!isPlain) appearances.set(id, { color, group });
+      await this.#save(appearances, this.#order);
     });
   }
 
@@ -69,16 +69,16 @@ export class ClusterAppearances {
 
   /** Throws DataDir. */
   arrange(order: readonly string[]): Promise<void> {
-    return this.#queue.take(() => this.#save(this.#looks, order));
+    return this.#queue.take(() => this.#save(this.#appearances, order));
   }
 
   async #save(
-    looks: ReadonlyMap<string, ClusterAppearance>,
+    appearances: ReadonlyMap<string, ClusterAppearance>,
     order: readonly string[],
   ): Promise<void> {
-    const clusters = [...looks].map(([id, look]) => ({ id, ...look }));
+    const clusters = [...appearances].map(([id, appearance]) => ({ id, ...appearance }));
     await this.#file.write({ schemaVersion: 1, clusters, order: [...order] });
-    this.#looks = looks;
+    this.#appearances = appearances;
     this.#order = order;
   }
 }

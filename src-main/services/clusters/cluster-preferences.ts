@@ -17,13 +17,18 @@ export class ClusterPreferences {
   readonly workspace: Workspace;
   readonly #clusters: ClusterSet;
   readonly #marks: Marks;
-  readonly #looks: ClusterAppearances;
+  readonly #appearances: ClusterAppearances;
 
-  constructor(clusters: ClusterSet, marks: Marks, looks: ClusterAppearances, workspace: Workspace) {
+  constructor(
+    clusters: ClusterSet,
+    marks: Marks,
+    appearances: ClusterAppearances,
+    workspace: Workspace,
+  ) {
     this.workspace = workspace;
     this.#clusters = clusters;
     this.#marks = marks;
-    this.#looks = looks;
+    this.#appearances = appearances;
   }
 
   of(id: string): Protections & ClusterAppearance {
@@ -31,7 +36,7 @@ export class ClusterPreferences {
     const protections: Protections = { readOnly: readOnly.has(id), guarded: guarded.has(id) };
     if (distinct.has(id)) protections.isDistinct = true;
     if (this.#sharesProtectedId(id)) protections.sharesProtectedId = true;
-    return { ...protections, ...this.#looks.of(id) };
+    return { ...protections, ...this.#appearances.of(id) };
   }
 
   #sharesProtectedId(id: string): boolean {
@@ -51,14 +56,14 @@ export class ClusterPreferences {
     return this.#clusters.changed(cluster);
   }
 
-  async setLook(id: string, look: ClusterAppearance): Promise<ClusterSummary> {
+  async setAppearance(id: string, appearance: ClusterAppearance): Promise<ClusterSummary> {
     const cluster = this.#clusters.connection(id);
-    await this.#looks.set(id, look);
+    await this.#appearances.set(id, appearance);
     return this.#clusters.changed(cluster);
   }
 
   async arrange(clusterIds: readonly string[]): Promise<void> {
-    await this.#looks.arrange(clusterIds);
+    await this.#appearances.arrange(clusterIds);
     this.#clusters.notify();
   }
 
@@ -66,7 +71,7 @@ export class ClusterPreferences {
   async forget(id: string): Promise<void> {
     await this.#marks.guarded.set(id, false);
     await this.#marks.distinct.set(id, false);
-    await this.#looks.set(id, { color: null, group: null });
+    await this.#appearances.set(id, { color: null, group: null });
     await this.workspace.forget(id);
   }
 }

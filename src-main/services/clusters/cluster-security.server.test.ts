@@ -15,7 +15,7 @@ import { programPath } from '#test/support/programs/find.mjs';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 
-const TELLS_NOTHING = builtEtcd('3.5.37');
+const RESTRICTS_STATUS = builtEtcd('3.5.37');
 const clusterId = 'dev';
 const key = bytes('/k');
 
@@ -126,10 +126,10 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
   it('gives its owner root access after a restore from a snapshot with users', inFull, () =>
     restoreWithUsers(),
   );
-  it.skipIf(TELLS_NOTHING === undefined)(
+  it.skipIf(RESTRICTS_STATUS === undefined)(
     'gives its owner root access after a restore even if etcd requires a login for Status',
     inFull,
-    () => restoreWithUsers(TELLS_NOTHING),
+    () => restoreWithUsers(RESTRICTS_STATUS),
   );
 });
 

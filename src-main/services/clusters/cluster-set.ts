@@ -13,10 +13,10 @@ export type Connection = Cluster | StoreConnection;
 export class ClusterSet {
   readonly #clusters = new Map<string, Connection>();
   readonly #changes = new Emitter<void>();
-  readonly #looks: ClusterAppearances;
+  readonly #appearances: ClusterAppearances;
 
-  constructor(looks: ClusterAppearances) {
-    this.#looks = looks;
+  constructor(appearances: ClusterAppearances) {
+    this.#appearances = appearances;
   }
 
   find(id: string): Connection | undefined {
@@ -48,7 +48,9 @@ export class ClusterSet {
 
   /** Returns the summaries in the user's order. */
   list(): ClusterSummary[] {
-    return this.#looks.arranged(this.connections().map((cluster) => cluster.monitor.summary()));
+    return this.#appearances.arranged(
+      this.connections().map((cluster) => cluster.monitor.summary()),
+    );
   }
 
   add<C extends Connection>(cluster: C): C {

@@ -3,7 +3,7 @@ import type { Clock } from '#base/clock.ts';
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
 import type { ConnectionType } from '#contract/clusters/capabilities.ts';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterKind, ClusterTraits, Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings, ClusterKind, ClusterTraits } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { ROOT } from '#contract/users/rights.ts';
 import { Access, type AccessSettings } from '#remote/access.ts';
@@ -281,7 +281,7 @@ export class Cluster implements Disposable {
   }
 
   /** Returns what an external client needs to use this connection. */
-  lender(): { endpoints: readonly string[]; access: Access } & Omit<Reach, 'endpoints'> {
+  lender(): { endpoints: readonly string[]; access: Access } & Omit<ClientSettings, 'endpoints'> {
     const { tls, via } = this.description;
     const endpoints = this.supervisor === null ? this.#endpoints : runningNodes(this.supervisor);
     return { endpoints, access: this.#access, tls, via };

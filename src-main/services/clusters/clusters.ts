@@ -28,7 +28,7 @@ import type { Workspace } from './workspace.ts';
 
 export interface ClustersOptions extends ClusterEnvironment, SecretsOptions {
   marks: Marks;
-  looks: ClusterAppearances;
+  appearances: ClusterAppearances;
   workspace: Workspace;
 }
 
@@ -52,11 +52,11 @@ export class ClustersService {
     clusterIds: ClusterIds,
     runState: RunState,
   ) {
-    const clusters = new ClusterSet(options.looks);
+    const clusters = new ClusterSet(options.appearances);
     const preferences = new ClusterPreferences(
       clusters,
       options.marks,
-      options.looks,
+      options.appearances,
       options.workspace,
     );
     const logins = new ClusterLogins(profiles, (id) => clusters.get(id));

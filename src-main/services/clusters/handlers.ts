@@ -45,7 +45,8 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'clusters.rename': (input) => clusters.rename(input.clusterId, input.name),
       'clusters.setReadOnly': (input) =>
         preferences.mark(input.clusterId, 'readOnly', input.readOnly),
-      'clusters.setLook': ({ clusterId, ...look }) => preferences.setLook(clusterId, look),
+      'clusters.setLook': ({ clusterId, ...appearance }) =>
+        preferences.setAppearance(clusterId, appearance),
       'clusters.arrange': (input) => done(preferences.arrange(input.clusterIds)),
       'clusters.dismissReplacement': (input) => remote.dismissReplacement(input.clusterId),
       'clusters.guard': (input) => preferences.mark(input.clusterId, 'guarded', true),

@@ -2,8 +2,8 @@ import { errorMessage } from '#base/errors.ts';
 import { isLeaseExpiryPaused, leasePauseFile } from '#base/lease-pause.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
+import { clientSettingsFor } from '#contract/clusters/client-settings.ts';
 import type { Removal } from '#contract/clusters/clusters.ts';
-import { reachAs } from '#contract/clusters/reach.ts';
 import type { ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { ClusterDefinition } from '#supervisor/definition.ts';
@@ -88,7 +88,7 @@ export class LocalClusters {
         throwAway,
         certificates,
         securing,
-        ...reachAs(certificates, profiles.localSettings(id).user?.name),
+        ...clientSettingsFor(certificates, profiles.localSettings(id).user?.name),
         ...preferences.of(id),
         isLeaseExpiryPaused:
           isLeaseExpiryPaused(leasePauseFile(supervisor.clusterDir)) || undefined,

@@ -1,7 +1,7 @@
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import type { EndpointTest, ImportedProfiles, ProfileView } from '#contract/clusters/profiles.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
-import type { ClusterSummary, ClusterTraits, Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings, ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import { storesMessage } from '#messages/stores.ts';
 import { Access } from '#remote/access.ts';
 import { failure } from '../shared/errors.ts';
@@ -156,6 +156,6 @@ export class RemoteClusters {
   }
 }
 
-function clientSettings({ tls, user, via }: ProfileView): Omit<Reach, 'endpoints'> {
+function clientSettings({ tls, user, via }: ProfileView): Omit<ClientSettings, 'endpoints'> {
   return { tls: tls ?? undefined, user: user ?? undefined, via: via?.kind };
 }

@@ -5,7 +5,7 @@ import { join, relative } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
 import type { AccessInput } from '#contract/clusters/profiles.ts';
-import { said } from '#hosts/cli/testing/in-process.ts';
+import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { Access } from '#remote/access.ts';
 import { Authority, hasOpenssl } from '#remote/testing/certificates.ts';
 import { TestServer } from '#remote/testing/server.ts';
@@ -25,7 +25,8 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
   let url: string;
   const test = async (input: AccessInput) =>
     (await client.call('clusters.testEndpoints', input))[0];
-  const keys = (...args: string[]) => said(['keys', ...args, '--data-dir', join(dir, 'cli')]);
+  const keys = (...args: string[]) =>
+    runInProcess(['keys', ...args, '--data-dir', join(dir, 'cli')]);
 
   beforeAll(async () => {
     dir = tempDir();
@@ -44,7 +45,7 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
     ];
     server = new TestServer([programPath('etcd')], flags, { cwd: dir });
     url = `unix://${dir}/plain:0`;
-    await server.answers(url);
+    await server.waitUntilReady(url);
     app = await openApp(join(dir, 'app'));
     client = new TestClient(app);
   });
@@ -91,7 +92,7 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
       '--ssh',
       'bastion',
     ];
-    expect((await said([...add, '--data-dir', join(dir, 'cli')])).stderr).toContain(
+    expect((await runInProcess([...add, '--data-dir', join(dir, 'cli')])).stderr).toContain(
       'absolute path',
     );
     const proxy = { kind: 'proxy', url: `http://127.0.0.1:${await freePorts(1)}` } as const;
@@ -124,7 +125,9 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
     await own.call('clusters.setReadOnly', { clusterId: id, readOnly: true });
     await saving.close();
     const flags = ['--endpoints', url, '--data-dir', join(dir, 'guarded')];
-    expect((await said(['keys', 'put', '/k', 'w', ...flags])).stderr).toContain('prod is marked');
+    expect((await runInProcess(['keys', 'put', '/k', 'w', ...flags])).stderr).toContain(
+      'prod is marked',
+    );
   });
 
   describe.skipIf(!hasSshd)('through SSH', () => {

@@ -77,10 +77,10 @@ it('reports why a cluster failed to start with the app, until it starts', async 
   app = await openApp(dir);
   client = new TestClient(app);
   await app.startDefault();
-  const isTold = ({ cluster }: ClusterOverview) => cluster.startFailure !== undefined;
-  const said = await client.overviewWhere(clusterId, isTold, 'the reason');
+  const isReported = ({ cluster }: ClusterOverview) => cluster.startFailure !== undefined;
+  const overview = await client.overviewWhere(clusterId, isReported, 'the reason');
   const startFailure = { code: 'PortInUse', message: expect.stringContaining(`${port}`) };
-  expect(said.cluster).toMatchObject({ health: 'stopped', startFailure });
+  expect(overview.cluster).toMatchObject({ health: 'stopped', startFailure });
   await client.call('clusters.start', { clusterId, otherPorts: true });
   expect((await healthy()).cluster.startFailure).toBeUndefined();
 });

@@ -107,8 +107,8 @@ describe.skipIf(!hasPostgres)('the app with nodes on a database', () => {
     const isBack = ({ events }: ClusterOverview) =>
       events[0]?.kind === 'database' && events.some(({ kind }) => kind === 'noDatabase');
     const back = await until('it is back', () => following.items.find(isBack));
-    const told = back.events.filter(({ kind }) => /database/i.test(kind));
-    expect(told.slice(0, 2)).toMatchObject([
+    const reported = back.events.filter(({ kind }) => /database/i.test(kind));
+    expect(reported.slice(0, 2)).toMatchObject([
       { kind: 'database', detail: { awayMs: expect.any(Number) } },
       { kind: 'noDatabase' },
     ]);

@@ -62,9 +62,9 @@ export async function* findObstacles(
   };
   for (const name of hidden) add('unreadable', Buffer.from(name, 'latin1'));
   const total = keys.length;
-  for (let looked = 0; looked < total; looked += READ_KEYS) {
-    yield { looked, total, found: { ...found }, isDone: false };
-    const some = keys.slice(looked, looked + READ_KEYS);
+  for (let checked = 0; checked < total; checked += READ_KEYS) {
+    yield { looked: checked, total, found: { ...found }, isDone: false };
+    const some = keys.slice(checked, checked + READ_KEYS);
     for (const [i, entry] of (await store.read(some, { signal, withAcl: true })).entries()) {
       const key = some[i] as Buffer;
       if (entry === 'denied' && !hidden.has(nameOf(key))) add('unreadable', key);

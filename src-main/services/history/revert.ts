@@ -39,11 +39,17 @@ export async function* checkRevert(
   const hash = createHash('sha256');
   const revert = { ...input, checkedAt };
   const keys = await changedKeys(source, revert, signal);
-  let looked = 0;
-  const totals = () => ({ ...counts, sample: [...sample], checkedAt, looked, total: keys.length });
+  let checked = 0;
+  const totals = () => ({
+    ...counts,
+    sample: [...sample],
+    checkedAt,
+    looked: checked,
+    total: keys.length,
+  });
   for await (const versions of readVersions(source, revert, keys, signal)) {
-    if (looked % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
-    looked += 1;
+    if (checked % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
+    checked += 1;
     const change = inverseOf(versions, checkedAt);
     if (typeof change === 'string') {
       counts[change] += 1;

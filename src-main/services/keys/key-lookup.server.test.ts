@@ -5,7 +5,7 @@ import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { KeyLookup } from './key-lookup.ts';
 
 const KEYS = 3_000;
-const AT_ONCE = 100;
+const CONCURRENCY = 100;
 
 describe('KeyLookup', () => {
   let server: TestMember;
@@ -16,8 +16,8 @@ describe('KeyLookup', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
-    for (let at = 0; at < KEYS; at += AT_ONCE) {
-      const success = Array.from({ length: AT_ONCE }, (_, i) => {
+    for (let at = 0; at < KEYS; at += CONCURRENCY) {
+      const success = Array.from({ length: CONCURRENCY }, (_, i) => {
         const put = { key: Buffer.from(name(at + i)), value: Buffer.from(`${at + i}`) };
         const value = { ...put, lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false };
         return { request: { $case: 'requestPut' as const, value } };
@@ -30,7 +30,7 @@ describe('KeyLookup', () => {
     await server?.dispose();
   });
 
-  async function look(names: readonly string[]) {
+  async function lookUpAll(names: readonly string[]) {
     ranges = 0;
     const counted = {
       txn: etcd.txn.bind(etcd),
@@ -50,18 +50,18 @@ describe('KeyLookup', () => {
       Array.from({ length: 250 }, (_, i) => name((i * 7 * step) % (250 * step)));
     for (const step of [1, 2, 5]) {
       const names = every(step);
-      expect(await look(names)).toEqual(names);
+      expect(await lookUpAll(names)).toEqual(names);
       expect(ranges).toBeLessThanOrEqual(step === 1 ? 1 : 6);
     }
-    expect(await look([name(9), '/k/none', name(9), '/a', '/z'])).toEqual([
+    expect(await lookUpAll([name(9), '/k/none', name(9), '/a', '/z'])).toEqual([
       ...[name(9), null, name(9), null, null],
     ]);
-    expect(await look([])).toEqual([]);
+    expect(await lookUpAll([])).toEqual([]);
   });
 
   it('finds keys that are far apart with at most one range request', async () => {
     const names = Array.from({ length: 30 }, (_, i) => name(i * 99 + 1));
-    expect(await look(names)).toEqual(names);
+    expect(await lookUpAll(names)).toEqual(names);
     expect(ranges).toBeLessThanOrEqual(1);
   });
 });

@@ -173,8 +173,8 @@ it('listKeys requests only the first page once its end is cached', async () => {
 
   // Most of the page's keys have been deleted, so the listing reads further to fill the page.
   const fewer = new Keys(keys.all.filter((_, i) => i > 450));
-  const anew = await listKeys(fewer, { ...page, mayCountLater: true }, {}, ends);
-  expect(anew.rows.map((row) => row.key)).toEqual(fewer.all.slice(0, 500));
+  const relisted = await listKeys(fewer, { ...page, mayCountLater: true }, {}, ends);
+  expect(relisted.rows.map((row) => row.key)).toEqual(fewer.all.slice(0, 500));
   const few = new Keys(keys.all.slice(0, 3));
   expect(await listKeys(few, { ...page, mayCountLater: true }, {}, ends)).toMatchObject({
     count: 3,

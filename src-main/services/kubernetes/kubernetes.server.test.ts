@@ -7,7 +7,7 @@ import { parseAllDocuments } from 'yaml';
 import { prefixEnd } from '#base/bytes.ts';
 import { systemClock } from '#base/clock.ts';
 import { until } from '#base/testing/wait.ts';
-import { said } from '#hosts/cli/testing/in-process.ts';
+import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
@@ -65,7 +65,14 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
   const remove = (prefix: string) =>
     etcd.deleteRange({ key: Buffer.from(prefix), rangeEnd: prefixEnd(Buffer.from(prefix)) });
   const keys = (...args: string[]) =>
-    said(['keys', ...args, '--endpoints', member.clientUrl, '--data-dir', join(dir, 'cli')]);
+    runInProcess([
+      'keys',
+      ...args,
+      '--endpoints',
+      member.clientUrl,
+      '--data-dir',
+      join(dir, 'cli'),
+    ]);
   const inventoryOf = async (clusterId: string) => {
     const { items, ends } = client.open('kubernetesStore.inventory', {
       clusterId,
@@ -333,10 +340,10 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     const snapshot = join(dir, 'kinds.db');
     etcdctl([member.clientUrl], 'snapshot', 'save', snapshot);
     const command = ['keys', 'manifests', '--snapshot', snapshot, '--kind', 'deploy,widgets'];
-    const { stdout, stderr } = await said(command);
+    const { stdout, stderr } = await runInProcess(command);
     expect(namesIn(stdout)).toEqual(['Deployment none', 'Deployment web', 'Widget w-0']);
     expect(stderr).toContain('not in the file: widgets.example.com');
-    expect(namesIn((await said([...command, '--definitions'])).stdout)).toEqual(
+    expect(namesIn((await runInProcess([...command, '--definitions'])).stdout)).toEqual(
       expect.arrayContaining(['Namespace shop', 'CustomResourceDefinition widgets.example.com']),
     );
   });
@@ -348,7 +355,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     const bytes = readFileSync(snapshot);
     writeFileSync(snapshot, bytes.fill(1, bytes.length - 32));
     const flags = ['--snapshot', snapshot, '-n', 'shop', '-o', file, '--json'];
-    const { code, stdout } = await said(['keys', 'manifests', ...flags]);
+    const { code, stdout } = await runInProcess(['keys', 'manifests', ...flags]);
     const { isComplete, notes } = JSON.parse(stdout);
     expect([code, isComplete, notes[0].id]).toEqual([3, false, 'skippedDamaged']);
     expect(readFileSync(file, 'utf8')).toContain('# The snapshot is damaged');

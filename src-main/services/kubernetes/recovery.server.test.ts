@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { said } from '#hosts/cli/testing/in-process.ts';
+import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { TestServer } from '#remote/testing/server.ts';
 import { etcdctl, startMember } from '#test/support/cluster.ts';
@@ -57,7 +57,7 @@ it.skipIf(!hasKubernetes || !has('etcd', 'etcdctl', 'kubectl', 'kube-controller-
       ).metadata.uid;
     };
     const manifests = (...args: string[]) =>
-      said(['keys', 'manifests', '--secrets', ...args, '--data-dir', join(dir, 'data')]);
+      runInProcess(['keys', 'manifests', '--secrets', ...args, '--data-dir', join(dir, 'data')]);
     const live = ['--endpoints', etcd.clientUrl];
 
     await kubectl('apply', '-f', join(import.meta.dirname, 'testing', 'shop.yaml'));

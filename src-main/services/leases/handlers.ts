@@ -14,7 +14,7 @@ export function leaseHandlers(
       'leases.keys': (input) => cluster(input).leases.keys(input),
       'leases.ttl': (input) => cluster(input).leases.ttl(input),
       'leases.choices': (input) => cluster(input).leases.choices(),
-      'leases.look': (input) => cluster(input).leases.look(input),
+      'leases.look': (input) => cluster(input).leases.refreshLeases(input),
     },
     streams: {
       'leases.follow': {

@@ -23,17 +23,17 @@ const etcd = {
 
 it('checkOrphans does not count a revoked lease as checked or as an orphan', async () => {
   const clock = new FakeClock({ startMs: 10_000 });
-  const said: OrphanCheck[] = [];
+  const reports: OrphanCheck[] = [];
   await new Promise<void>((resolve, reject) => {
     checkOrphans(
       etcd,
       new LeaseRegister(etcd, clock, () => false),
       {
-        push: (item) => said.push(item),
+        push: (item) => reports.push(item),
         end: (error) => (error === undefined ? resolve() : reject(error)),
       },
       () => {},
     );
   });
-  expect(said).toEqual([{ checked: 3, total: 3, orphans: 2, isDone: true }]);
+  expect(reports).toEqual([{ checked: 3, total: 3, orphans: 2, isDone: true }]);
 });

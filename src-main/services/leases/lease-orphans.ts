@@ -75,7 +75,7 @@ async function* scanKeys(
   const total = ids.length;
   const found = new Map<bigint, LeaseKeys>();
   const scan = { prefix: new Uint8Array(), keysOnly: true, revision: 0, mayMix: true };
-  let looked = 0;
+  let scanned = 0;
   for await (const { rows, revision, remaining } of scanPages(etcd, scan, signal)) {
     const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
     for (const { key, lease } of await withLeases(etcd, rows, { revision }, limits)) {
@@ -85,8 +85,8 @@ async function* scanKeys(
       if (known === undefined) found.set(lease, { keyCount: 1, firstKey: new Uint8Array(key) });
       else known.keyCount += 1;
     }
-    const keys = { looked: looked + rows.length, total: looked + remaining };
-    looked += rows.length;
+    const keys = { looked: scanned + rows.length, total: scanned + remaining };
+    scanned += rows.length;
     yield { checked: 0, total, orphans: 0, isDone: false, keys };
   }
   let orphans = 0;

@@ -49,8 +49,10 @@ it('LeaseInspector reads only the visible ones of many leases, until a subscribe
     return () => [...followedLeases(changes).leases.values()].filter((row) => row !== null).length;
   };
   const seen = follow('seen');
-  await leases.look({ clusterId: 'c', ids: ['1'] });
-  await expect.poll(() => leases.look({ clusterId: 'c', ids: ['1', '2'] }).then(seen)).toBe(2);
+  await leases.refreshLeases({ clusterId: 'c', ids: ['1'] });
+  await expect
+    .poll(() => leases.refreshLeases({ clusterId: 'c', ids: ['1', '2'] }).then(seen))
+    .toBe(2);
   expect([...asked]).toEqual([1n, 2n]);
   const all = follow('all');
   await expect.poll(all).toBe(ids.length);
@@ -78,10 +80,10 @@ it('LeaseInspector reports TTLs without waiting for the keys, and requests the k
   leases.follow({ push: (change) => void changes.push(change), end: () => {} }, 'all');
   const row = () => followedLeases(changes).leases.get('1');
   await expect.poll(row).toMatchObject({ grantedTtl: 600, keyCount: null });
-  const look = leases.look({ clusterId: 'c', ids: ['1'] });
+  const refreshing = leases.refreshLeases({ clusterId: 'c', ids: ['1'] });
   await new Promise((resolve) => setImmediate(resolve));
   release();
-  await look;
+  await refreshing;
   // The first key does not depend on the order in which the server lists the keys.
   expect([row()?.keyCount, `${row()?.firstKey}`, asked]).toEqual([2, '/a', 1]);
   leases.dispose();

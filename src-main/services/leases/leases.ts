@@ -100,7 +100,7 @@ export class LeaseInspector implements Disposable {
     return checkOrphans(this.#etcd, this.#register, sink, () => this.#publish());
   }
 
-  async look(input: CallParsed<'leases.look'>): Promise<CallOutput<'leases.look'>> {
+  async refreshLeases(input: CallParsed<'leases.look'>): Promise<CallOutput<'leases.look'>> {
     return { read: await this.#read(input.ids.map(hexToLease), 'due') };
   }
 

@@ -6,11 +6,14 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { type Outcome, RemoteError, withUnknownOutcome } from '#remote/errors.ts';
 import { MemberChanger } from './member-change.ts';
 
-const told = (message: string, outcome: Outcome, code: 'Timeout' | 'Unavailable' = 'Unavailable') =>
-  new RemoteError({ code, outcome, elsewhere: true, endpoint: 'a' }, message);
-const UNHEALTHY = told('unhealthy cluster', 'refused');
-const LOST = told('a did not answer MemberAdd in time', 'unknown', 'Timeout');
-const EXISTS = told('Peer URLs already exists', 'refused');
+const report = (
+  message: string,
+  outcome: Outcome,
+  code: 'Timeout' | 'Unavailable' = 'Unavailable',
+) => new RemoteError({ code, outcome, elsewhere: true, endpoint: 'a' }, message);
+const UNHEALTHY = report('unhealthy cluster', 'refused');
+const LOST = report('a did not answer MemberAdd in time', 'unknown', 'Timeout');
+const EXISTS = report('Peer URLs already exists', 'refused');
 const added = { ID: 7n, peerURLs: ['http://a:1'], isLearner: true } as Member;
 
 /** Returns the responses in order, and throws those that are errors. The last response repeats. */
@@ -77,7 +80,7 @@ describe('a membership change', () => {
 
   it('fails immediately on a rejection that has the code Unknown', async () => {
     const details = 're-configuration failed due to not enough started members';
-    const answers = inTurn<bigint>(withUnknownOutcome(told(details, 'unknown')), 7n);
+    const answers = inTurn<bigint>(withUnknownOutcome(report(details, 'unknown')), 7n);
     const error = await changer([])
       .run({ make: answers.ask, doneBy })
       .catch((thrown: unknown) => thrown);
@@ -102,7 +105,7 @@ describe('a membership change', () => {
 
   it('retries reading the member list after a timeout, but not after a refused connection', async () => {
     expect(await changer(LOST, LOST, [added]).members()).toEqual([added]);
-    const refused = told('connection refused', 'unsent');
+    const refused = report('connection refused', 'unsent');
     await expect(changer(refused).members()).rejects.toBe(refused);
   });
 });

@@ -59,16 +59,16 @@ test("reports the revision of the app's own write without waiting for a poll", a
     clock,
     wallClockMs: () => 0,
   });
-  const told: (number | null)[] = [];
-  monitor.follow(({ revision }) => told.push(revision));
+  const reported: (number | null)[] = [];
+  monitor.follow(({ revision }) => reported.push(revision));
   for (const revision of [7, 8, 6]) monitor.noteRevision(revision);
   clock.advance(100);
-  expect(told.at(-1)).toBe(8);
-  const before = told.length;
+  expect(reported.at(-1)).toBe(8);
+  const before = reported.length;
   // A burst of writes produces one notification.
   for (let revision = 9; revision < 50; revision++) monitor.noteRevision(revision);
   clock.advance(100);
-  expect(told.slice(before)).toEqual([49]);
+  expect(reported.slice(before)).toEqual([49]);
   monitor.dispose();
 });
 

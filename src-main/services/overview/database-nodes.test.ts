@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberReach } from '#contract/overview/overview.ts';
+import type { MemberReachability } from '#contract/overview/overview.ts';
 import { StatusResponse } from '#proto/etcd/rpc.ts';
 import { areOnDatabase, DATABASE, databaseRules, findDatabase } from './database-nodes.ts';
 import { changesOf } from './overview-events.ts';
 import { type MemberFacts, toNodeView } from './overview-model.ts';
 
-type Sketch = 'serving' | 'waiting' | MemberReach;
+type Sketch = 'serving' | 'waiting' | MemberReachability;
 
 /** A `waiting` node responds, but reports no leader. */
 function node(name: string, sketch: Sketch): MemberFacts {

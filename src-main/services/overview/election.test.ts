@@ -21,50 +21,52 @@ it("electionIn takes the times of an election from the winner's events", () => {
 });
 
 it("sinceLost measures from the old leader's exit, which the others notice later", () => {
-  const told = { term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: 450 };
+  const reported = { term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: 450 };
   const since = (noLeaderSinceMs: number | null, ledUntilMs: number | null) =>
-    sinceLost(told, { noLeaderSinceMs, ledUntilMs }).lostAtMs;
+    sinceLost(reported, { noLeaderSinceMs, ledUntilMs }).lostAtMs;
   // The app saw the leader's process exit.
   expect(since(700, 650)).toBe(700);
   // The leader transferred leadership, and the app noticed later than the successor did.
   expect(since(990, 650)).toBe(903);
   expect(since(null, null)).toBe(903);
   // The winner had been partitioned for a long time, while the others had a leader.
-  expect(sinceLost({ ...told, lostAtMs: 10 }, { noLeaderSinceMs: 800, ledUntilMs: 790 })).toEqual({
-    ...told,
+  expect(
+    sinceLost({ ...reported, lostAtMs: 10 }, { noLeaderSinceMs: 800, ledUntilMs: 790 }),
+  ).toEqual({
+    ...reported,
     lostAtMs: 790,
     heardAtMs: null,
   });
-  const first = { ...told, lostAtMs: null };
+  const first = { ...reported, lostAtMs: null };
   expect(sinceLost(first, { noLeaderSinceMs: null, ledUntilMs: null })).toEqual(first);
 });
 
 it('EventLog orders late events by when they happened, with the cause first', () => {
   let nowMs = 1_000;
   const log = new EventLog(() => nowMs);
-  const told = () => log.list().map(({ kind, atMs }) => `${kind} ${atMs}`);
+  const reported = () => log.list().map(({ kind, atMs }) => `${kind} ${atMs}`);
   log.add({ node: 'n3', kind: 'noLeader', text: '', detail: { term: 3 } });
   nowMs = 1_150;
   log.add({ node: 'n1', kind: 'leader', text: '', detail: { term: 4, noLeaderMs: 150 } });
   nowMs = 1_500;
   log.add({ node: 'n3', kind: 'stopped', text: '', atMs: 880 });
-  expect(told()).toEqual(['leader 1150', 'noLeader 1000', 'stopped 880']);
+  expect(reported()).toEqual(['leader 1150', 'noLeader 1000', 'stopped 880']);
   log.correctElection({ term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: null });
-  expect(told()).toEqual(['leader 959', 'noLeader 903', 'stopped 880']);
+  expect(reported()).toEqual(['leader 959', 'noLeader 903', 'stopped 880']);
   expect(log.list()[0]?.detail).toMatchObject({ noLeaderMs: 56, isTold: 1 });
   // The leader is killed, and the others notice later.
   log.add({ node: 'n1', kind: 'noLeader', text: '', atMs: 1_650, detail: { term: 4 } });
   log.add({ node: 'n1', kind: 'killed', text: '', atMs: 1_600 });
   log.add({ node: 'n2', kind: 'leader', text: '', atMs: 1_900, detail: { term: 5 } });
   log.correctElection({ term: 5, wonAtMs: 1_820, lostAtMs: 1_690, heardAtMs: 1_300 });
-  expect(told().slice(0, 3)).toEqual(['leader 1820', 'noLeader 1600', 'killed 1600']);
+  expect(reported().slice(0, 3)).toEqual(['leader 1820', 'noLeader 1600', 'killed 1600']);
   // The election happened between two polls, so no poll saw the cluster without a leader.
   nowMs = 3_000;
   log.add({ node: 'n3', kind: 'leader', text: '', detail: { term: 6, withinMs: 930 } });
   log.correctElection({ term: 6, wonAtMs: 2_490, lostAtMs: 2_480, heardAtMs: null });
   expect(log.list()[0]?.detail).toMatchObject({ noLeaderMs: 10, withinMs: 10 });
-  expect(told().slice(0, 2)).toEqual(['leader 2490', 'noLeader 2480']);
-  expect(told()).toContain('noLeader 903');
+  expect(reported().slice(0, 2)).toEqual(['leader 2490', 'noLeader 2480']);
+  expect(reported()).toContain('noLeader 903');
   // This node was already the leader when the app started polling.
   log.add({ node: 'n1', kind: 'leader', text: '', detail: { term: 7, noLeaderMs: 9, unseen: 1 } });
   log.correctElection({ term: 7, wonAtMs: 2_700, lostAtMs: null, heardAtMs: null });

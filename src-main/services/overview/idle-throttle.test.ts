@@ -3,23 +3,23 @@ import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { throttleWhenIdle } from './idle-throttle.ts';
 
-function looks(health: 'healthy' | 'degraded') {
+function throttled(health: 'healthy' | 'degraded') {
   const clock = new FakeClock();
-  const told: number[] = [];
-  const look = throttleWhenIdle(({ atMs }) => told.push(atMs), clock);
+  const reported: number[] = [];
+  const report = throttleWhenIdle(({ atMs }) => reported.push(atMs), clock);
   /** Delivers the next overview one second later. */
   const next = (change: object = {}) => {
     clock.advance(1_000);
     const atMs = clock.nowMs();
     const nodes = [{ name: 'n1', latencyMs: atMs / 1_000 }];
     const seen = { cluster: { health }, leader: 'n1', nodes, events: [], atMs, ...change };
-    look(seen as unknown as ClusterOverview);
+    report(seen as unknown as ClusterOverview);
   };
-  return { next, told };
+  return { next, told: reported };
 }
 
 test('sends every second overview of an idle cluster, and changes immediately', () => {
-  const { next, told } = looks('healthy');
+  const { next, told } = throttled('healthy');
   for (let i = 0; i < 5; i++) next();
   expect(told).toEqual([1_000, 3_000, 5_000]);
   next({ leader: 'n2' });
@@ -29,7 +29,7 @@ test('sends every second overview of an idle cluster, and changes immediately', 
 });
 
 test('sends every overview of a degraded cluster', () => {
-  const { next, told } = looks('degraded');
+  const { next, told } = throttled('degraded');
   for (let i = 0; i < 3; i++) next();
   expect(told).toHaveLength(3);
 });

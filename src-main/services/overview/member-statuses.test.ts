@@ -22,7 +22,7 @@ function refusal(code: 'Unavailable' | 'PermissionDenied' | 'Timeout'): RemoteEr
 }
 
 /** `answers` lists, for each address, the member that responds to each successive call, or the error. */
-function looking(answers: Record<string, (number | RemoteError)[]>, given = [GIVEN]) {
+function polling(answers: Record<string, (number | RemoteError)[]>, given = [GIVEN]) {
   const asked: string[] = [];
   const status = async (url: string) => {
     asked.push(url);
@@ -34,70 +34,70 @@ function looking(answers: Record<string, (number | RemoteError)[]>, given = [GIV
   };
   const clock = new FakeClock();
   const all = new MemberStatuses({ status }, () => given, clock);
-  const look = async (members: MemberAddress[]) => {
+  const poll = async (members: MemberAddress[]) => {
     all.poll(members, () => {});
     await new Promise((resolve) => setImmediate(resolve));
   };
   const reach = (members: MemberAddress[]) => members.map((one) => all.of(one).reach);
-  return { all, asked, look, reach, clock };
+  return { all, asked, poll, reach, clock };
 }
 
 test('reaches one of three members through a forwarded port, and marks the others as unseen', async () => {
   const members = [1, 2, 3].map((id) => member(id, `http://10.0.0.${id}:2379`));
-  const { all, look, reach, asked } = looking({ [GIVEN]: [2] });
-  await look(members);
+  const { all, poll, reach, asked } = polling({ [GIVEN]: [2] });
+  await poll(members);
   expect(reach(members)).toEqual(['unseen', 'answers', 'unseen']);
   expect(all.of(members[1] as MemberAddress).url).toBe(GIVEN);
   expect(all.isFresh()).toBe(true);
   // Unreachable addresses are not retried on every poll.
-  await look(members);
+  await poll(members);
   expect(asked.filter((url) => url !== GIVEN)).toHaveLength(3);
 });
 
 test('expects a member at its advertised address once a quorum responds at theirs', async () => {
   const urls = [1, 2, 3].map((id) => `http://10.0.0.${id}:2379`) as [string, string, string];
   const members = urls.map((url, i) => member(i + 1, url));
-  const one = looking({ [urls[0]]: [1] }, [urls[0]]);
-  await one.look(members);
+  const one = polling({ [urls[0]]: [1] }, [urls[0]]);
+  await one.poll(members);
   expect(one.reach(members)).toEqual(['answers', 'unseen', 'unseen']);
-  const two = looking({ [urls[0]]: [1], [urls[1]]: [2] }, [urls[0]]);
-  await two.look(members);
+  const two = polling({ [urls[0]]: [1], [urls[1]]: [2] }, [urls[0]]);
+  await two.poll(members);
   expect(two.reach(members)).toEqual(['answers', 'answers', 'silent']);
 });
 
 test('identifies the responding member if all advertise the same address', async () => {
   const members = [1, 2, 3].map((id) => member(id, GIVEN));
-  const { look, reach } = looking({ [GIVEN]: [3] });
-  await look(members);
+  const { poll, reach } = polling({ [GIVEN]: [3] });
+  await poll(members);
   expect(reach(members)).toEqual(['unseen', 'unseen', 'answers']);
 });
 
 test('distinguishes members that one address reaches in rotation', async () => {
   const members = [1, 2, 3].map((id) => member(id));
-  const { look, reach } = looking({ [GIVEN]: [1, 2, 3] });
-  for (const _ of members) await look(members);
+  const { poll, reach } = polling({ [GIVEN]: [1, 2, 3] });
+  for (const _ of members) await poll(members);
   expect(reach(members)).toEqual(['answers', 'answers', 'answers']);
 });
 
 test('names members by their IDs behind a proxy that lists no members', async () => {
   const proxy = { ...member(0, GIVEN), name: '127.0.0.1:9000', memberId: null };
-  const { all, look } = looking({ [GIVEN]: [0xa, 0xb] });
-  await look([proxy]);
+  const { all, poll } = polling({ [GIVEN]: [0xa, 0xb] });
+  await poll([proxy]);
   expect(all.found([proxy]).map(({ name }) => name)).toEqual(['127.0.0.1:9000']);
-  await look([proxy]);
+  await poll([proxy]);
   expect(all.found([proxy]).map(({ name }) => name)).toEqual(['a', 'b']);
 });
 
 test('distinguishes a member that stopped responding from one that denies permission', async () => {
   const away = 'http://127.0.0.1:9001';
   const members = [member(1, GIVEN), member(2, away)];
-  const { all, look, reach } = looking(
+  const { all, poll, reach } = polling(
     { [GIVEN]: [1, refusal('Unavailable')], [away]: [refusal('PermissionDenied')] },
     [GIVEN, away],
   );
-  await look(members);
+  await poll(members);
   expect(reach(members)).toEqual(['answers', 'refuses']);
-  await look(members);
+  await poll(members);
   expect(reach(members)).toEqual(['silent', 'refuses']);
   expect(all.of(members[0] as MemberAddress)).toMatchObject({ status: null, error: 'Unavailable' });
 });
@@ -106,27 +106,27 @@ test('lists an address as a separate node unless it leads to a listed member', a
   const [balancer, young, gone] = [GIVEN, 'http://127.0.0.1:9001', 'http://127.0.0.1:9002'];
   const bare = (url: string) => ({ ...member(0, url), name: url, memberId: null });
   const members = [member(1, GIVEN), ...[balancer, young, gone].map(bare)];
-  const { all, look } = looking({ [balancer]: [1], [young]: [2] }, [balancer, young, gone]);
+  const { all, poll } = polling({ [balancer]: [1], [young]: [2] }, [balancer, young, gone]);
   const names = () => all.withoutDuplicates(members).map(({ name }) => name);
   // No member has been polled yet.
   expect(names()).toHaveLength(1);
-  await look(members);
+  await poll(members);
   expect(names().slice(1)).toEqual([young, gone]);
 });
 
 test('drops a member behind a shared address that has not responded for ten seconds', async () => {
   const members = [1, 2].map((id) => member(id));
-  const { look, reach, clock } = looking({ [GIVEN]: [1, 2] });
-  await look(members);
+  const { poll, reach, clock } = polling({ [GIVEN]: [1, 2] });
+  await poll(members);
   clock.advance(9_999);
-  await look(members);
+  await poll(members);
   expect(reach(members)).toEqual(['answers', 'answers']);
   clock.advance(1);
   expect(reach(members)).toEqual(['unseen', 'answers']);
 });
 
 test('reports whether the response at an address has changed', async () => {
-  const { all } = looking({ [GIVEN]: [1, 1, 2, 2, refusal('Timeout'), refusal('Timeout'), 2] });
+  const { all } = polling({ [GIVEN]: [1, 1, 2, 2, refusal('Timeout'), refusal('Timeout'), 2] });
   const news: boolean[] = [];
   for (let i = 0; i < 7; i++) news.push(await all.pollAt(GIVEN));
   expect(news).toEqual([true, false, true, false, true, false, true]);

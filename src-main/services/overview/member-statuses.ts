@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { idToHex } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
-import type { MemberReach } from '#contract/overview/overview.ts';
+import type { MemberReachability } from '#contract/overview/overview.ts';
 import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type RemoteError, toRemoteError } from '#remote/errors.ts';
@@ -47,7 +47,7 @@ interface AddressState {
 
 export interface MemberStatus {
   memberId: string | null;
-  reach: MemberReach;
+  reach: MemberReachability;
   /** The address at which the member responds or is expected to; empty if there is none. */
   url: string;
   status: StatusResponse | null;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ConnectionType } from '#contract/clusters/capabilities.ts';
-import type { MemberReach } from '#contract/overview/overview.ts';
+import type { MemberReachability } from '#contract/overview/overview.ts';
 import { StatusResponse } from '#proto/etcd/rpc.ts';
 import type { NodeSnapshot } from '#supervisor/node-state.ts';
 import { changesOf, type Observation } from './overview-events.ts';
@@ -38,7 +38,7 @@ interface Sketch {
   slow?: boolean;
   process?: Partial<NodeSnapshot>;
   errors?: string[];
-  reach?: MemberReach;
+  reach?: MemberReachability;
 }
 
 /** Builds member i+1 of a local cluster. It follows `leader`, or does not respond if `leader` is absent. */

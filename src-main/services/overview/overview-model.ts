@@ -4,7 +4,7 @@ import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type Quorum, quorumOf, type Voter } from '#contract/members/quorum.ts';
 import type {
-  MemberReach,
+  MemberReachability,
   NodeProcessState,
   NodeRole,
   NodeView,
@@ -19,7 +19,7 @@ export interface MemberFacts {
   name: string;
   /** Hex; null until the member has been identified. */
   memberId: string | null;
-  reach: MemberReach;
+  reach: MemberReachability;
   clientUrl: string;
   peerUrl: string | null;
   isLearner: boolean;

@@ -75,13 +75,13 @@ export async function triggerFailure(
       return { leader, count: await on(target.running(), FailureStep.CUT_CONNECTIONS) };
     case 'lease-expires': {
       const count = await on([leader], FailureStep.EXPIRE_LEASES);
-      if (count === 0) throw nobodyAffected('noLease');
+      if (count === 0) throw nothingAffected('noLease');
       return { leader, count };
     }
     case 'watch-compacted':
       try {
         const count = await on(target.running(), FailureStep.HOLD_WATCHES);
-        if (count === 0) throw nobodyAffected('noWatch');
+        if (count === 0) throw nothingAffected('noWatch');
         await finish(Promise.resolve(meanwhile?.()), target.clock);
         await on([leader], FailureStep.COMPACT);
         return { leader, count };
@@ -118,7 +118,7 @@ async function finish(meanwhile: Promise<unknown>, clock: Clock): Promise<unknow
   throw new CodedError('Timeout', failuresMessage('meanwhileLate'));
 }
 
-function nobodyAffected(id: 'noLease' | 'noWatch'): Error {
+function nothingAffected(id: 'noLease' | 'noWatch'): Error {
   return new CodedError('NotFound', failuresMessage(id), { hint: failuresMessage(`${id}Hint`) });
 }
 

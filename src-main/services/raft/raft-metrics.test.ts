@@ -32,8 +32,8 @@ afterEach(() => {
 
 it('reports the means since the previous scrape', async () => {
   const metrics = new RaftMetrics(new Access(), { nowMs: () => nowMs, setTimer: () => () => {} });
-  const read = async (said: string | null) => {
-    answer = said;
+  const read = async (text: string | null) => {
+    answer = text;
     nowMs += 5_000;
     await metrics.read('a', 'a1', url);
     return metrics.of('a', new Map([['b', 'n2']]));

@@ -58,14 +58,14 @@ function cluster(
 
 it('restarts nodes one at a time, the leader last', async () => {
   const { rolling, done } = cluster();
-  const told: string[] = [];
-  rolling.restarting.on(() => told.push(rolling.waiting.join(' ')));
+  const reported: string[] = [];
+  rolling.restarting.on(() => reported.push(rolling.waiting.join(' ')));
   await rolling.run(async () => {
     expect(rolling.waiting).toHaveLength(3);
     await expect(rolling.run(async () => {})).rejects.toThrow('already');
   });
   expect(done).toEqual(['n2', 'n3', 'n1']);
-  expect(told).toEqual(['n2 n1 n3', 'n3 n1', 'n1']);
+  expect(reported).toEqual(['n2 n1 n3', 'n3 n1', 'n1']);
   expect(rolling.waiting).toEqual([]);
 });
 

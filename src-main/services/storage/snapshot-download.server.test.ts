@@ -94,7 +94,7 @@ describe.skipIf(!hasEtcd)('a snapshot download', inFull, () => {
     await member?.dispose();
   });
 
-  const look = async (endpoint: string) => {
+  const inspect = async (endpoint: string) => {
     const times = { clock: systemClock, wallClockMs: Date.now };
     const profile = { id: 'far', endpoints: [endpoint], access: new Access() };
     cluster = Cluster.remote(profile, () => traits, tmpdir(), times);
@@ -114,7 +114,7 @@ describe.skipIf(!hasEtcd)('a snapshot download', inFull, () => {
   };
 
   it('with a paused reader does not block the member, and completes later', async () => {
-    await look(member.clientUrl);
+    await inspect(member.clientUrl);
     const items: SnapshotItem[] = [];
     const { source, ends } = open((item) => {
       items.push(item);
@@ -140,7 +140,7 @@ describe.skipIf(!hasEtcd)('a snapshot download', inFull, () => {
   it('that stalls makes a defragmentation fail immediately, while writes continue', async () => {
     const line = new StallingLine(new URL(member.clientUrl));
     rest.push(line);
-    await look(await line.listen());
+    await inspect(await line.listen());
     const { ends } = open();
     await until('it stalls', () => line.isStalled || undefined);
     const defragment = () =>

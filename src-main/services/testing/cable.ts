@@ -33,7 +33,7 @@ export class Cable {
     this.#isBroken = isBroken;
   }
 
-  mend(): void {
+  heal(): void {
     this.#isBroken = false;
   }
 

@@ -16,7 +16,7 @@ import { enableAccess } from './auth-switch.ts';
 import { addUser, prepareRoot } from './user-changes.ts';
 import { userTable } from './users.ts';
 
-const TELLS_ROOT_ALONE = builtEtcd('3.5.37');
+const ROOT_ONLY_ETCD = builtEtcd('3.5.37');
 
 describe.each([
   ['a local cluster', false],
@@ -124,24 +124,24 @@ describe.each([
   });
 });
 
-it.skipIf(TELLS_ROOT_ALONE === undefined)(
+it.skipIf(ROOT_ONLY_ETCD === undefined)(
   'lists a user without permissions on an etcd that restricts AuthStatus to root',
   inFull,
   async () => {
-    const etcd = await startMember('etcd', [], { command: [TELLS_ROOT_ALONE as string] });
+    const etcd = await startMember('etcd', [], { command: [ROOT_ONLY_ETCD as string] });
     const access = new Access({ user: { name: 'mia', password: 'word' } });
-    const anybody = new EtcdConnection([etcd.clientUrl]);
+    const anonymous = new EtcdConnection([etcd.clientUrl]);
     const mia = new EtcdConnection([etcd.clientUrl], { access });
     try {
-      await addUser(anybody, { name: 'mia', password: 'word', roles: [] });
-      await prepareRoot(anybody, 'secret');
-      await enableAccess(anybody, 'secret');
+      await addUser(anonymous, { name: 'mia', password: 'word', roles: [] });
+      await prepareRoot(anonymous, 'secret');
+      await enableAccess(anonymous, 'secret');
       const users = [{ name: 'mia', roles: [] }];
       const expected = { enabled: true, me: 'mia', isPartial: true, users, roles: [] };
       expect(await userTable(mia, 'mia')).toEqual(expected);
     } finally {
       mia.dispose();
-      anybody.dispose();
+      anonymous.dispose();
       access.dispose();
       await etcd.dispose();
     }

@@ -6,12 +6,12 @@ import { useMessages, useT } from '#lib/context.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { freeName, nameProblem } from './add-cluster.svelte.ts';
+import { clusterAppearanceMessages } from './appearance-messages.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
-import { clusterLookMessages } from './look-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useMessages(clusterLookMessages);
+const w = useMessages(clusterAppearanceMessages);
 
 let name = $state('');
 let withData = $state(true);

@@ -8,18 +8,18 @@ import Select from '#components/controls/Select.svelte';
 import Tabs from '#components/controls/Tabs.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import { reachAs } from '#contract/clusters/reach.ts';
+import { clientSettingsFor } from '#contract/clusters/client-settings.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { type ConnectionForm, connectionForms, connectionText } from '#lib/connection-code.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { ROOT } from '#lib/permissions.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { clusterLookMessages } from './look-messages.ts';
+import { clusterAppearanceMessages } from './appearance-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useMessages(clusterLookMessages);
+const w = useMessages(clusterAppearanceMessages);
 
 let form = $state<ConnectionForm>('etcdctl');
 /** The users that a client can log in as. Loaded only for a local cluster with authentication. */
@@ -35,9 +35,9 @@ const reach = $derived.by(() => {
   if (users.length === 0) return cluster;
   const client = files[user];
   if (certificates === undefined || client === undefined) {
-    return { ...cluster, ...reachAs(certificates, user) };
+    return { ...cluster, ...clientSettingsFor(certificates, user) };
   }
-  return { ...cluster, ...reachAs({ ...certificates, client }, undefined) };
+  return { ...cluster, ...clientSettingsFor({ ...certificates, client }, undefined) };
 });
 const copied = $derived(connectionText(form, reach));
 

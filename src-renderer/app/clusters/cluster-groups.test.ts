@@ -13,8 +13,11 @@ it('the sidebar lists local clusters, then remote clusters, then groups by name'
     cluster('a', 'remote', 'prod'),
     cluster('x', 'remote', 'lab'),
   ];
-  const said = clusterGroups(list).map(({ name, clusters }) => [name, clusters.map((c) => c.name)]);
-  expect(said).toEqual([
+  const groups = clusterGroups(list).map(({ name, clusters }) => [
+    name,
+    clusters.map((c) => c.name),
+  ]);
+  expect(groups).toEqual([
     [null, ['dev']],
     [null, ['far']],
     ['lab', ['x']],

@@ -8,9 +8,9 @@ import { clusterLabel } from '#lib/cluster-label.ts';
 import type { AppState, OpenDialog } from '../app-state.svelte.ts';
 import { connectMessages } from '../connect/messages.ts';
 import { openSnapshotMessages } from '../snapshots/messages.ts';
+import { clusterAppearanceMessages } from './appearance-messages.ts';
 import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
-import { clusterLookMessages } from './look-messages.ts';
 import { securityMessages } from './security-messages.ts';
 
 /** Returns the title bar's menu: the cluster's actions, after an item that lists the other clusters in the palette. */
@@ -33,7 +33,7 @@ export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
 /** Returns the actions for a cluster. The palette offers the same actions. */
 export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const { i18n } = app;
-  const w = i18n.messages(clusterLookMessages);
+  const w = i18n.messages(clusterAppearanceMessages);
   if (can(cluster, 'snapshot')) {
     const label = i18n.messages(openSnapshotMessages)('close');
     const run = () => app.closeSnapshot(cluster.id);

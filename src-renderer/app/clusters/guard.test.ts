@@ -12,8 +12,8 @@ describe('the guard', () => {
     const destroys = Object.entries({ ...CALLS, ...STREAMS })
       .filter(([, { effect }]) => effect === 'destroy')
       .map(([name]) => actionKey(name));
-    const said = Object.keys(guardMessages.en).filter((key) => key.startsWith('do_'));
-    expect(said.sort()).toEqual(destroys.sort());
+    const prompts = Object.keys(guardMessages.en).filter((key) => key.startsWith('do_'));
+    expect(prompts.sort()).toEqual(destroys.sort());
   });
 
   it('describes the action to confirm', () => {

@@ -23,7 +23,7 @@ const onNode = $derived(kube.credentials?.onNode ?? null);
 const isMissing = $derived(!form.fields.tls.ca.isGiven || !form.fields.tls.cert.isGiven);
 /** Includes the saved context, even if the kubeconfig no longer has it. */
 const names = $derived([...new Set([...(kube.contexts?.names ?? []), kube.context])]);
-const looked = $derived(kube.found?.namespaces?.join(', ') ?? null);
+const searched = $derived(kube.found?.namespaces?.join(', ') ?? null);
 
 onMount(() => void choose(kube.open()));
 
@@ -95,20 +95,20 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
       <span class="faint ell" title={etcd.labels}>{describe(etcd)}</span>
     </label>
   {:else}
-    {#if looked !== null && looked !== ''}
-      <p class="sm">{w('noneIn', { namespaces: looked })}</p>
-    {:else if kube.found !== null && looked === null}
+    {#if searched !== null && searched !== ''}
+      <p class="sm">{w('noneIn', { namespaces: searched })}</p>
+    {:else if kube.found !== null && searched === null}
       <p class="sm">{w('none')}</p>
     {:else if kube.chosen !== null && !kube.busy}
       <p class="sm">{w('saved', kube.chosen)}</p>
     {/if}
   {/each}
-  {#if kube.found?.clusters.length && looked && kube.namespace.trim() === ''}
-    <p class="sm faint">{w('onlyIn', { namespaces: looked })}</p>
+  {#if kube.found?.clusters.length && searched && kube.namespace.trim() === ''}
+    <p class="sm faint">{w('onlyIn', { namespaces: searched })}</p>
   {/if}
   {#if refusal !== null}
     <p class="sm t-warn">{asSentence(refusal.message)}</p>
-    {#if looked === '' && kube.namespace.trim() === ''}<p class="sm">{w('elsewhere')}</p>{/if}
+    {#if searched === '' && kube.namespace.trim() === ''}<p class="sm">{w('elsewhere')}</p>{/if}
     <p class="sm">{w('allow')}</p>
     <CodeLine code={refusal.manifest} testid="connect-roles" />
     <div class="again">

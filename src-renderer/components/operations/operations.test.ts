@@ -54,9 +54,9 @@ function setup(...all: KeyOperation[]) {
   const fake = new FakeClient();
   const onended = vi.fn();
   const model = new OperationsModel(fake.client, 'c1', onended);
-  const tell = (...all: KeyOperation[]) => fake.lastStream('keys.operations').push(all);
-  tell(...all);
-  return { fake, model, tell, onended };
+  const push = (...all: KeyOperation[]) => fake.lastStream('keys.operations').push(all);
+  push(...all);
+  return { fake, model, tell: push, onended };
 }
 
 describe('bulk operations', () => {

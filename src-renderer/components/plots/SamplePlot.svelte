@@ -14,10 +14,10 @@ interface Props {
   base?: 1000 | 1024 | undefined;
   height?: number | undefined;
   /** Shows when measuring started. Disable it if a neighbouring plot shows the same. */
-  tellsSince?: boolean | undefined;
+  showsSince?: boolean | undefined;
 }
 
-const { label, samples, series, limit, formatY, base, height, tellsSince = true }: Props = $props();
+const { label, samples, series, limit, formatY, base, height, showsSince = true }: Props = $props();
 const t = useT();
 
 /** The minimum span of the x axis, so that a new line grows in from the right. */
@@ -47,7 +47,7 @@ const fromX = $derived(Math.min(firstMs, toX - MIN_SPAN_MS));
   {limit}
   {fromX}
   {toX}
-  before={tellsSince ? since : ''}
+  before={showsSince ? since : ''}
   {formatY}
   xLabels={[samples.length === 0 ? '' : formatClock(fromX), '', t('common.now')]}
   {base}

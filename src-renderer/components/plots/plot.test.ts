@@ -9,7 +9,9 @@ describe('ticks', () => {
     [1, [0, 0.5, 1]],
     [7, [0, 5, 10]],
     [180, [0, 100, 200]],
-  ])('up to %d', (max, list) => expect(ticks(max)).toEqual(list));
+  ])('are round numbers that cover a maximum of %d', (max, list) =>
+    expect(ticks(max)).toEqual(list),
+  );
 
   it('use binary units for sizes', () => {
     const mib = 1_024 ** 2;

@@ -1,4 +1,4 @@
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { type Command, commandFor } from '#contract/shell/command.ts';
 import type { Comparison, KeyAction, Transaction } from './actions.ts';
 import { inShell, type ShellText } from './command.ts';
@@ -17,17 +17,17 @@ interface TxnInput {
 }
 
 /** Returns an etcdctl command with text arguments, such as `lease grant 60`. */
-export function etcdctl(reach: Reach, ...words: readonly string[]): ShellText {
+export function etcdctl(reach: ClientSettings, ...words: readonly string[]): ShellText {
   return inShell({ words: [...program(reach), ...words] });
 }
 
 /** Returns the program and its connection flags. http:// is omitted because it is the default. */
-function program(reach: Reach): string[] {
+function program(reach: ClientSettings): string[] {
   const endpoints = reach.endpoints.map((endpoint) => endpoint.replace(/^http:\/\//, ''));
   return ['etcdctl', ...accessFlags({ ...reach, endpoints })];
 }
 
-export function accessFlags(reach: Reach): string[] {
+export function accessFlags(reach: ClientSettings): string[] {
   return accessSettings(reach).map(([name, value]) =>
     value === 'true' ? `--${name}` : `--${name}=${value}`,
   );
@@ -36,7 +36,7 @@ export function accessFlags(reach: Reach): string[] {
 /**
  * Returns the connection settings, whose names are the same for flags and variables. etcdctl prompts for the password.
  */
-export function accessSettings(reach: Reach): [name: string, value: string][] {
+export function accessSettings(reach: ClientSettings): [name: string, value: string][] {
   const { ca, cert, key } = pemFiles(reach);
   const settings: [string, string | undefined][] = [
     ['endpoints', reach.endpoints.join(',')],
@@ -55,7 +55,11 @@ export function operands(...words: readonly string[]): string[] {
 }
 
 /** Returns the command that compacts the history below a revision. `isPhysical` waits until it is removed from disk. */
-export function compactCommand(reach: Reach, revision: number, isPhysical: boolean): ShellText {
+export function compactCommand(
+  reach: ClientSettings,
+  revision: number,
+  isPhysical: boolean,
+): ShellText {
   return etcdctl(reach, 'compact', ...(isPhysical ? ['--physical'] : []), `${revision}`);
 }
 
@@ -63,7 +67,7 @@ export function compactCommand(reach: Reach, revision: number, isPhysical: boole
  * Returns the etcdctl command for an action. Keys and values that cannot be arguments go through standard input, where
  * strings can hold any byte.
  */
-export function toEtcdctl(action: KeyAction, reach: Reach): ShellText {
+export function toEtcdctl(action: KeyAction, reach: ClientSettings): ShellText {
   if (action.kind === 'watch') return watchCommand(invocationOf(action), reach);
   if (action.kind !== 'txn') return invocationCommand(invocationOf(action), reach);
   const { compare, success, failure } = action;
@@ -73,7 +77,7 @@ export function toEtcdctl(action: KeyAction, reach: Reach): ShellText {
   );
 }
 
-export function invocationCommand(invocation: Invocation, reach: Reach): ShellText {
+export function invocationCommand(invocation: Invocation, reach: ClientSettings): ShellText {
   const { words, args } = invocation;
   const dashes = args.some(startsWithDash) ? ['--'] : [];
   const plain = { words: [...program(reach), ...words, ...dashes, ...args] };
@@ -82,12 +86,12 @@ export function invocationCommand(invocation: Invocation, reach: Reach): ShellTe
   return firstPossible([plain, asTxn], reach);
 }
 
-export function txnCommand(txn: TxnInput, reach: Reach): ShellText {
+export function txnCommand(txn: TxnInput, reach: ClientSettings): ShellText {
   return firstPossible([txnVariant(txn, reach)], reach);
 }
 
 /** `etcdctl watch` runs the words after `--` as a program, so `--` cannot protect a key that starts with a dash. */
-export function watchCommand({ words, args }: Invocation, reach: Reach): ShellText {
+export function watchCommand({ words, args }: Invocation, reach: ClientSettings): ShellText {
   const begin = program(reach);
   if (args.some(startsWithDash)) {
     const [key = '', rangeEnd] = args;
@@ -105,7 +109,7 @@ export function watchCommand({ words, args }: Invocation, reach: Reach): ShellTe
   return firstPossible(variants, reach);
 }
 
-function firstPossible(variants: readonly Command[], reach: Reach): ShellText {
+function firstPossible(variants: readonly Command[], reach: ClientSettings): ShellText {
   const password = reach.user === undefined ? undefined : 'ETCDCTL_PASSWORD';
   return (shell) => {
     for (const variant of variants) {
@@ -116,7 +120,7 @@ function firstPossible(variants: readonly Command[], reach: Reach): ShellText {
   };
 }
 
-function txnVariant(txn: TxnInput, reach: Reach): Command {
+function txnVariant(txn: TxnInput, reach: ClientSettings): Command {
   return { words: [...program(reach), 'txn'], input: txnLines(txn) };
 }
 

@@ -1,5 +1,5 @@
 import type { PemView } from '#contract/clusters/profiles.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 
 export interface PemFiles {
   ca: string | undefined;
@@ -11,7 +11,7 @@ export interface PemFiles {
  * Returns the paths for generated code. A pasted certificate or key gets a default file name, under which the user must
  * save it.
  */
-export function pemFiles({ tls }: Reach): PemFiles {
+export function pemFiles({ tls }: ClientSettings): PemFiles {
   const path = (pem: PemView | null | undefined, name: string) => {
     if (pem == null) return undefined;
     return pem.kind === 'file' ? pem.path : name;

@@ -1,6 +1,6 @@
 /** Generates sample programs that connect to a cluster and print its version. */
 import { hasTlsScheme } from '#contract/clusters/address.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { pemFiles } from './pem-files.ts';
 
 /** Returns a string literal that is valid in Go, Python and Java. */
@@ -9,7 +9,7 @@ function quoted(text: string): string {
 }
 
 /** For etcd's own client, go.etcd.io/etcd/client/v3. */
-export function toGo(reach: Reach): string {
+export function toGo(reach: ClientSettings): string {
   const { endpoints, tls, user } = reach;
   const { ca, cert, key } = pemFiles(reach);
   const isTls = tls !== undefined || endpoints.some(hasTlsScheme);
@@ -58,7 +58,7 @@ function fieldsOfGo(fields: readonly [name: string, value: string][]): string {
 }
 
 /** For python-etcd3. */
-export function toPython(reach: Reach): string {
+export function toPython(reach: ClientSettings): string {
   const { endpoints, tls, user } = reach;
   const { ca, cert, key } = pemFiles(reach);
   const { hostname, port } = new URL(withScheme(endpoints[0] ?? ''));
@@ -89,7 +89,7 @@ function withScheme(endpoint: string): string {
 }
 
 /** For jetcd-core, io.etcd. */
-export function toJava(reach: Reach): string {
+export function toJava(reach: ClientSettings): string {
   const { ca, cert, key } = pemFiles(reach);
   const { tls, user } = reach;
   const endpoints = reach.endpoints.map((endpoint) => quoted(withScheme(endpoint)));

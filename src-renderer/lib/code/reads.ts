@@ -1,4 +1,4 @@
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { linesOf, type ShellText } from './command.ts';
 import { toEtcdctl } from './etcdctl.ts';
@@ -9,7 +9,7 @@ export function rangesOf(scope: BulkScope): readonly BulkRange[] {
 }
 
 /** Returns the etcdctl commands that read all keys of a scope. */
-export function readsInShell(scope: BulkScope, reach: Reach): ShellText {
+export function readsInShell(scope: BulkScope, reach: ClientSettings): ShellText {
   const ranges = rangesOf(scope).map(({ prefix: key, rangeEnd }) =>
     toEtcdctl({ kind: 'get', key, prefix: rangeEnd === undefined, rangeEnd }, reach),
   );

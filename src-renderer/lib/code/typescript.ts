@@ -1,4 +1,4 @@
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { toBase64, utf8Decode } from '../bytes.ts';
 import type { Comparison, KeyAction, KeyOperation, Transaction } from './actions.ts';
 import { pemFiles } from './pem-files.ts';
@@ -7,7 +7,7 @@ const TARGETS = { mod: 'Mod', create: 'Create', version: 'Version', value: 'Valu
 const OPERATORS = { '=': '==', '!=': '!=', '<': '<', '>': '>' } as const;
 
 /** Returns a runnable program that performs the action with the npm package etcd3. */
-export function toTypeScript(action: KeyAction, reach: Reach): string {
+export function toTypeScript(action: KeyAction, reach: ClientSettings): string {
   // A watch runs until the user stops the program.
   return program(body(action), reach, { closes: action.kind !== 'watch' });
 }
@@ -15,7 +15,7 @@ export function toTypeScript(action: KeyAction, reach: Reach): string {
 /** Wraps lines that use `client` in the imports and client setup. */
 export function program(
   lines: readonly string[],
-  reach: Reach,
+  reach: ClientSettings,
   { closes = true, imports = [] }: { closes?: boolean; imports?: readonly string[] } = {},
 ): string {
   const options = optionsOf(reach);
@@ -33,7 +33,7 @@ export function program(
   return [...head, ...lines, ...(closes ? ['client.close();'] : []), ''].join('\n');
 }
 
-function optionsOf(reach: Reach): string[] {
+function optionsOf(reach: ClientSettings): string[] {
   const { ca, cert, key } = pemFiles(reach);
   const { tls, user, endpoints } = reach;
   const hosts = endpoints.map((endpoint) => quoted(withScheme(endpoint))).join(', ');

@@ -3,7 +3,7 @@ import { displayBytes, utf8Encode } from '../bytes.ts';
 import { exactLines, exactParts } from './exact-parts.ts';
 
 /** Renders the parts as text, with marks in brackets. */
-const looks = (parts: ReturnType<typeof exactParts>) =>
+const rendered = (parts: ReturnType<typeof exactParts>) =>
   parts.map(({ text, mark }) => (mark === null ? text : `[${mark}]`)).join('');
 const copied = (parts: ReturnType<typeof exactParts>) => parts.map(({ text }) => text).join('');
 
@@ -14,9 +14,9 @@ it.each([
   ['a\nb\x1b[1m', 'a[\\n]b[\\x1b][1m'],
   ['a\u202eb\\x1b', 'a[\\xe2\\x80\\xae]b\\x1b'],
   ['', ''],
-])('%j is shown with its invisible characters marked, and copied unchanged', (text, look) => {
+])('%j is shown with its invisible characters marked, and copied unchanged', (text, expected) => {
   const parts = exactParts(displayBytes(utf8Encode(text)));
-  expect(looks(parts)).toBe(look);
+  expect(rendered(parts)).toBe(expected);
   expect(copied(parts)).toBe(text);
 });
 
@@ -26,14 +26,14 @@ it('invalid UTF-8 is copied as the displayed escape', () => {
 
 it('slicing does not split an escape, or mark an inner space as trailing', () => {
   const shown = displayBytes(utf8Encode('my key\nx'));
-  expect(looks(exactParts(shown, 0, 3))).toBe('my ');
-  expect(looks(exactParts(shown, 3))).toBe('key[\\n]x');
-  expect(looks(exactParts(shown, 0, 7))).toBe('my key[\\n]');
-  expect(looks(exactParts(shown, 7))).toBe('x');
+  expect(rendered(exactParts(shown, 0, 3))).toBe('my ');
+  expect(rendered(exactParts(shown, 3))).toBe('key[\\n]x');
+  expect(rendered(exactParts(shown, 0, 7))).toBe('my key[\\n]');
+  expect(rendered(exactParts(shown, 7))).toBe('x');
 });
 
 it('multi-line text keeps its indentation and line breaks', () => {
   const text = '{\n  "a":  "\u200b\\n",\t1 \n}';
-  expect(looks(exactLines(text))).toBe('{\n  "a":  "[\\xe2\\x80\\x8b]\\n",\t1[·]\n}');
+  expect(rendered(exactLines(text))).toBe('{\n  "a":  "[\\xe2\\x80\\x8b]\\n",\t1[·]\n}');
   expect(copied(exactLines(text))).toBe(text);
 });

@@ -11,7 +11,7 @@ import RevealButton from '#components/values/RevealButton.svelte';
 import { hasSecret } from '#contract/clients/fields.ts';
 import type { RequestRow } from '#contract/clients/rows.ts';
 import { clientText, reasonText, resultText, spanText } from '#contract/clients/wording.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger, formatLatency } from '#lib/format.ts';
@@ -24,7 +24,7 @@ interface Props {
   row: RequestRow;
   client: ContractClient;
   clusterId: string;
-  reach: Reach;
+  reach: ClientSettings;
   onclose: () => void;
 }
 

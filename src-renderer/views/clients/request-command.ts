@@ -2,7 +2,7 @@
 import { bytesIn, fieldsIn, isFields, listIn, numberIn } from '#contract/clients/fields.ts';
 import type { Fields } from '#contract/clients/rows.ts';
 import { isPrefix } from '#contract/clients/wording.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { equalBytes, utf8Encode } from '#lib/bytes.ts';
 import type { Comparison } from '#lib/code/actions.ts';
 import type { ShellText } from '#lib/code/command.ts';
@@ -68,7 +68,11 @@ const SUBCOMMANDS: Readonly<Record<string, readonly [words: string, ...fields: s
 };
 
 /** Returns null if etcdctl cannot express the request. The request must be complete. */
-export function requestCommand(method: string, request: Fields, reach: Reach): ShellText | null {
+export function requestCommand(
+  method: string,
+  request: Fields,
+  reach: ClientSettings,
+): ShellText | null {
   if (method === 'Txn') return txnOf(request, reach);
   if (method === 'Watch') {
     const create = fieldsIn(request, 'create_request');
@@ -149,7 +153,7 @@ const OPERATIONS = {
   request_delete_range: 'DeleteRange',
 };
 
-function txnOf(request: Fields, reach: Reach): ShellText | null {
+function txnOf(request: Fields, reach: ClientSettings): ShellText | null {
   const branch = (name: string) =>
     listIn(request, name).map((op) => {
       const [kind = '', fields] = Object.entries(op)[0] ?? [];

@@ -68,7 +68,7 @@ const rows = $derived<Row[]>([
         {series}
         {formatY}
         height={112}
-        tellsSince={i === 0}
+        showsSince={i === 0}
       />
     </section>
   {/each}

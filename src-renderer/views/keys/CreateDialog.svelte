@@ -6,7 +6,7 @@ import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { hasTypedBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
@@ -20,7 +20,7 @@ import ValueInput from './ValueInput.svelte';
 
 interface Props {
   form: CreateForm;
-  reach: Reach;
+  reach: ClientSettings;
   editor: Editor;
   oncollected: (key: Uint8Array) => void;
   oncreated: (key: Uint8Array) => void;

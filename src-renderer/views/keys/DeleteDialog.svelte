@@ -6,7 +6,7 @@ import CancelButton from '#components/controls/CancelButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { deleteIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
@@ -17,7 +17,7 @@ import { keysMessages } from './messages.ts';
 
 interface Props {
   plan: DeletePlan;
-  reach: Reach;
+  reach: ClientSettings;
   /** Receives the revision of the deletion. */
   ondone: (revision: number) => void;
   /** Reloads the key after a conflict. */

@@ -120,14 +120,14 @@ test('the cursor jumps to the last row when the count arrives, unless it has mov
   for (const hasLeft of [false, true]) {
     const bench = new Bench();
     const { browser } = bench;
-    let tell = (_count: number) => {};
+    let resolveCount = (_count: number) => {};
     bench.count = new Promise((resolve) => {
-      tell = resolve;
+      resolveCount = resolve;
     });
     await browser.start('');
     browser.moveTo(499);
     if (hasLeft) browser.moveTo(3);
-    tell(bench.size);
+    resolveCount(bench.size);
     await bench.settled();
     const last = hasLeft ? null : 1_999;
     expect([browser.cursor, browser.jumpedTo]).toEqual([last ?? 3, last]);

@@ -208,12 +208,12 @@ test('a listing interrupted by a compaction is restarted a limited number of tim
 
 test('shows the first rows before the rest of their page arrives', async () => {
   const store = new Store(2_000);
-  let goOn = () => {};
+  let resume = () => {};
   const fake = new FakeClient();
   const pages = pagesOf(store, fake);
   fake.answer('keys.list', async (request) => {
     if (request.after !== undefined && !pages.row(PAGE_ROWS - 1)) {
-      await new Promise<void>((resolve) => (goOn = resolve));
+      await new Promise<void>((resolve) => (resume = resolve));
     }
     return store.fetch(request);
   });
@@ -224,7 +224,7 @@ test('shows the first rows before the rest of their page arrives', async () => {
     name(FIRST_ROWS - 1),
   ]);
   expect(pages.row(FIRST_ROWS)).toBeUndefined();
-  goOn();
+  resume();
   await opening;
   expect(keyAt(pages, PAGE_ROWS - 1)).toBe(name(PAGE_ROWS - 1));
   // A refresh reads the entire visible page in one request.

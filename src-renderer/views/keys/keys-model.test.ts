@@ -55,17 +55,20 @@ test.each([
   [{ health: 'unreachable' }, 'gone', 'unreachable'],
   [{ readOnly: true }, null, 'readOnly'],
   [{}, null, null],
-] as const)('a cluster with %j has the outage %s and the write refusal %s', (cluster, ...told) => {
-  const { model } = setup(cluster);
-  expect([model.outage, model.refusal]).toEqual(told);
-  model.create();
-  model.import();
-  const scope = { kind: 'prefix', prefix: utf8Encode('') } as const;
-  model.change('move', scope);
-  expect(model.dialog === null).toBe(told[1] !== null);
-  model.export(scope);
-  expect(model.dialog?.kind).toBe('export');
-});
+] as const)(
+  'a cluster with %j has the outage %s and the write refusal %s',
+  (cluster, ...expected) => {
+    const { model } = setup(cluster);
+    expect([model.outage, model.refusal]).toEqual(expected);
+    model.create();
+    model.import();
+    const scope = { kind: 'prefix', prefix: utf8Encode('') } as const;
+    model.change('move', scope);
+    expect(model.dialog === null).toBe(expected[1] !== null);
+    model.export(scope);
+    expect(model.dialog?.kind).toBe('export');
+  },
+);
 
 test('deleting one key opens the delete dialog, and several open the bulk dialog with their folder', async () => {
   const { model } = setup();

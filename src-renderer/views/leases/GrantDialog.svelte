@@ -6,14 +6,14 @@ import CancelButton from '#components/controls/CancelButton.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
 import { GrantForm } from './grant-form.svelte.ts';
 import { leasesMessages } from './messages.ts';
 
 interface Props {
-  reach: Reach;
+  reach: ClientSettings;
   grant: (ttl: number, id: string) => Promise<{ id: string; ttl: number }>;
   ondone: (id: string, ttl: number) => void;
   onclose: () => void;

@@ -8,7 +8,7 @@ import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
 import Drawer from '#components/overlays/Drawer.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
@@ -25,7 +25,7 @@ interface Props {
   model: LeasesModel;
   id: string;
   item: LeaseItem | null;
-  reach: Reach;
+  reach: ClientSettings;
   /** The reason that writes are disabled, or empty. */
   refusal: string;
   /** False for a snapshot and a read-only cluster. */

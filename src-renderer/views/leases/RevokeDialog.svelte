@@ -9,7 +9,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { linesOf } from '#lib/code/command.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
@@ -19,7 +19,7 @@ import type { RevokePlan } from './revoke-plan.svelte.ts';
 
 interface Props {
   plan: RevokePlan;
-  reach: Reach;
+  reach: ClientSettings;
   ondone: (leases: number, keys: number) => void;
   onclose: () => void;
 }

@@ -1,6 +1,6 @@
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
-import { MAX_LOOKED_AT } from '#lib/limits.ts';
+import { MAX_REFRESHED_LEASES } from '#lib/limits.ts';
 import { whenVisible } from '#lib/visibility.ts';
 import { KeyLookup } from './key-lookup.svelte.ts';
 import { LeaseTable } from './lease-table.svelte.ts';
@@ -159,7 +159,7 @@ export class LeasesModel {
     const shown = this.table.visible.slice(this.#shown.from, this.#shown.to);
     const open = this.table.open;
     const living = [...(open === null ? [] : [open]), ...shown].filter((i) => i.goneAtMs === null);
-    const ids = [...new Set(living.map((item) => item.row.id))].slice(0, MAX_LOOKED_AT);
+    const ids = [...new Set(living.map((item) => item.row.id))].slice(0, MAX_REFRESHED_LEASES);
     try {
       if (ids.length > 0 && this.problem === null) {
         await this.#client.call('leases.look', { clusterId: this.#clusterId, ids });

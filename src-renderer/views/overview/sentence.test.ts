@@ -23,7 +23,7 @@ function sentence(cluster: Partial<ClusterSummary>, o: ClusterOverview): Sentenc
   return sentenceOf({ cluster: summary(cluster), overview: o, w, nowMs: 42_000, language: 'en' });
 }
 
-function say(cluster: Partial<ClusterSummary>, o: ClusterOverview): string {
+function render(cluster: Partial<ClusterSummary>, o: ClusterOverview): string {
   const { lead, rest } = sentence(cluster, o);
   return `${lead} ${rest}`.trim();
 }
@@ -41,25 +41,25 @@ describe('the sentence of a healthy cluster', () => {
 
   it('counts the checks that ran, and ignores informational findings', () => {
     const note = finding('even-voters', null, { severity: 'info' });
-    expect(say(healthy, found(three, [note]))).toBe(
+    expect(render(healthy, found(three, [note]))).toBe(
       'Healthy. 2 of 3 checks ran. The cluster can tolerate 1 node failure.',
     );
   });
 
   it('counts only voters towards the failure tolerance', () => {
-    expect(say(healthy, overview([leader]))).toContain('This is the only node');
-    expect(say(healthy, overview([...three, node('n4'), node('n5')]))).toContain(
+    expect(render(healthy, overview([leader]))).toContain('This is the only node');
+    expect(render(healthy, overview([...three, node('n4'), node('n5')]))).toContain(
       'tolerate 2 node failures',
     );
     const learner = node('n3', { role: 'learner' });
-    expect(say(healthy, overview([leader, node('n2'), learner]))).toContain(
+    expect(render(healthy, overview([leader, node('n2'), learner]))).toContain(
       'One more node failure',
     );
   });
 
   it('describes the database of nodes on SQL', () => {
     const nodes = ['n1', 'n2'].map((name) => node(name, { role: 'serving' }));
-    expect(say({ store: 'database' }, overview(nodes))).toBe(
+    expect(render({ store: 'database' }, overview(nodes))).toBe(
       'Healthy. The database is online. Each node serves requests independently.',
     );
   });
@@ -72,8 +72,8 @@ describe('the sentence of a healthy cluster', () => {
     'unreachable',
     'starting',
   ])('is not shown for the health %s, even without a finding', (health) => {
-    expect(say({ health }, found(three, []))).not.toContain('Healthy');
-    expect(say({ health, store: 'database' }, found(three, []))).not.toContain('Healthy');
+    expect(render({ health }, found(three, []))).not.toContain('Healthy');
+    expect(render({ health, store: 'database' }, found(three, []))).not.toContain('Healthy');
   });
 });
 
@@ -107,14 +107,14 @@ describe('the sentence of a cluster with findings', () => {
     const nodes = [node('n1', { role: 'candidate' }), downNode('n2'), downNode('n3')];
     const o = found(nodes, [finding('no-quorum', null)], { noLeaderSinceMs: 2_000 });
     expect(sentence({ health: 'noQuorum' }, o).tone).toBe('danger');
-    expect(say({ health: 'noQuorum' }, o)).toMatch(
+    expect(render({ health: 'noQuorum' }, o)).toMatch(
       /^No quorum\. No read has succeeded since [\d:]+ \(40 s\)\.$/,
     );
   });
 
   it('names the cause of an unreachable cluster if it is known', () => {
     const o = found([], [finding('certificate-expiry', null)]);
-    expect(say({ health: 'unreachable' }, o)).toBe(
+    expect(render({ health: 'unreachable' }, o)).toBe(
       'Certificate expires soon. Cluster unreachable.',
     );
   });
@@ -124,7 +124,7 @@ describe('the sentence before a finding names the cause', () => {
   it('names a member that makes no progress', () => {
     const nodes = [leader, node('n2', { isWorking: false }), node('n3')];
     const o = overview(nodes, { diagnosis: { ...diagnosis([]), isSampling: true } });
-    expect(say({ health: 'degraded' }, o)).toBe(
+    expect(render({ health: 'degraded' }, o)).toBe(
       'n2 makes no progress. Looking for the cause. One more node failure will take the cluster down.',
     );
   });
@@ -149,15 +149,15 @@ describe('the sentence of a remote cluster', () => {
 
   it('reports the reachable members and claims no tolerance', () => {
     const o = overview([unseen('m1'), far('m2'), unseen('m3')], { leader: 'm1' });
-    expect(say({ kind: 'remote' }, o)).toBe(
+    expect(render({ kind: 'remote' }, o)).toBe(
       'Healthy. Members reachable from this computer: 1 of 3.',
     );
-    expect(say(unreachable, o)).toContain('The cluster itself may still be running.');
+    expect(render(unreachable, o)).toContain('The cluster itself may still be running.');
   });
 
   it('mentions a proxy that does not list members', () => {
     const cluster = { kind: 'remote', isMemberListKnown: false } as const;
-    expect(say(cluster, overview([far('8e9e')]))).toContain('Connected through a proxy');
+    expect(render(cluster, overview([far('8e9e')]))).toContain('Connected through a proxy');
   });
 
   it('explains why it is unreachable', () => {
@@ -166,15 +166,19 @@ describe('the sentence of a remote cluster', () => {
       reach: 'refuses',
       error: 'the cluster refused this',
     });
-    expect(say(unreachable, overview([refused]))).toBe('Access denied. The cluster refused this.');
-    expect(say(unreachable, overview([]))).toContain('No endpoint is responding');
-    expect(say(unreachable, overview([far('m4', { role: 'learner' })]))).toMatch(/^Only a learner/);
-    expect(say({ ...unreachable, missingKey: 'locked' }, overview([]))).toContain(
+    expect(render(unreachable, overview([refused]))).toBe(
+      'Access denied. The cluster refused this.',
+    );
+    expect(render(unreachable, overview([]))).toContain('No endpoint is responding');
+    expect(render(unreachable, overview([far('m4', { role: 'learner' })]))).toMatch(
+      /^Only a learner/,
+    );
+    expect(render({ ...unreachable, missingKey: 'locked' }, overview([]))).toContain(
       'key for this connection is locked',
     );
-    expect(say({ ...unreachable, missingKey: 'lost' }, overview([]))).toContain('was not saved');
+    expect(render({ ...unreachable, missingKey: 'lost' }, overview([]))).toContain('was not saved');
     const blocked = far('m1', { reach: 'silent', isDefragmenting: true });
-    expect(say(unreachable, overview([blocked]))).toContain('Raftdeck is defragmenting m1');
+    expect(render(unreachable, overview([blocked]))).toContain('Raftdeck is defragmenting m1');
   });
 });
 

@@ -6,7 +6,7 @@ import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { defragOrder } from '#contract/storage/defrag-order.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
@@ -59,7 +59,7 @@ let dialog = $state<'compact' | 'defragment' | 'restore' | 'auto' | 'quota' | nu
 
 const view = $derived(model.view);
 /** Prefers the URLs of online members, because the configured endpoints may belong to removed members. */
-const reach = $derived.by((): Reach => {
+const reach = $derived.by((): ClientSettings => {
   const known = overview?.nodes.filter((node) => node.reach === 'answers') ?? [];
   const urls = [...new Set(known.map(({ clientUrl }) => clientUrl))];
   return urls.length > 0 ? { ...cluster, endpoints: urls } : cluster;

@@ -6,7 +6,7 @@ import Meter from '#components/Meter.svelte';
 import RoleMark from '#components/RoleMark.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { NodeRole } from '#contract/overview/overview.ts';
 import type { MemberHash } from '#contract/storage/storage.ts';
 import { etcdctl, operands } from '#lib/code/etcdctl.ts';
@@ -22,7 +22,7 @@ interface Props {
   /** Null if all nodes share one database, which leaves nothing to compare. */
   hashes: HashCheck | null;
   clusterName: string;
-  reach: Reach;
+  reach: ClientSettings;
   /** The member that a snapshot would be taken from. */
   nodeUrl: string | undefined;
   revision: number;

@@ -5,7 +5,7 @@ import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import Icon from '#components/Icon.svelte';
 import Notice from '#components/Notice.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { linesOf, type ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -31,7 +31,7 @@ interface Props {
   model: StorageModel;
   view: StorageView;
   steps: readonly RecoveryStep[];
-  reach: Reach;
+  reach: ClientSettings;
   /** Commands that defragment one member each, in order. */
   defragCommands: readonly ShellText[];
   /** Undefined if the quota cannot be changed from here. */

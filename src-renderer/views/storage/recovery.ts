@@ -1,4 +1,4 @@
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { defragOrder } from '#contract/storage/defrag-order.ts';
 import { WARN_SHARE } from '#contract/storage/quota-warning.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
@@ -92,7 +92,7 @@ function isCompacted(view: StorageView): boolean {
 export function stepCommands(
   view: StorageView,
   facts: RecoveryFacts,
-  reach: Reach,
+  reach: ClientSettings,
   defragCommands: readonly ShellText[],
 ): Record<StepId, ShellText | null> {
   // `alarm disarm` clears all alarms, which would re-enable writes on a corrupt cluster.

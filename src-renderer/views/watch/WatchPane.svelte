@@ -7,7 +7,7 @@ import ColumnHead from '#components/lists/ColumnHead.svelte';
 import StreamFoot from '#components/lists/StreamFoot.svelte';
 import StreamList from '#components/lists/StreamList.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
@@ -31,7 +31,7 @@ interface Props {
   session: WatchSession;
   client: ContractClient;
   clusterId: string;
-  reach: Reach;
+  reach: ClientSettings;
   /** Lists the ranges that this user has permission to watch. */
   readable: Snippet;
   menu: readonly MenuItem[];

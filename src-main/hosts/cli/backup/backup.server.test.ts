@@ -8,7 +8,7 @@ import { BackupFolder } from '#services/backups/backup-folder.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { said } from '../testing/in-process.ts';
+import { runInProcess } from '../testing/in-process.ts';
 
 describe.runIf(hasEtcd)('the previous backup', inFull, () => {
   let member: TestMember;
@@ -24,7 +24,7 @@ describe.runIf(hasEtcd)('the previous backup', inFull, () => {
 
   async function backUp(endpoint: string, ...flags: string[]) {
     const folders = ['--to', join(dir, 'to'), '--data-dir', join(dir, 'data')];
-    const { code, stdout } = await said([
+    const { code, stdout } = await runInProcess([
       'backup',
       '--endpoints',
       endpoint,

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
-import { said } from '../testing/in-process.ts';
+import { runInProcess } from '../testing/in-process.ts';
 
 let dataDir: string;
 let member: TestMember;
@@ -16,7 +16,7 @@ afterAll(async () => {
   removeDir(dataDir);
 });
 
-const raftdeck = (...args: string[]) => said([...args, '--data-dir', dataDir]);
+const raftdeck = (...args: string[]) => runInProcess([...args, '--data-dir', dataDir]);
 
 test('clusters status examines a cluster by its address, and counts the checks', async () => {
   const { code, stdout } = await raftdeck('clusters', 'status', '--endpoints', member.clientUrl);

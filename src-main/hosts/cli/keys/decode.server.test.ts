@@ -12,7 +12,7 @@ import { envelope, field } from '#services/kubernetes-codec/testing/protobuf.ts'
 import { storedObject } from '#services/kubernetes-codec/testing/stored-objects.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { removeDir, tempDir } from '#test/support/tools.ts';
-import { type Said, said } from '../testing/in-process.ts';
+import { type CommandResult, runInProcess } from '../testing/in-process.ts';
 
 const WEB = storedObject('/registry/deployments/shop/web');
 const SECRET = '/registry/secrets/shop/db';
@@ -41,8 +41,16 @@ describe('raftdeck keys', () => {
   let member: TestMember;
   let etcd: EtcdConnection;
   const put = (key: string, value: Buffer) => etcd.put({ key: Buffer.from(key), value });
-  const keys = (verb: string, ...args: string[]): Promise<Said> =>
-    said(['keys', verb, '--data-dir', join(dir, 'data'), '--endpoints', member.address, ...args]);
+  const keys = (verb: string, ...args: string[]): Promise<CommandResult> =>
+    runInProcess([
+      'keys',
+      verb,
+      '--data-dir',
+      join(dir, 'data'),
+      '--endpoints',
+      member.address,
+      ...args,
+    ]);
   const stdout = async (verb: string, ...args: string[]) => (await keys(verb, ...args)).stdout;
 
   function file(name: string, content: string): string {

@@ -7,7 +7,7 @@ import { removeDir, startMember, type TestMember, tempDir } from '#test/support/
 import { inFull } from '#test/support/full.ts';
 import { has } from '#test/support/programs/find.mjs';
 import { withDataFolder } from '../data-folder.ts';
-import { said } from '../testing/in-process.ts';
+import { runInProcess } from '../testing/in-process.ts';
 
 describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
   const dir = tempDir();
@@ -27,7 +27,7 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
   });
 
   const ctl = (...args: string[]) => etcdctl('--endpoints', plain.address, ...args);
-  const keys = (...args: string[]) => said(['keys', ...args, '--data-dir', dataDir]);
+  const keys = (...args: string[]) => runInProcess(['keys', ...args, '--data-dir', dataDir]);
   const target = () => ['--to-endpoints', secure.url, '--to-cacert', secure.authority.ca];
   const across = (...args: string[]) =>
     keys(...args, '--endpoints', plain.address, ...target(), '--to-user', 'somebody:word');
@@ -50,7 +50,7 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
     expect(await across('diff', '/app/a')).toMatchObject({ code: 0, stdout: '' });
 
     const undo = /To undo, run: raftdeck (.*)/.exec(copied.stderr)?.[1]?.split(' ') ?? [];
-    expect(await said([...undo, '--password', 'word'])).toMatchObject({ code: 0 });
+    expect(await runInProcess([...undo, '--password', 'word'])).toMatchObject({ code: 0 });
     expect(await across('diff', '/app/')).toMatchObject(before);
   });
 

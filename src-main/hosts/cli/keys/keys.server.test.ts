@@ -12,7 +12,7 @@ import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { DeletionWatch } from '#services/keys/history/deletion-watch.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { type Said, said } from '../testing/in-process.ts';
+import { type CommandResult, runInProcess } from '../testing/in-process.ts';
 
 let dir: string;
 let etcd: TestMember | undefined;
@@ -25,9 +25,9 @@ afterAll(async () => {
   await rm(dir, { recursive: true, force: true });
 });
 
-function keys(verb: string, ...args: string[]): Promise<Said> {
+function keys(verb: string, ...args: string[]): Promise<CommandResult> {
   const place = ['--data-dir', join(dir, 'data'), '--endpoints', etcd?.address ?? ''];
-  return said(['keys', verb, ...place, ...args]);
+  return runInProcess(['keys', verb, ...place, ...args]);
 }
 
 /** Runs the command, expects success with an empty stderr, and returns stdout. */
@@ -167,7 +167,7 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
   }
 
-  async function imported(text: string, ...args: string[]): Promise<Said> {
+  async function imported(text: string, ...args: string[]): Promise<CommandResult> {
     const file = join(dir, `in-${Math.random()}.jsonl`);
     await writeFile(file, text);
     return keys('import', file, ...args);
@@ -291,7 +291,7 @@ describe.runIf(hasEtcd && hasOpenssl)('an address with TLS', () => {
   });
   afterAll(() => secure.dispose());
   const list = (url: string, ...flags: string[]) =>
-    said(['keys', 'list', '--endpoints', url, ...flags]);
+    runInProcess(['keys', 'list', '--endpoints', url, ...flags]);
 
   it('names the flag that fixes a failure', async () => {
     const { authority, address, url, client } = secure;
@@ -352,7 +352,12 @@ describe('usage errors', () => {
     [['list', '--endpoints', 'a b'], 1, '"a b" is not an endpoint', ''],
     [['list', '--endpoints', 'a:1', '--user', 'me'], 2, 'no password for me', 'set ETCDCTL_'],
   ])('%j exits with code %i, the error "%s" and a hint', async (args, exitCode, message, hint) => {
-    const { code, stdout, stderr } = await said(['keys', ...args, '--data-dir', join(dir, 'none')]);
+    const { code, stdout, stderr } = await runInProcess([
+      'keys',
+      ...args,
+      '--data-dir',
+      join(dir, 'none'),
+    ]);
     expect({ code, stdout }).toEqual({ code: exitCode, stdout: '' });
     expect(stderr).toContain(message);
     if (hint !== '') expect(stderr).toContain(`hint: ${hint}`);
@@ -360,8 +365,8 @@ describe('usage errors', () => {
 
   it('quotes the cluster name that the user gave in a hint', async () => {
     const at = ['--data-dir', join(dir, 'local')];
-    await said(['clusters', 'create', "Anna's shop", '--no-start', ...at]);
-    const { stderr } = await said(['keys', 'list', '--cluster', "Anna's shop", ...at]);
+    await runInProcess(['clusters', 'create', "Anna's shop", '--no-start', ...at]);
+    const { stderr } = await runInProcess(['keys', 'list', '--cluster', "Anna's shop", ...at]);
     expect(stderr).toContain(
       `hint: to start it, run: raftdeck clusters start 'Anna'\\''s shop' --data-dir ${at[1]}`,
     );

@@ -16,7 +16,7 @@ import { TestKine } from '#test/support/kine-server.ts';
 import { TestPostgres } from '#test/support/postgres.ts';
 import { has, programPath } from '#test/support/programs/find.mjs';
 import { removeDir, tempDir } from '#test/support/tools.ts';
-import { type Said, said } from '../testing/in-process.ts';
+import { type CommandResult, runInProcess } from '../testing/in-process.ts';
 
 const TOTAL = 12_009;
 const SET_UP_MS = 300_000;
@@ -30,8 +30,8 @@ beforeAll(() => {
 });
 afterAll(() => removeDir(dir));
 
-const run = (url: string, ...args: string[]): Promise<Said> =>
-  said([...args, '--endpoints', url, '--data-dir', join(dir, 'cli')]);
+const run = (url: string, ...args: string[]): Promise<CommandResult> =>
+  runInProcess([...args, '--endpoints', url, '--data-dir', join(dir, 'cli')]);
 
 /** Returns every key and value in base64, as etcdctl reads them. */
 function allByEtcdctl(url: string): string[][] {
@@ -63,7 +63,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
   let app: App;
   let client: TestClient;
   let clusterId: string;
-  const keys = (...args: string[]): Promise<Said> => run(kine.url, 'keys', ...args);
+  const keys = (...args: string[]): Promise<CommandResult> => run(kine.url, 'keys', ...args);
   const lines = async (...args: string[]): Promise<string[]> => {
     const { code, stdout, stderr } = await keys(...args);
     expect(code, stderr).toBe(0);
@@ -125,10 +125,10 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
 
   it('requires confirmation for raftdeck exec', async () => {
     const at = ['--data-dir', join(dir, 'exec')];
-    await said(['connections', 'add', 'k3s', '--endpoints', kine.url, ...at]);
+    await runInProcess(['connections', 'add', 'k3s', '--endpoints', kine.url, ...at]);
     const etcdctl = ['--', programPath('etcdctl'), 'get', 'absent'];
     const exec = (...flags: string[]) =>
-      said(['exec', '--cluster', 'k3s', ...at, ...flags, ...etcdctl]);
+      runInProcess(['exec', '--cluster', 'k3s', ...at, ...flags, ...etcdctl]);
     expect((await exec()).code).toBe(125);
     expect((await exec('--confirm', 'k3s')).code).toBe(0);
   });

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { said } from '../testing/in-process.ts';
+import { runInProcess } from '../testing/in-process.ts';
 
 it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', inFull, async () => {
   const [member, dir] = [await startMember(), tempDir()];
@@ -11,7 +11,7 @@ it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', inFull, a
     removeDir(dir);
   });
   const usage = (...args: string[]) =>
-    said(['keys', 'usage', '--data-dir', dir, '--endpoints', member.address, ...args]);
+    runInProcess(['keys', 'usage', '--data-dir', dir, '--endpoints', member.address, ...args]);
   for (let i = 0; i < 4; i++) await member.client.put('/a/busy', 'v'.repeat(93));
   await member.client.put('/b/big', 'v'.repeat(894));
   await member.client.delete('/b/big');
@@ -32,12 +32,12 @@ it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', inFull, a
   expect(JSON.parse((await usage('/a/', '--dry-run', '--json')).stdout)).toMatchObject({ keys: 1 });
 
   const backup = ['--data-dir', dir, '--endpoints', member.address, '--to', dir, '--keep', '1'];
-  const { file } = JSON.parse((await said(['backup', ...backup, '--json'])).stdout);
+  const { file } = JSON.parse((await runInProcess(['backup', ...backup, '--json'])).stdout);
   const onFile = ['keys', 'usage', '--data-dir', dir, '--snapshot', resolve(dir, file)];
-  expect(JSON.parse((await said([...onFile, '--json'])).stdout)).toMatchObject({
+  expect(JSON.parse((await runInProcess([...onFile, '--json'])).stdout)).toMatchObject({
     file: { currentBytes: 100, historyBytes: 1_206 },
     keys: [{ key: '/b/big', isDeleted: true }, { key: '/a/busy' }],
   });
-  expect(await said([...onFile, '--sort', 'rate'])).toMatchObject({ code: 2 });
+  expect(await runInProcess([...onFile, '--sort', 'rate'])).toMatchObject({ code: 2 });
   expect(await usage('--sort', 'name')).toMatchObject({ code: 2 });
 });

@@ -1,13 +1,13 @@
 /** Runs a command in the test's own process, which saves the time of starting another. */
 import { run } from '../main.ts';
 
-export interface Said {
+export interface CommandResult {
   code: number;
   stdout: string;
   stderr: string;
 }
 
-export async function said(args: string[]): Promise<Said> {
+export async function runInProcess(args: string[]): Promise<CommandResult> {
   const parts: Buffer[] = [];
   let stderr = '';
   const code = await run(args, {

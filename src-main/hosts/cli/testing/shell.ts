@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { vi } from 'vitest';
 import { programPath } from '#test/support/programs/find.mjs';
-import { type Said, said } from './in-process.ts';
+import { type CommandResult, runInProcess } from './in-process.ts';
 
 export type Variables = Record<string, string>;
 
@@ -11,10 +11,10 @@ export async function raftdeck(
   dataDir: string,
   args: string[],
   env: Variables = {},
-): Promise<Said> {
+): Promise<CommandResult> {
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   try {
-    return await said([...args, '--data-dir', dataDir]);
+    return await runInProcess([...args, '--data-dir', dataDir]);
   } finally {
     for (const name of Object.keys(env)) vi.stubEnv(name, undefined);
   }

@@ -44,7 +44,7 @@ describe.skipIf(!hasPostgres)('a write whose response is lost', inFull, () => {
     const { revision } = await put(b, 'other');
     await b.propose<'compaction'>({ $case: 'compaction', value: { revision, physical: true } });
     await b.reads.compacted(revision);
-    cable.mend();
+    cable.heal();
     expect(await outcome).toBe(expected);
     await put(a, 'later');
     expect(versions()).toEqual(['5']);

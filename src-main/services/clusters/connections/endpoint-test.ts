@@ -133,7 +133,7 @@ async function readVersion(etcd: EtcdConnection, url: string): Promise<string | 
     if (etcd.isKine) return null;
     if (!/^\d+\.\d+/.test(version))
       throw new EndpointFailure('notEtcd', clustersMessage('testNoVersion'));
-    if (holdsFor('tellsTooLittle', [[version, version]])) {
+    if (holdsFor('statusIsIncomplete', [[version, version]])) {
       throw new EndpointFailure('version', clustersMessage('testOldVersion', { version }));
     }
     return version;

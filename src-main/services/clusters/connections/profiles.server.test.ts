@@ -59,8 +59,8 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
     expect(await tested({ endpoints, tls: trusted() })).toMatchObject({ ok: true, problem: null });
     expect(await tested({ endpoints })).toMatchObject({ problem: 'untrusted', hint: null });
     const other = new Authority(dir, 'other');
-    const stranger = { ca: file(other.ca), skipVerify: false };
-    expect(await tested({ endpoints, tls: stranger })).toMatchObject({
+    const otherCa = { ca: file(other.ca), skipVerify: false };
+    expect(await tested({ endpoints, tls: otherCa })).toMatchObject({
       problem: 'untrusted',
       hint: expect.stringContaining('was not signed'),
     });
@@ -134,7 +134,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
       code: 'FailedPrecondition',
       message: expect.stringMatching(/locked/),
     });
-    await client.overviewWhere(id, lacksKey('locked'), 'the key is said to be locked');
+    await client.overviewWhere(id, lacksKey('locked'), 'the key is reported as locked');
     const lists = client.open('clusters.follow', {});
     await until('the list is there', () => lists.items.length > 0);
     await client.call('secrets.unlock', { passphrase });
@@ -173,7 +173,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote connection with TLS', () => {
     await expect(client.call('keys.count', { clusterId, key: bytes('a') })).rejects.toMatchObject(
       lost,
     );
-    await client.overviewWhere(clusterId, lacksKey('lost'), 'the key is said to be lost');
+    await client.overviewWhere(clusterId, lacksKey('lost'), 'the key is reported as lost');
     const key = { kind: 'pem', pem: await readFile(etcd.client.key, 'utf8') } as const;
     const tls = { ...trusted(), cert: file(etcd.client.cert), key };
     await client.call('profiles.edit', { clusterId, name, endpoints, tls });

@@ -2,7 +2,7 @@
  * Everything that the rules know about a cluster. It is plain data, so that tests can replay recordings. Times that end
  * in `AtMs` or `SinceMs` are on the app's monotonic clock, and IDs are in hex.
  */
-import type { MemberReach, NodeProcessState } from '#contract/overview/overview.ts';
+import type { MemberReachability, NodeProcessState } from '#contract/overview/overview.ts';
 
 /** Whether the cluster serves this app's connection. It implies nothing about individual members. */
 export type Availability =
@@ -67,7 +67,7 @@ export interface MemberSnapshot {
   isLearner: boolean;
   /** The member was added, but has never joined. */
   isUnstarted: boolean;
-  reach: MemberReach;
+  reach: MemberReachability;
   /** The address at which the member responds or should respond; empty if there is none. */
   url: string;
   advertisedUrls: string[];

@@ -42,7 +42,7 @@ class ShakyConnection extends EtcdConnection {
     this.#failures = failures;
   }
 
-  mend(): void {
+  heal(): void {
     this.#cutAt = 0;
   }
 
@@ -106,7 +106,7 @@ describe('an interrupted bulk operation', () => {
     await server?.dispose();
   });
   beforeEach(async () => {
-    etcd.mend();
+    etcd.heal();
     etcd.meanwhile = async () => {};
     bulk = newBulk(etcd, { retryForMs: 1 });
     await etcd.deleteRange(ALL);
@@ -234,12 +234,12 @@ describe('an interrupted bulk operation', () => {
       expect(done).toMatchObject({ ended: 'done', changed: KEYS, conflicts: 0, uncertain: 0 });
       const cut = await undo(done.id, (item) => item.transactions === 1 && cable.cut(true));
       expect(cut).toMatchObject({ ended: 'failed', changed: 128, left: 172 });
-      cable.mend();
-      const goOn = async () => {
+      cable.heal();
+      const resume = async () => {
         const { left, conflicts } = await undo(done.id);
         return left === 0 ? conflicts : undefined;
       };
-      expect(await until('all is put back', goOn)).toBe(0);
+      expect(await until('all is put back', resume)).toBe(0);
       expect(await contents()).toEqual(before);
     } finally {
       remote.dispose();

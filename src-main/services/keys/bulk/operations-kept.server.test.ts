@@ -36,7 +36,7 @@ const list = (): Promise<KeyOperation[]> =>
     const source = bulk.follow({ push: resolve, end: reject });
     setImmediate(() => source.dispose());
   });
-const goOn = (id: string) => lastItem<BulkProgress>((sink) => bulk.resume({ id }, sink));
+const resume = (id: string) => lastItem<BulkProgress>((sink) => bulk.resume({ id }, sink));
 const undo = (id: string) => lastItem<BulkProgress>((sink) => bulk.undo({ id }, sink));
 
 /** Starts an operation and simulates an app restart after `transactions` transactions. */
@@ -81,7 +81,7 @@ describe('a bulk operation interrupted by a restart', () => {
       const found = await killedAfter(2, action);
       expect(found).toMatchObject({ kind: action.kind, total: KEYS, canGoOn: true });
       expect(found.progress).toMatchObject({ transactions: 2, canUndo: true });
-      const done = await goOn(found.id);
+      const done = await resume(found.id);
       const changed = action.kind === 'move' ? 2 * KEYS : KEYS;
       expect(done).toMatchObject({ ended: 'done', changed, conflicts: 0 });
       const moved = Object.entries(before).map(([key, value]) => [
@@ -91,7 +91,7 @@ describe('a bulk operation interrupted by a restart', () => {
       const after = { delete: [], move: moved, copy: [...Object.entries(before), ...moved] };
       expect(await contents()).toEqual(Object.fromEntries(after[action.kind as 'delete']));
       expect((await list())[0]).toMatchObject({ canGoOn: false, looked: KEYS, isRunning: false });
-      await expect(goOn(found.id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
+      await expect(resume(found.id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
       expect(await undo(found.id)).toMatchObject({ ended: 'done', changed, left: 0 });
       expect(await contents()).toEqual(before);
     });
@@ -112,7 +112,7 @@ describe('a bulk operation interrupted by a restart', () => {
     for (let i = 600; i < 650; i++) {
       await etcd.put({ key: Buffer.from(`k/${i}`), value: Buffer.from('of others') });
     }
-    expect(await goOn(id)).toMatchObject({ changed: KEYS - 50, conflicts: 50, ended: 'done' });
+    expect(await resume(id)).toMatchObject({ changed: KEYS - 50, conflicts: 50, ended: 'done' });
     const left: LeftKey[] = [];
     await lastItem<LeftKey[]>((sink) =>
       bulk.skippedKeys(id, { ...sink, push: (page) => left.push(...page) }),
@@ -124,7 +124,7 @@ describe('a bulk operation interrupted by a restart', () => {
 
   it('is undone except for a key that another client recreated and deleted', async () => {
     const { id } = await killedAfter(5, { kind: 'delete' });
-    await goOn(id);
+    await resume(id);
     const key = Buffer.from('k/007');
     await etcd.put({ key, value: Buffer.from('of others') });
     await etcd.deleteRange({ key });
@@ -198,8 +198,8 @@ describe('a bulk operation interrupted by a restart', () => {
     const other = await startMember(ANY_ENGINE);
     const moved = new EtcdConnection([other.clientUrl]);
     const elsewhere = new BulkOperations(moved, folder);
-    const goOn = lastItem<BulkProgress>((sink) => elsewhere.resume({ id }, sink));
-    await expect(goOn).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    const resume = lastItem<BulkProgress>((sink) => elsewhere.resume({ id }, sink));
+    await expect(resume).rejects.toMatchObject({ code: 'FailedPrecondition' });
     moved.dispose();
     await other.dispose();
     await bulk.dismiss(id);

@@ -60,7 +60,8 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     }
     found.question = encodingQuestion(files, job.format) ?? undefined;
     if (found.question !== undefined) throw unknownEncoding(file.invalidLine ?? 1);
-    if (file.doubt) notes.warnings.add(importsMessage('otherEncoding', { ...file.doubt }).text);
+    if (file.ambiguity)
+      notes.warnings.add(importsMessage('otherEncoding', { ...file.ambiguity }).text);
     const format = job.format ?? detect(file, found, notes);
     found.format = format;
     detector = new KeysOnlyDetector(format === 'lines');

@@ -53,12 +53,12 @@ export function judgeHeader(row: Row, rows: readonly Row[]): HeaderVerdict {
     return isFirst || isPlain ? 'usually header' : 'unclear';
   }
   const below = rows.filter(({ line }) => line > row.line);
-  const doubt = doubtAbout(row, below);
+  const ambiguity = ambiguityOf(row, below);
   // A wide row cannot be an entry. Without a good sign of a header, an error asks the user to name the columns.
   if (widthOf(row) > 2 && !isWideHeader(row, below)) return 'entry';
-  if (doubt === 'strong') return 'unclear';
+  if (ambiguity === 'strong') return 'unclear';
   // "item,apple" and "key,a1b2" are entries whose key happens to be a word of headers.
-  return doubt === 'slight' || heads.some(isHeadWord) ? 'usually entry' : 'entry';
+  return ambiguity === 'slight' || heads.some(isHeadWord) ? 'usually entry' : 'entry';
 }
 
 function isWideHeader(row: Row, below: readonly Row[]): boolean {
@@ -74,7 +74,7 @@ function lacks(row: Row, below: readonly Row[], column: number, trait: RegExp): 
 }
 
 /** A row is certainly an entry if its cells cannot be the names of columns, or if it resembles the rows below it. */
-function doubtAbout(row: Row, below: readonly Row[]): 'none' | 'slight' | 'strong' {
+function ambiguityOf(row: Row, below: readonly Row[]): 'none' | 'slight' | 'strong' {
   const [key = '', value = ''] = row.cells.map((cell) => cell.slice(0, 256).trim());
   const [keyHead = '', valueHead = ''] = headsOf(row);
   const differs = (column: number, ...traits: RegExp[]) =>

@@ -5,7 +5,7 @@ import type { ImportEncoding } from '#contract/keys/file-formats.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
-import { type EncodingDoubt, legacyEncodings } from './detect/legacy-encoding.ts';
+import { type EncodingAmbiguity, legacyEncodings } from './detect/legacy-encoding.ts';
 import {
   MAX_DEPTH,
   MAX_EXPORT_MIB,
@@ -48,7 +48,7 @@ export interface TextFile extends FileEncoding {
   text(): Iterable<string>;
   /** Set if the encoding is only a candidate. It is the first line that is not valid UTF-8. */
   invalidLine?: number | undefined;
-  doubt?: EncodingDoubt | undefined;
+  ambiguity?: EncodingAmbiguity | undefined;
 }
 
 /** The start of a Raftdeck export. Its values may be as repetitive as those in a cluster. */
@@ -75,11 +75,11 @@ export function openText(open: () => Pieces, given?: ImportEncoding): [TextFile,
   const invalidLine = known === undefined ? firstInvalidLine(bytes(), 'utf-8') : undefined;
   if (invalidLine === undefined) return [textFile(bytes, known ?? 'utf-8', isPacked)];
   const decodes = (name: ImportEncoding) => firstInvalidLine(bytes(), name) === undefined;
-  const { encodings, isClear, doubt } = legacyEncodings(bytes(), decodes);
+  const { encodings, isClear, ambiguity } = legacyEncodings(bytes(), decodes);
   const [first, ...others] = encodings.map((name) => {
     const file = textFile(bytes, name, isPacked);
     if (!isClear) file.invalidLine = invalidLine;
-    file.doubt = doubt;
+    file.ambiguity = ambiguity;
     return file;
   });
   if (first === undefined) throw unknownEncoding(invalidLine);

@@ -31,23 +31,23 @@ async function opened(progress: 'early' | 'never') {
     return stream;
   };
   const header = { revision: NEWEST };
-  const say = (response: object) =>
+  const respond = (response: object) =>
     stream.emit('data', { events: [], header, watchId: 0, ...response });
   const etcd = { range: async () => ({ header }), candidates: () => [{ duplex }] };
   const found: unknown[] = [];
   const replayed = replayDeletions(etcd as never, { key }, (kv) => found.push(kv), {}, stalling);
   await pass(50);
-  say({ created: progress === 'never' });
+  respond({ created: progress === 'never' });
   await pass(progress === 'never' ? 3_001 : 50);
-  say({ created: true });
-  if (progress === 'early') say({ watchId: -1 });
-  say({ created: true, watchId: 1 });
+  respond({ created: true });
+  if (progress === 'early') respond({ watchId: -1 });
+  respond({ created: true, watchId: 1 });
   const turn = async (watchId: number, revision = NEWEST) => {
-    say({ created: true, watchId, header: { revision } });
-    say({ canceled: true, watchId, compactRevision: -1 });
+    respond({ created: true, watchId, header: { revision } });
+    respond({ canceled: true, watchId, compactRevision: -1 });
     await pass(50);
   };
-  return { pass, say, turn, found, replayed };
+  return { pass, say: respond, turn, found, replayed };
 }
 
 const DELETION = { events: [{ kv: { key } }] };

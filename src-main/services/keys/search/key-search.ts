@@ -90,14 +90,14 @@ async function* matchedPages(
   reading: Reading,
 ): AsyncGenerator<MatchedPage, undefined> {
   const matcher = new RowMatcher(scan, reading.values);
-  let looked = 0;
+  let scanned = 0;
   try {
     for await (const page of readAhead(pagesOf(etcd, scan, reading))) {
       const { rows, revision, isMixed, isLast } = page;
-      const total = looked + page.remaining;
-      looked += rows.length;
+      const total = scanned + page.remaining;
+      scanned += rows.length;
       const matches = await matcher.match(rows);
-      const matched: MatchedPage = { matches, looked, total, revision, isMixed, isLast };
+      const matched: MatchedPage = { matches, looked: scanned, total, revision, isMixed, isLast };
       if (matcher.unsearched !== null) matched.unsearched = { ...matcher.unsearched };
       yield matched;
     }
@@ -132,14 +132,14 @@ async function* pagesOf(
     at ||= all.header?.revision ?? 0;
     total += all.count;
   }
-  let looked = 0;
+  let scanned = 0;
   let isMixed = false;
   for (const [i, [prefix, rangeEnd]] of pieces.entries()) {
     for await (const page of scanPages(etcd, { ...scan, prefix, rangeEnd, revision: at }, signal)) {
       at = page.revision;
       isMixed ||= page.isMixed;
-      const remaining = Math.max(page.remaining, total - looked);
-      looked += page.rows.length;
+      const remaining = Math.max(page.remaining, total - scanned);
+      scanned += page.rows.length;
       yield { ...page, remaining, isMixed, isLast: page.isLast && i === pieces.length - 1 };
     }
   }

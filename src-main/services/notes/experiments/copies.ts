@@ -69,7 +69,7 @@ export async function restore(experiment: ExperimentRun, own: OwnCluster): Promi
     bytes.writeUInt8(bytes.readUInt8(middle) ^ 1, middle);
     await writeFile(damaged, bytes);
     const found = await checkSnapshotFile(damaged).then(() => '', errorMessage);
-    experiment.say('A new cluster is restored from that snapshot.', '新集群以该文件启动。');
+    experiment.narrate('A new cluster is restored from that snapshot.', '新集群以该文件启动。');
     const copy = await own.another({ nodes: 1, restoreFrom: file }, 'restored');
     const value = await copy.read(copy.leader);
     const written = await copy.put(copy.leader, 'v2');
@@ -110,7 +110,7 @@ export async function laggard(experiment: ExperimentRun, own: OwnCluster): Promi
   const [behind = ''] = own.followers;
   await own.put(own.leader, 'v1');
   await own.cut(behind);
-  experiment.say(
+  experiment.narrate(
     '{n} puts are sent while {name} is partitioned. This leader retains the last {kept} log entries. etcd retains 5,000, and trims its log every 100 entries since 3.6, or every 100,000 in earlier versions.',
     '隔离 {name} 期间写入 {n} 次。此处领导者保留日志的最近 {kept} 条。etcd 保留 5,000 条，自 3.6 起每 100 条清理一次旧条目，此前每 100,000 条一次。',
     { n: MANY_PUTS, name: behind, kept: KEPT_ENTRIES },
@@ -177,7 +177,7 @@ export async function mirror(experiment: ExperimentRun, own: OwnCluster): Promis
   };
   const rounds = 30;
   let behind = 0;
-  experiment.say(
+  experiment.narrate(
     'The watch continues from revision {from}. {rounds} writes follow, and the copy is read immediately after each.',
     '监听从修订版本 {from} 继续。随后写入 {rounds} 次，每次之后立即读取副本。',
     { from, rounds },

@@ -75,7 +75,7 @@ export class ExperimentRun {
   }
 
   /** Reports a narration line in both languages. `{name}` is replaced by a parameter. */
-  say(en: string, zh: string, params: ExperimentParams = {}): void {
+  narrate(en: string, zh: string, params: ExperimentParams = {}): void {
     this.#push({ kind: 'say', text: { en, zh }, params, atMs: this.atMs });
   }
 

@@ -71,7 +71,7 @@ export async function v2Reads(experiment: ExperimentRun, own: OwnCluster): Promi
   await request(cutOff, '?quorum=true');
   await own.cut(cutOff);
   await experiment.until(() => own.isLeaderless(cutOff), SETTLE_MS);
-  experiment.say(
+  experiment.narrate(
     '{node} receives no messages and has no leader. The other members keep working.',
     '{node} 不再收到任何消息，已知没有领导者。其他成员继续工作。',
     { node: cutOff },

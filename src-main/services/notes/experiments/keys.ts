@@ -65,7 +65,7 @@ export async function prefixRange(experiment: ExperimentRun): Promise<void> {
 export async function pastRead(experiment: ExperimentRun): Promise<void> {
   await experiment.put('writer', 'seat', 'Ann');
   const then = await experiment.put('writer', 'table', 'four');
-  experiment.say(
+  experiment.narrate(
     'The current revision is {revision}. Next, “seat” is overwritten and “table” is deleted.',
     '当前修订版本为 {revision}。接下来覆盖 “seat” 并删除 “table”。',
     { revision: then },
@@ -179,7 +179,10 @@ export async function election(experiment: ExperimentRun): Promise<void> {
   await experiment.until(inLine, WAIT_MS);
   const first = (await leader()).kv?.value.toString() ?? '';
   const isWaiting = byB === null;
-  experiment.say('B is still waiting in the queue. Now A resigns.', 'B 一直在排队。现在 A 退出。');
+  experiment.narrate(
+    'B is still waiting in the queue. Now A resigns.',
+    'B 一直在排队。现在 A 退出。',
+  );
   await experiment.call(
     { who: 'a', method: 'Resign', request: `rev=${byA.leader?.rev ?? 0}` },
     () => experiment.unary(ElectionService.resign, { leader: byA.leader }, WAIT_MS),

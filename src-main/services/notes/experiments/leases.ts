@@ -13,7 +13,7 @@ export async function keepAlive(experiment: ExperimentRun): Promise<void> {
   const beganMs = experiment.clock.nowMs();
   const { id, ttl } = await experiment.grant('a', SHORT_TTL_SECONDS);
   await experiment.put('a', 'here', '10.0.0.7', id);
-  experiment.say(
+  experiment.narrate(
     'B renews A’s {ttl} s lease three times per TTL.',
     'B 为 A 的 {ttl} 秒租约续约，每个 TTL 周期三次。',
     { ttl },
@@ -33,7 +33,7 @@ export async function keepAlive(experiment: ExperimentRun): Promise<void> {
   }
   const there = await experiment.get('observer', 'here');
   const lived = (agoMs() / 1_000).toFixed(1);
-  experiment.say('The renewals stop.', '停止续约。');
+  experiment.narrate('The renewals stop.', '停止续约。');
   const watch = await experiment.watch('observer', 'here');
   await experiment.until(() => watch.events.length > 0, ttl * 1_000 + WAIT_MS);
   const silent = ((experiment.clock.nowMs() - renewedMs) / 1_000).toFixed(1);
@@ -57,7 +57,7 @@ export async function leaseFailover(experiment: ExperimentRun, own: OwnCluster):
   const [next = ''] = own.followers;
   const { id, ttl } = await experiment.grant('a', 10);
   const left = async () => (await experiment.etcd.leaseTimeToLive(id, false)).TTL;
-  experiment.say('The lease is not renewed for three seconds.', '三秒内不续约。');
+  experiment.narrate('The lease is not renewed for three seconds.', '三秒内不续约。');
   let before = ttl;
   await experiment.until(async () => {
     await experiment.pause(250);
@@ -144,7 +144,7 @@ export async function anyMember(experiment: ExperimentRun, own: OwnCluster): Pro
   await connection.put({ key: experiment.key('seat'), value: Buffer.from('taken'), lease: id });
   connection.dispose();
   const closedMs = experiment.clock.nowMs();
-  experiment.say(
+  experiment.narrate(
     'The key is attached to that lease. Now the connection is closed permanently.',
     '键已绑定到该租约。现在连接永久关闭。',
   );

@@ -27,7 +27,7 @@ export async function compactedRead(experiment: ExperimentRun): Promise<void> {
   await compact(experiment, last);
   const error = (await experiment.refusal(old())) ?? '';
   const now = await experiment.get('a', 'seat');
-  experiment.say(
+  experiment.narrate(
     'A new watch requests all events since revision {revision}.',
     '此时才打开的监听请求自修订版本 {revision} 以来的全部事件。',
     { revision: first },
@@ -57,7 +57,7 @@ export async function compactedRead(experiment: ExperimentRun): Promise<void> {
 /** Shows that a cluster at its quota rejects puts until space is freed and the alarm is disarmed. */
 export async function quotaAlarm(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [node = ''] = own.names;
-  experiment.say(
+  experiment.narrate(
     'One key is written repeatedly with 1 MiB values until the {mib} MiB quota is reached, because old versions are retained.',
     '反复写入同一个键，每次 1 MiB，直到 {mib} MiB 已满：旧版本都会保留。',
     { mib: SMALL_QUOTA_BYTES / MIB },
@@ -85,7 +85,7 @@ export async function quotaAlarm(experiment: ExperimentRun, own: OwnCluster): Pr
     key: experiment.key('blob'),
     keysOnly: true,
   });
-  experiment.say(
+  experiment.narrate(
     'Compaction removes the old versions, and defragmentation frees the space.',
     '压缩清除旧版本，碎片整理释放空间。',
   );
@@ -135,7 +135,7 @@ export async function defragment(experiment: ExperimentRun, own: OwnCluster): Pr
   const [node = ''] = own.names;
   const value = Buffer.alloc(MIB, 'x');
   let revision = 0;
-  experiment.say(
+  experiment.narrate(
     'One key is written ten times with 1 MiB values.',
     '写入同一个键十次，每次 1 MiB。',
   );

@@ -28,7 +28,7 @@ async function listedOnce<T>(
 export async function learner(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const { cluster, leader: voter } = own;
   await own.put(voter, 'v1');
-  experiment.say('A second member joins as a learner.', '第二个成员以学习者身份加入。');
+  experiment.narrate('A second member joins as a learner.', '第二个成员以学习者身份加入。');
   const added = await experiment.call(
     { who: { node: voter }, method: 'MemberAdd', request: 'isLearner=true' },
     () => cluster.members.add({ clusterId: cluster.id, insist: false }),
@@ -46,7 +46,7 @@ export async function learner(experiment: ExperimentRun, own: OwnCluster): Promi
   const current = await own.tryRead(name);
   const error = await own.refusalOfPut(name, 'v2');
   await own.kill(name);
-  experiment.say(
+  experiment.narrate(
     'If it were a voting member, the quorum would now be lost: one of two is not a majority.',
     '如果它是投票成员，此时就会失去法定人数：两个中的一个不构成多数。',
   );
@@ -76,7 +76,7 @@ export async function learner(experiment: ExperimentRun, own: OwnCluster): Promi
 export async function quorumGuard(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [dead = '', healthy = ''] = own.followers;
   await own.kill(dead);
-  experiment.say(
+  experiment.narrate(
     'Two of three members remain, and both are needed for a quorum.',
     '三个成员剩下两个，两者都是法定人数所必需的。',
   );
@@ -109,7 +109,7 @@ export async function memberAdd(experiment: ExperimentRun, own: OwnCluster): Pro
       () => experiment.etcd.memberAdd({ peerURLs: [NOWHERE], isLearner: false }),
       ({ member }) => `ID=${member?.ID.toString(16) ?? ''}`,
     );
-  experiment.say(
+  experiment.narrate(
     'The members must have been connected for a few seconds before a change is accepted.',
     '成员之间须连通数秒后才接受变更。',
   );
@@ -142,7 +142,7 @@ export async function startList(experiment: ExperimentRun, own: OwnCluster): Pro
   const node = supervisor?.definition.nodes.find(({ name }) => name === stays);
   if (supervisor === null || node === undefined) return;
   const flag = initialMembers(supervisor.definition, node);
-  experiment.say(
+  experiment.narrate(
     '{name} was started with --initial-cluster {flag}',
     '{name} 启动时带有 --initial-cluster {flag}',
     { name: stays, flag },

@@ -7,7 +7,7 @@ import { modRevisionIs, putOp } from './requests.ts';
 export async function quorumReads(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [cutOff = ''] = own.followers;
   const { leader } = own;
-  experiment.say(
+  experiment.narrate(
     '{leader} is the leader. {follower} will be partitioned.',
     '{leader} 是领导者；将隔离 {follower}。',
     { leader, follower: cutOff },
@@ -17,12 +17,12 @@ export async function quorumReads(experiment: ExperimentRun, own: OwnCluster): P
   await own.cut(cutOff);
   // A member that receives nothing for an election timeout drops its leader.
   await experiment.until(() => own.isLeaderless(cutOff), SETTLE_MS);
-  experiment.say(
+  experiment.narrate(
     '{node} has received nothing for an election timeout and has no leader. Clients can still reach it.',
     '{node} 在一个选举超时内没有收到任何消息，已知没有领导者。客户端仍可访问它。',
     { node: cutOff },
   );
-  experiment.say(
+  experiment.narrate(
     'The other two members form a majority and keep working.',
     '另外两个成员构成多数，继续工作。',
   );
@@ -76,7 +76,7 @@ export async function staleCandidate(experiment: ExperimentRun, own: OwnCluster)
   await own.kill(behind);
   await own.put(leader, 'v2');
   await own.kill(leader);
-  experiment.say(
+  experiment.narrate(
     '{upToDate} has “v2” in its log and is waiting for votes. {behind} was down during that write and now restarts.',
     '{upToDate} 的日志中有 “v2”，正在等待选票。写入时 {behind} 已停止，现在恢复。',
     { upToDate, behind },
@@ -103,7 +103,7 @@ export async function preVote(experiment: ExperimentRun, own: OwnCluster): Promi
   await own.cut(cutOff);
   const before = await own.status(cutOff);
   await experiment.until(() => own.isLeaderless(cutOff), SETTLE_MS);
-  experiment.say(
+  experiment.narrate(
     '{node} receives no messages, and keeps sending pre-vote requests.',
     '{node} 收不到任何消息，不断发送预投票请求。',
     { node: cutOff },
@@ -170,7 +170,7 @@ export async function oneOrder(experiment: ExperimentRun, own: OwnCluster): Prom
   const key = experiment.key('seat');
   const at = (i: number) => own.url(own.names[i % own.names.length] ?? '');
   const { etcd } = experiment;
-  experiment.say(
+  experiment.narrate(
     '{rounds} writes go through the members in turn, and each is read back immediately through the next member.',
     '{rounds} 次写入，每次经由不同成员，并立即经由下一个成员读回。',
     { rounds },
@@ -181,7 +181,7 @@ export async function oneOrder(experiment: ExperimentRun, own: OwnCluster): Prom
     const read = (await etcd.rangeAt(at(i + 1), { key })).kvs[0];
     if (read?.modRevision === written.header?.revision) seen += 1;
   }
-  experiment.say(
+  experiment.narrate(
     'Now three clients increment one key with compare-and-swap, each through a different member.',
     '现在三个客户端各自经由不同的成员，用比较并交换为同一个键加一。',
   );

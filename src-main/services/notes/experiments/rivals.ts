@@ -26,7 +26,7 @@ export async function watchHistory(experiment: ExperimentRun): Promise<void> {
     written.push(await experiment.put('writer', 'seat', value));
   const last = written.at(-1) ?? 0;
   await experiment.until(() => lastRevision(stream) >= last, EVENT_WAIT_MS);
-  experiment.say(
+  experiment.narrate(
     'A new watch requests all events since revision {revision}.',
     '此时才打开的监听请求自修订版本 {revision} 以来的全部事件。',
     { revision: first + 1 },
@@ -53,10 +53,10 @@ export async function watchHistory(experiment: ExperimentRun): Promise<void> {
 /** Shows that of two conditional writes based on the same read, the second fails. */
 export async function casLoses(experiment: ExperimentRun): Promise<void> {
   const stock = await experiment.put('writer', 'stock', '10');
-  experiment.say('A and B read the same key.', 'A 与 B 读取同一个键。');
+  experiment.narrate('A and B read the same key.', 'A 与 B 读取同一个键。');
   const byA = await experiment.get('a', 'stock');
   const byB = await experiment.get('b', 'stock');
-  experiment.say(
+  experiment.narrate(
     'Both write, each on condition that the key is still at revision {revision}.',
     '双方写入，条件都是该键仍处于修订版本 {revision}。',
     { revision: byA?.modRevision ?? 0 },
@@ -103,7 +103,7 @@ export async function leaseExpiry(experiment: ExperimentRun): Promise<void> {
     watches.push(await experiment.watch('observer', name, revision + 1));
   }
   await experiment.put('a', 'config', 'stays');
-  experiment.say('The {ttl} s lease is not renewed.', '不为这个 {ttl} 秒的租约续约。', {
+  experiment.narrate('The {ttl} s lease is not renewed.', '不为这个 {ttl} 秒的租约续约。', {
     ttl: lease.ttl,
   });
   const gone = () => watches.filter((watch) => watch.events.length > 0).length;
@@ -136,13 +136,13 @@ export async function lockFencing(experiment: ExperimentRun): Promise<void> {
   const ofA = await experiment.grant('a', SHORT_TTL_SECONDS);
   const lockA = await experiment.lock('a', 'lock', ofA.id, EVENT_WAIT_MS);
   const tokenA = await lockToken(experiment, 'a', lockA.key);
-  experiment.say(
+  experiment.narrate(
     'A holds the lock. Its key was created at revision {token}, which is the fencing token.',
     'A 持有锁。其键创建于修订版本 {token}，即防护令牌（fencing token）。',
     { token: tokenA },
   );
   const early = await guardedPut(experiment, 'a', { key: lockA.key, token: tokenA, value: 'by A' });
-  experiment.say(
+  experiment.narrate(
     'A stalls and does not renew its {ttl} s lease. B is waiting for the lock.',
     'A 停顿，不再为其 {ttl} 秒的租约续约。B 正在等待锁。',
     { ttl: ofA.ttl },
@@ -152,7 +152,7 @@ export async function lockFencing(experiment: ExperimentRun): Promise<void> {
   const tokenB = await lockToken(experiment, 'b', lockB.key);
   await guardedPut(experiment, 'b', { key: lockB.key, token: tokenB, value: 'by B' });
   await experiment.put('b', 'unguarded', 'by B');
-  experiment.say('A wakes up and still uses token {token}.', 'A 恢复，仍使用令牌 {token}。', {
+  experiment.narrate('A wakes up and still uses token {token}.', 'A 恢复，仍使用令牌 {token}。', {
     token: tokenA,
   });
   const tooLate = { key: lockA.key, token: tokenA, value: 'by A, too late' };

@@ -33,7 +33,7 @@ export async function farMembers(experiment: ExperimentRun, own: OwnCluster): Pr
   const before = await putMs(experiment, own);
   await own.slowLinks(delayMs);
   const far = await putMs(experiment, own);
-  experiment.say(
+  experiment.narrate(
     'Now the one-way latency is {delay} ms, and the election timeout is {election} ms.',
     '现在单程需要 {delay} 毫秒，而选举超时为 {election} 毫秒。',
     { delay: 4 * election, election },
@@ -74,7 +74,7 @@ async function putMs(experiment: ExperimentRun, own: OwnCluster): Promise<number
     await experiment.etcd.putAt(own.url(own.leader), request, { signal: experiment.signal });
     quickest = Math.min(quickest, Math.round(experiment.clock.nowMs() - startMs));
   }
-  experiment.say(
+  experiment.narrate(
     'The fastest of {n} puts through the leader took {ms} ms.',
     '经由领导者写入 {n} 次，最快 {ms} 毫秒。',
     { n: PUTS, ms: quickest },

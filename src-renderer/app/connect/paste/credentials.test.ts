@@ -17,7 +17,7 @@ const podUser = (rest: string) =>
   podEnv(`- name: ETCDCTL_USER\n  value: ann\n- name: ETCDCTL_PASSWORD\n  ${rest}`);
 
 function table(cases: Case[]): void {
-  it.each(cases)('%j', (text, expected) => {
+  it.each(cases)('reads the settings in %j', (text, expected) => {
     expect(readPasted(text)).toEqual({ addresses: [A], ...expected });
   });
 }
@@ -209,7 +209,7 @@ describe('text that is not a setting of the etcd client', () =>
   ));
 
 describe('the switch that skips TLS verification', () => {
-  const ways = [
+  const forms = [
     (value: string) => `${CTL} --insecure-skip-tls-verify=${value}`,
     (value: string) => `${ENV}\n${SKIP}=${value}`,
     (value: string) => `export ${SKIP}=true ${ENV}\nexport ${SKIP}="${value}"`,
@@ -220,13 +220,13 @@ describe('the switch that skips TLS verification', () => {
     (value: string) => podEnv(`- name: ${SKIP}\n  value: ${value}`),
     (value: string) => JSON.stringify({ ETCDCTL_ENDPOINTS: A, [SKIP]: value }),
   ];
-  const inEachWay = (values: string, expected: Partial<Pasted>) =>
-    values.split(' ').flatMap((value) => ways.map((way): Case => [way(value), expected]));
+  const inEachForm = (values: string, expected: Partial<Pasted>) =>
+    values.split(' ').flatMap((value) => forms.map((form): Case => [form(value), expected]));
   const unclear: Partial<Pasted> = { skipVerify: false, unreadable: ['skipVerify'] };
   table([
-    ...inEachWay('1 t T TRUE true True', { skipVerify: true }),
-    ...inEachWay('0 f F FALSE false False', { skipVerify: false }),
-    ...inEachWay('no yes tRue $X', unclear),
+    ...inEachForm('1 t T TRUE true True', { skipVerify: true }),
+    ...inEachForm('0 f F FALSE false False', { skipVerify: false }),
+    ...inEachForm('no yes tRue $X', unclear),
     [`${CTL} --insecure-skip-tls-verify get a`, { skipVerify: true }],
     [`${CTL} --insecure-skip-tls-verify false`, unclear],
     [`export ${ENV}\nif [ "$DEV" ]; then export ${SKIP}=true; fi`, unclear],

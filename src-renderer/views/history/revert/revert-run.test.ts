@@ -4,11 +4,11 @@ import { FakeClient } from '#testing/fake-client.ts';
 import { filterOf, queryOf } from '../query.ts';
 import { RevertRun } from './revert-run.svelte.ts';
 
-function previewUpTo(looked: number) {
+function previewUpTo(checked: number) {
   const fake = new FakeClient();
   const run = new RevertRun(fake.client, 'c1', { revision: 2, filter: filterOf(queryOf({})) });
-  const counts = { restores: looked, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
-  const progress = { looked, total: 400, isDone: looked === 400 };
+  const counts = { restores: checked, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
+  const progress = { looked: checked, total: 400, isDone: checked === 400 };
   const check: RevertCheck = { ...counts, ...progress, sample: [], checkedAt: 3, digest: '' };
   run.startCheck();
   const preview = fake.lastStream('history.revertCheck');

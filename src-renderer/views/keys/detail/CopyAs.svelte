@@ -1,7 +1,7 @@
 <script lang="ts">
 import IconButton from '#components/controls/IconButton.svelte';
 import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { copyText } from '#lib/clipboard.ts';
 import type { KeyAction } from '#lib/code/actions.ts';
 import { SHELL_NAMES } from '#lib/code/command.ts';
@@ -15,7 +15,7 @@ type Verb = 'Read' | 'Save' | 'Watch' | 'Delete' | 'Restore' | 'Run';
 interface Props {
   /** The actions that can be copied as commands. */
   actions: readonly { verb: Verb; action: () => KeyAction }[];
-  reach: Reach;
+  reach: ClientSettings;
   testid?: string;
 }
 

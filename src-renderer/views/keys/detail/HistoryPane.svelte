@@ -12,7 +12,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import DiffBody from '#components/values/DiffBody.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
@@ -40,7 +40,7 @@ interface Props {
   isRaw: boolean;
   /** False hides Restore. */
   isWritable: boolean;
-  reach: Reach;
+  reach: ClientSettings;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** Reads the key again. */

@@ -6,7 +6,7 @@ import CopyButton from '#components/controls/CopyButton.svelte';
 import ExactText from '#components/ExactText.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { plainText } from '#lib/bytes.ts';
 import { deleteIf } from '#lib/code/actions.ts';
@@ -30,7 +30,7 @@ interface Props {
   isPast: boolean;
   /** The reason that restoring a past value is disabled, or null. */
   restoreRefusal: string | null;
-  reach: Reach;
+  reach: ClientSettings;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** The reason that this value cannot be edited as it is shown, or null. */

@@ -4,7 +4,7 @@ import ActionCode from '#components/commands/ActionCode.svelte';
 import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayShort, typedBytes } from '#lib/bytes.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -18,7 +18,7 @@ import { keysListMessages } from './messages.ts';
 
 interface Props {
   model: KeysModel;
-  reach: Reach;
+  reach: ClientSettings;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
 }

@@ -3,16 +3,16 @@ import { typedBytes, utf8Decode } from '#lib/bytes.ts';
 import { isEveryKey, isOneKey, listedText, oneKey, parseListed, sameListed } from './listed.ts';
 
 test('typed text is parsed as a prefix, or as a range if it has a separate .. or …', () => {
-  const told = (text: string) => {
+  const describeText = (text: string) => {
     const { prefix, rangeEnd } = parseListed(text);
     return [utf8Decode(prefix), rangeEnd && utf8Decode(rangeEnd)];
   };
-  expect(told('')).toEqual(['', undefined]);
-  expect(told('/a..b/')).toEqual(['/a..b/', undefined]);
-  expect(told('/a .. /m')).toEqual(['/a', '/m']);
-  expect(told('/a … /m')).toEqual(['/a', '/m']);
-  expect(told('/a ..')).toEqual(['/a', '\0']);
-  expect(told(' .. b')).toEqual(['', 'b']);
+  expect(describeText('')).toEqual(['', undefined]);
+  expect(describeText('/a..b/')).toEqual(['/a..b/', undefined]);
+  expect(describeText('/a .. /m')).toEqual(['/a', '/m']);
+  expect(describeText('/a … /m')).toEqual(['/a', '/m']);
+  expect(describeText('/a ..')).toEqual(['/a', '\0']);
+  expect(describeText(' .. b')).toEqual(['', 'b']);
 });
 
 test('a range is formatted as it is typed, and compared by both ends', () => {

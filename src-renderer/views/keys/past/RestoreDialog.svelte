@@ -8,7 +8,7 @@ import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { isSensitive } from '#contract/values/sensitive.ts';
 import { displayShort } from '#lib/bytes.ts';
@@ -22,7 +22,7 @@ import type { RestorePlan } from './restore-plan.svelte.ts';
 
 interface Props {
   plan: RestorePlan;
-  reach: Reach;
+  reach: ClientSettings;
   ondone: () => void;
   onclose: () => void;
 }

@@ -3,7 +3,7 @@ import { onDestroy, onMount, tick } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClockMs } from '#lib/format.ts';
@@ -21,7 +21,7 @@ interface Props {
   clusterId: string;
   recent: RecentTxns;
   draft: TxnDraft;
-  reach: Reach;
+  reach: ClientSettings;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onclose: () => void;

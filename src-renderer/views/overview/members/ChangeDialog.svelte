@@ -7,7 +7,7 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 import { type QuorumRisk, quorumEffect } from '#contract/members/quorum.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
@@ -22,7 +22,7 @@ interface Props {
   table: MemberTable;
   verification: Verification;
   managesNodes: boolean;
-  reach: Reach;
+  reach: ClientSettings;
   run: (input: ChangeInput) => Promise<void>;
   ondone: () => void;
   onclose: () => void;

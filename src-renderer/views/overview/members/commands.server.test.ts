@@ -69,11 +69,11 @@ describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
     const script = `exec ${startCommand(table, 'default', [peer])('bash')} ${rest}`;
     const env = { ...process.env, PATH: `${dirname(ETCD)}:${process.env.PATH}` };
     child = spawn('sh', ['-c', script], { stdio: ['ignore', 'ignore', 'pipe'], env });
-    let said = '';
+    let output = '';
     child.stderr?.on('data', (text: Buffer) => {
-      said = `${said}${text}`.slice(-300);
+      output = `${output}${text}`.slice(-300);
     });
-    const why = (error: unknown) => `${error}; it said: ${said}`;
+    const why = (error: unknown) => `${error}; it said: ${output}`;
     const isLearner = () => etcd?.status(client).then((status) => status.isLearner, why);
     await expect.poll(isLearner).toBe(true);
   });

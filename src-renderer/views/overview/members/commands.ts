@@ -1,5 +1,5 @@
 /** The etcdctl and etcd commands that are equivalent to a membership change. */
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 import { TCP_PEER_URL, UNIX_PEER_URL } from '#contract/members/peer-url.ts';
 import { inShell, type ShellText } from '#lib/code/command.ts';
@@ -20,7 +20,11 @@ export interface Change {
   urls: readonly string[];
 }
 
-export function changeCommand(reach: Reach, table: MemberTable, change: Change): ShellText {
+export function changeCommand(
+  reach: ClientSettings,
+  table: MemberTable,
+  change: Change,
+): ShellText {
   const id = change.member?.id ?? '';
   const urls = `--peer-urls=${change.urls.join(',')}`;
   switch (change.kind) {

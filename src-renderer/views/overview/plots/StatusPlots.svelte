@@ -73,7 +73,7 @@ $effect(() => {
       {formatY}
       {base}
       height={64}
-      tellsSince={i === 0}
+      showsSince={i === 0}
     />
   </PlotFrame>
 {/each}

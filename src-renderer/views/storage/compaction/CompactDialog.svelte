@@ -9,7 +9,7 @@ import Segments from '#components/controls/Segments.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { compactCommand } from '#lib/code/etcdctl.ts';
@@ -25,7 +25,7 @@ interface Props {
   /** Starts at the current revision, as the recovery guide advises. */
   isRecovery: boolean;
   view: StorageView;
-  reach: Reach;
+  reach: ClientSettings;
   timeline: readonly RevisionAt[];
   countEffect: (revision: number, signal: AbortSignal) => Promise<CompactionEffect>;
   compact: (revision: number, physical: boolean) => Promise<void>;

@@ -8,7 +8,7 @@ import FactStrip from '#components/FactStrip.svelte';
 import Drawer from '#components/overlays/Drawer.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import ValueText from '#components/values/ValueText.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { displayBytes, equalBytes, plainText } from '#lib/bytes.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
@@ -21,7 +21,7 @@ interface Props {
   event: LogEvent;
   client: ContractClient;
   clusterId: string;
-  reach: Reach;
+  reach: ClientSettings;
   onclose: () => void;
 }
 

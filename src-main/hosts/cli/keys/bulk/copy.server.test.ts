@@ -6,7 +6,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { bytes } from '#services/testing/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { type Said, said } from '../../testing/in-process.ts';
+import { type CommandResult, runInProcess } from '../../testing/in-process.ts';
 import { type RunningApp, runningApp } from '../../testing/running-app.ts';
 
 /** A value that ends in * has a lease, and an empty one means that there is no key. */
@@ -46,8 +46,8 @@ describe.runIf(hasEtcd)('a copy', () => {
     removeDir(dataDir);
   });
 
-  const copy = (line: string): Promise<Said> =>
-    said([
+  const copy = (line: string): Promise<CommandResult> =>
+    runInProcess([
       'keys',
       'copy',
       ...line.split(' ').filter(Boolean),
@@ -168,6 +168,6 @@ describe.runIf(hasEtcd)('a copy', () => {
 
   it('within a snapshot is rejected', async () => {
     const args = ['keys', 'copy', '/a', '--to', '/b', '--snapshot', 'a.db', '--data-dir', dataDir];
-    expect((await said(args)).stderr).toContain('a snapshot cannot be written to');
+    expect((await runInProcess(args)).stderr).toContain('a snapshot cannot be written to');
   });
 });

@@ -7,14 +7,14 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { said } from '../../testing/in-process.ts';
+import { runInProcess } from '../../testing/in-process.ts';
 
 describe.runIf(hasEtcd)('raftdeck keys', () => {
   const dir = tempDir();
   let etcd: TestMember;
   const ctl = (...args: string[]) => etcdctl('--endpoints', etcd.address, ...args);
   const keys = (...args: string[]) =>
-    said(['keys', ...args, '--endpoints', etcd.address, '--data-dir', join(dir, 'data')]);
+    runInProcess(['keys', ...args, '--endpoints', etcd.address, '--data-dir', join(dir, 'data')]);
   beforeAll(async () => {
     etcd = await startMember('etcd', ['--bcrypt-cost', '4']);
     ctl('put', '/app/config', '1');

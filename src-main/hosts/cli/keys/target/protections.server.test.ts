@@ -13,7 +13,7 @@ import { removeDir, startMember, type TestMember, tempDir } from '#test/support/
 import { inFull } from '#test/support/full.ts';
 import { withDataFolder } from '../../data-folder.ts';
 import { processOutput } from '../../output/output.ts';
-import { type Said, said } from '../../testing/in-process.ts';
+import { type CommandResult, runInProcess } from '../../testing/in-process.ts';
 import { runningApp } from '../../testing/running-app.ts';
 import { withBothClusters } from './two-clusters.ts';
 
@@ -35,8 +35,8 @@ describe.runIf(hasEtcd)('a cluster with two addresses', () => {
   });
 
   const ctl = (...args: string[]): string => etcdctl('--endpoints', other, ...args);
-  const keys = (line: string): Promise<Said> =>
-    said(['keys', ...line.split(' '), '--data-dir', dataDir]);
+  const keys = (line: string): Promise<CommandResult> =>
+    runInProcess(['keys', ...line.split(' '), '--data-dir', dataDir]);
   const call: ContractClient['call'] = (name, input) =>
     withDataFolder({ dataDir }, (client) => client.call(name, input));
   const add = async (name: string, address: string): Promise<string> =>

@@ -11,7 +11,7 @@ import { inFull } from '#test/support/full.ts';
 import { programPath } from '#test/support/programs/find.mjs';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import { hasZooKeeper, TestZooKeeper, type ZooKeeperServer } from '#test/support/zookeeper.ts';
-import { said } from '../../testing/in-process.ts';
+import { runInProcess } from '../../testing/in-process.ts';
 
 function scratch(): string {
   const dir = tempDir();
@@ -32,7 +32,7 @@ it.skipIf(!hasConsul)("applies or refuses Consul's variables", inFull, async () 
   vi.stubEnv('CONSUL_HTTP_TOKEN', 'overridden');
   vi.stubEnv('CONSUL_HTTP_TOKEN_FILE', join(dir, 'token'));
   const at = ['--endpoints', 'consul://', '--data-dir', scratch(), '--json'];
-  const list = (prefix: string) => said(['keys', 'list', prefix, ...at]);
+  const list = (prefix: string) => runInProcess(['keys', 'list', prefix, ...at]);
   const trust = {
     CONSUL_CACERT: join(certificates, 'ca.pem'),
     CONSUL_CAPATH: certificates,
@@ -71,12 +71,16 @@ it.skipIf(!hasZooKeeper)('reads only the level of ZooKeeper that it lists', inFu
     Number(/Received: (\d+)/.exec((await ensemble.servers[0]?.status()) ?? '')?.[1]);
   const at = ['--one-level', '--endpoints', ensemble.url, '--data-dir', scratch()];
   const before = await received();
-  expect((await said(['keys', 'list', '/', ...at])).stdout).toBe('/wide\n/wide-b\n/wide/\n');
-  const { stdout } = await said(['keys', 'list', '/', '--json', '--no-counts', ...at]);
+  expect((await runInProcess(['keys', 'list', '/', ...at])).stdout).toBe(
+    '/wide\n/wide-b\n/wide/\n',
+  );
+  const { stdout } = await runInProcess(['keys', 'list', '/', '--json', '--no-counts', ...at]);
   expect(stdout).toContain('{"prefix":"/wide/","children":1200}');
   expect((await received()) - before).toBeLessThan(60);
-  expect((await said(['keys', 'list', '/', '--json', ...at])).stdout).toContain('"keys":1200');
-  expect((await said(['keys', 'list', '/wide/', ...at])).stdout).toBe(
+  expect((await runInProcess(['keys', 'list', '/', '--json', ...at])).stdout).toContain(
+    '"keys":1200',
+  );
+  expect((await runInProcess(['keys', 'list', '/wide/', ...at])).stdout).toBe(
     `${wide.sort().join('\n')}\n`,
   );
 });
@@ -113,7 +117,7 @@ it.skipIf(!hasConsul)("applies Consul's client certificate and server name", inF
       vi.stubEnv(name, name === omitted ? '' : value);
     }
     const own = spawnSync(programPath('consul'), ['kv', 'get', 'app/a'], { encoding: 'utf8' });
-    const { code, stdout } = await said(get);
+    const { code, stdout } = await runInProcess(get);
     expect([omitted, code === 0, stdout]).toEqual([omitted, own.status === 0, own.stdout]);
     expect(stdout).toBe(omitted === '' ? '1\n' : '');
   }
@@ -127,7 +131,7 @@ it.skipIf(!hasZooKeeper)('lists and reads the same nodes as zkCli', inFull, asyn
   const [server] = ensemble.servers as [ZooKeeperServer];
   const at = ['--endpoints', ensemble.url, '--data-dir', scratch()];
   const keys = async (...args: string[]) =>
-    (await said(['keys', ...args, ...at])).stdout.trim().split('\n');
+    (await runInProcess(['keys', ...args, ...at])).stdout.trim().split('\n');
   const own = async (...args: string[]) => (await server.zkCli(...args)).split('\n');
   const tree = (await own('ls', '-R', '/')).filter((line) => /^\/(?!$|zookeeper)/.test(line));
   expect(await keys('list')).toEqual(tree.sort());
@@ -170,7 +174,7 @@ it.skipIf(!hasZooKeeper)('waits for a lagging observer before it compares', inFu
     ...['--endpoints', `zookeeper://${observer.address}`],
     ...['--to-endpoints', `zookeeper://${leader.address}`],
   ];
-  const compared = await said(['keys', 'diff', '/', ...sides, '--data-dir', scratch()]);
+  const compared = await runInProcess(['keys', 'diff', '/', ...sides, '--data-dir', scratch()]);
   expect(compared).toMatchObject({
     code: 0,
     stdout: '',

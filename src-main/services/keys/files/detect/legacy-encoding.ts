@@ -49,7 +49,7 @@ const WORD = /[0-9@-~]{0,24}[\x80-\xff][0-9@-~\x80-\xff]{0,200}/g;
 const TYPICAL_UTF8 = /[\xc2\xc3][\x80-\xbf]|\xe2[\x80-\x84][\x80-\xbf]/;
 
 /** A word as it was read, and as it is in the encodings that fit equally well. */
-export interface EncodingDoubt {
+export interface EncodingAmbiguity {
   word: string;
   others: string;
 }
@@ -60,7 +60,7 @@ export interface EncodingCandidates {
   /** Whether the evidence suffices to use the first one. */
   isClear: boolean;
   /** Set if Windows-1252 is used only because it is the most common. */
-  doubt?: EncodingDoubt | undefined;
+  ambiguity?: EncodingAmbiguity | undefined;
 }
 
 /** `decodes` returns whether the whole file is valid in an encoding. */
@@ -85,13 +85,13 @@ export function legacyEncodings(
   const isMixed = unicode.some((word) => isMixedIn(best.text, word));
   if (isClear && !isMixed) {
     const rivals = others.filter(({ bits, encoding }) => bits <= best.bits && decodes(encoding));
-    return { encodings: [best.encoding], isClear: true, doubt: doubtOf(best, rivals) };
+    return { encodings: [best.encoding], isClear: true, ambiguity: ambiguityOf(best, rivals) };
   }
   const likely = others.slice(0, MAX_CANDIDATES - 1).map(({ encoding }) => encoding);
   return { encodings: [best.encoding, ...likely.filter(decodes)], isClear: false };
 }
 
-function doubtOf(best: Decoding, rivals: readonly Decoding[]): EncodingDoubt | undefined {
+function ambiguityOf(best: Decoding, rivals: readonly Decoding[]): EncodingAmbiguity | undefined {
   const words = best.text.split('\n');
   const texts = rivals.map(({ text }) => text.split('\n'));
   const at = words.findIndex((word, i) => texts.some((other) => other[i] !== word));

@@ -6,7 +6,7 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import DiffView from '#components/DiffView.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import Notice from '#components/Notice.svelte';
-import type { Reach } from '#contract/clusters/summary.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
@@ -25,7 +25,7 @@ interface Props {
    * Whether the user has just started this draft. A new draft takes the focus; a revisited one leaves it in the list.
    */
   isBegun: boolean;
-  reach: Reach;
+  reach: ClientSettings;
   /** The reason that saving is disabled, or null. */
   refusal: string | null;
   /** The latest known mod revision of the key, if it differs from the base revision of the draft. */

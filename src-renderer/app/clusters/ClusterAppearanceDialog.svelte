@@ -2,20 +2,20 @@
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import type { ClusterColor } from '#contract/clusters/looks.ts';
+import type { ClusterColor } from '#contract/clusters/appearance.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { MAX_GROUP_CHARS } from '#lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { nameProblem } from './add-cluster.svelte.ts';
+import { clusterAppearanceMessages } from './appearance-messages.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { movedOrder } from './cluster-groups.ts';
-import { clusterLookMessages } from './look-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useMessages(clusterLookMessages);
+const w = useMessages(clusterAppearanceMessages);
 const id = $props.id();
 
 const COLORS = ['none', 'blue', 'teal', 'amber', 'red', 'grey'] as const;
@@ -64,8 +64,8 @@ async function submit(): Promise<void> {
     await app.client.call('clusters.rename', { clusterId, name: name.trim() });
   }
   const chosen: ClusterColor | null = color === 'none' ? null : color;
-  const look = { color: chosen, group: group.trim() === '' ? null : group.trim() };
-  await app.client.call('clusters.setLook', { clusterId, ...look });
+  const appearance = { color: chosen, group: group.trim() === '' ? null : group.trim() };
+  await app.client.call('clusters.setLook', { clusterId, ...appearance });
 }
 </script>
 

@@ -102,4 +102,4 @@ const zh: Translation<typeof en> = {
   note_passwordVariable: '已省略密码。请在 ETCD_PASSWORD 中设置。',
 };
 
-export const clusterLookMessages: Messages<typeof en> = { en, zh };
+export const clusterAppearanceMessages: Messages<typeof en> = { en, zh };

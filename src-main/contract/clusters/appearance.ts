@@ -13,7 +13,7 @@ export const MAX_GROUP_CHARS = 32;
 export const clusterColor = z.enum(CLUSTER_COLORS);
 export const clusterGroup = z.string().trim().min(1).max(MAX_GROUP_CHARS);
 
-export const CLUSTER_LOOK_CALLS = {
+export const CLUSTER_APPEARANCE_CALLS = {
   /** Sets the order of the list. Clusters that are not named come last. */
   'clusters.arrange': {
     input: z.object({ clusterIds: z.array(clusterId).max(1_000) }).strict(),

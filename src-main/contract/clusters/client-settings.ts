@@ -1,14 +1,14 @@
 import { ROOT } from '../users/rights.ts';
-import type { ClientCertificates, Reach } from './summary.ts';
+import type { ClientCertificates, ClientSettings } from './summary.ts';
 
 /**
  * Returns the client settings for a user of a local cluster. Root has a certificate; other users log in with a
  * password.
  */
-export function reachAs(
+export function clientSettingsFor(
   certificates: ClientCertificates | undefined,
   user: string | undefined,
-): Pick<Reach, 'tls' | 'user'> {
+): Pick<ClientSettings, 'tls' | 'user'> {
   if (certificates === undefined) return { user };
   const isRoot = user === undefined || user === ROOT;
   const path = isRoot ? certificates.client : certificates.program;

@@ -1,7 +1,7 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
-import { typedBytes, utf8Encode } from '#lib/bytes.ts';
+import { equalBytes, typedBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_KEY_BYTES } from '#lib/limits.ts';
 import { Draft } from './detail/drafts/draft.svelte.ts';
 import type { Editor } from './detail/drafts/editor.svelte.ts';
@@ -20,8 +20,6 @@ export class CreateForm {
   value = $state('');
   lease = $state('');
   saving = $state(false);
-  /** The key, if submitting found that it already exists. */
-  existing = $state.raw<Uint8Array | null>(null);
   error = $state.raw<unknown>(null);
   /** Whether the user has tried to submit. The empty-key error is hidden until then. */
   tried = $state(false);
@@ -32,6 +30,7 @@ export class CreateForm {
   readonly #firstKey: string;
   readonly #firstLease: string;
   #isDone = false;
+  #existing = $state.raw<Uint8Array | null>(null);
 
   constructor(client: ContractClient, clusterId: string, key = '', lease = '') {
     this.#firstKey = key;
@@ -52,6 +51,11 @@ export class CreateForm {
   readonly valueBytes = $derived(utf8Encode(this.value));
   readonly leaseHex = $derived(this.lease.trim().toLowerCase().replace(/^0x/, ''));
   readonly problems = $derived.by(() => this.#problems());
+
+  /** The key that the form names, if submitting found that it already exists. */
+  get existing(): Uint8Array | null {
+    return this.#existing && equalBytes(this.#existing, this.keyBytes) ? this.#existing : null;
+  }
 
   problem(field: CreateProblem['field']): CreateProblem | null {
     return this.problems.find((problem) => problem.field === field) ?? null;
@@ -81,7 +85,7 @@ export class CreateForm {
       this.error = error;
       return false;
     } finally {
-      this.existing = null;
+      this.#existing = null;
       this.saving = false;
     }
   }
@@ -98,7 +102,7 @@ export class CreateForm {
       .call('keys.get', { clusterId: this.#clusterId, key })
       .catch(() => null);
     this.saving = false;
-    this.existing = current && key;
+    this.#existing = current && key;
     if (current !== null) return 'refused';
     if (editor.changeOf(key) !== null) return 'hasDraft';
     this.#isDone = editor.add([draft]);
@@ -111,7 +115,7 @@ export class CreateForm {
     const key = this.keyBytes;
     this.saving = true;
     this.error = null;
-    this.existing = null;
+    this.#existing = null;
     try {
       this.written = await this.#client.call('keys.put', {
         clusterId: this.#clusterId,
@@ -126,7 +130,7 @@ export class CreateForm {
     } catch (error) {
       const { code } = asCallError(error);
       if (code === 'Conflict' || code === 'AlreadyExists') {
-        this.existing = key;
+        this.#existing = key;
         return 'exists';
       }
       this.error = error;

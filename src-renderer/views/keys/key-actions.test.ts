@@ -107,6 +107,19 @@ describe('a new key', () => {
     });
     expect([form.existing, form.isUnfinished]).toEqual([null, false]);
   });
+
+  test('that already exists is not attached once the form names another key', async () => {
+    const fake = new FakeClient();
+    fake.answer('keys.put', () => Promise.reject(new ContractCallError('Conflict', 'exists')));
+    const there = { ...row('/a'), valueBytes: 1, leaseTtl: null, revision: 9 };
+    fake.answer('keys.get', () => ({ ...there, value: utf8('old') }));
+    const form = new CreateForm(fake.client, 'c1', '/a', 'ab');
+    expect(await form.submit()).toBe('exists');
+    form.key = '/b';
+    expect(form.existing).toBeNull();
+    expect(await form.attach()).toBe(false);
+    expect(fake.calls).toHaveLength(1);
+  });
 });
 
 test('OpenKey ignores a late response for an earlier key, and detects a deleted key', async () => {

@@ -217,19 +217,22 @@ function leave(): void {
   {/if}
   <ListPane bind:this={list} {model} {cluster} {refusal}>
     <TabbedPane {model} {client} {clusterId} onback={focusList}>
-      <KeyPane
-        bind:this={pane}
-        {browser}
-        {client}
-        {cluster}
-        isWritable={model.isWritable && !isKeyDenied}
-        refusal={isKeyDenied ? textOf('denied') : refusal}
-        restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
-        onedit={(key) => model.tabs.keep(key)}
-        ondelete={(row) => model.delete(row)}
-        onback={focusList}
-        onrestore={(detail) => model.restore(detail)}
-      />
+      <!-- Its shortcuts and palette actions must not act on a key that is hidden. -->
+      {#if place === 'list'}
+        <KeyPane
+          bind:this={pane}
+          {browser}
+          {client}
+          {cluster}
+          isWritable={model.isWritable && !isKeyDenied}
+          refusal={isKeyDenied ? textOf('denied') : refusal}
+          restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
+          onedit={(key) => model.tabs.keep(key)}
+          ondelete={(row) => model.delete(row)}
+          onback={focusList}
+          onrestore={(detail) => model.restore(detail)}
+        />
+      {/if}
     </TabbedPane>
   </ListPane>
   <ChangesBar {model} onback={focusList} />

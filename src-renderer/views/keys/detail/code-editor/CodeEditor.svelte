@@ -10,6 +10,7 @@ import type { Language } from './languages.ts';
 interface Props {
   text: string;
   language: Language;
+  notation?: EditorSettings['notation'];
   label: string;
   testid: string;
   readOnly?: boolean;
@@ -31,6 +32,7 @@ interface Props {
 const {
   text,
   language,
+  notation = 'text',
   label,
   testid,
   readOnly = false,
@@ -53,7 +55,7 @@ let heightPx = $state(0);
 
 const settings = $derived.by((): EditorSettings => {
   const phrases = editorPhrases(w);
-  return { language, readOnly, wrap, label, testid, baseline, tabLeaves, phrases };
+  return { language, notation, readOnly, wrap, label, testid, baseline, tabLeaves, phrases };
 });
 
 onMount(() => {

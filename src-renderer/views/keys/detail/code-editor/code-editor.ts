@@ -51,6 +51,8 @@ const MAX_MARKED_LINES = 5_000;
 
 export interface EditorSettings {
   language: Language;
+  /** How the text represents bytes. A change clears the undo history, whose texts would now mean other bytes. */
+  notation: 'text' | 'hex' | 'base64';
   readOnly: boolean;
   wrap: boolean;
   /** Accessible name. */
@@ -89,6 +91,7 @@ const setBaseline = StateEffect.define<string | null>();
 export class CodeEditorView {
   readonly #view: EditorView;
   readonly #settings = new Compartment();
+  readonly #history = new Compartment();
   #isOurs = false;
   #current: EditorSettings;
 
@@ -119,7 +122,7 @@ export class CodeEditorView {
         doc: text,
         extensions: [
           keys,
-          history(),
+          this.#history.of(historyOf(settings)),
           lineNumbers(),
           codeFolding(),
           drawSelection(),
@@ -168,6 +171,10 @@ export class CodeEditorView {
     this.#current = settings;
     const effects: StateEffect<unknown>[] = [this.#settings.reconfigure(extensionsOf(settings))];
     if (before.baseline !== settings.baseline) effects.push(setBaseline.of(settings.baseline));
+    if (before.notation !== settings.notation) {
+      this.#view.dispatch({ effects: this.#history.reconfigure([]) });
+      effects.push(this.#history.reconfigure(historyOf(settings)));
+    }
     this.#view.dispatch({ effects });
   }
 
@@ -215,6 +222,11 @@ export class CodeEditorView {
   dispose(): void {
     this.#view.destroy();
   }
+}
+
+/** A viewer has no history, because CodeMirror's Ctrl+U undoes changes even in a read-only editor. */
+function historyOf({ readOnly }: EditorSettings): Extension {
+  return readOnly ? [] : history();
 }
 
 function extensionsOf(settings: EditorSettings): Extension[] {

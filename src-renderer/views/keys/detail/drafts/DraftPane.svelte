@@ -165,6 +165,7 @@ export function focus(): void {
     bind:this={editor}
     text={draft.text}
     language={draft.language}
+    notation={draft.mode === 'hex' || draft.mode === 'base64' ? draft.mode : 'text'}
     label={viewMessages('valueInput')}
     testid="draft-input"
     {wrap}

@@ -127,6 +127,8 @@ function cancelRestore(): void {
 async function restore(): Promise<void> {
   if (entry === null) return;
   const { revision } = entry;
+  // The prop names another key if the user changes tabs before the response.
+  const { key } = history;
   const names = { key: displayShort(key, 80), cluster: app.cluster?.name ?? clusterId };
   try {
     await history.restore(revision, modRevision);
@@ -136,9 +138,12 @@ async function restore(): Promise<void> {
   } catch (error) {
     if (asCallError(error).code === 'Conflict') {
       // A toast outlasts this pane, which the refresh replaces.
-      app.toasts.failed(w('restoreConflict'));
+      app.toasts.failed(w('restoreConflict', names));
       onrefresh();
-    } else problem = w('restoreFailed', { error: errorText(error) });
+    } else {
+      problem = w('restoreFailed', { ...names, error: errorText(error) });
+      if (history.isDisposed) app.toasts.failed(problem);
+    }
   } finally {
     history.cancelRestore();
   }

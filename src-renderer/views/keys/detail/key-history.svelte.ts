@@ -235,6 +235,10 @@ export class KeyHistory {
     }
   }
 
+  get isDisposed(): boolean {
+    return this.#abort.signal.aborted;
+  }
+
   dispose(): void {
     this.#abort.abort();
     this.#comparing?.abort();

@@ -1,0 +1,149 @@
+import { EditorView } from '@codemirror/view';
+import { flushSync } from 'svelte';
+import { expect, onTestFinished, test } from 'vitest';
+import { ContractCallError } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { displayBytes, utf8Encode } from '#lib/bytes.ts';
+import { type AppContext, type RetainedState, setAppContext } from '#lib/context.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { Shortcuts } from '#lib/keyboard.ts';
+import { Toasts } from '#lib/toasts.svelte.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
+import { render } from '#testing/render.ts';
+import KeysView from './index.svelte';
+import type { KeysModel } from './keys-model.svelte.ts';
+
+async function until<T>(read: () => T): Promise<NonNullable<T>> {
+  await expect.poll(read, { interval: 5 }).toBeTruthy();
+  return read() as NonNullable<T>;
+}
+
+/** Mounts the view with one key open. Every key has the versions 6 and 7, and `stored.value` as its value. */
+async function opened(name: string, change: Partial<ClusterSummary> = {}) {
+  const fake = new FakeClient();
+  const stored = { value: '8080', modRevision: 7 };
+  const version = { createRevision: 6, version: 2, lease: null };
+  fake.answer('keys.get', ({ key }) => {
+    const value = utf8Encode(stored.value);
+    return { ...version, ...stored, key, value, valueBytes: 4, leaseTtl: null, revision: 9 };
+  });
+  fake.answer('keys.history', () => ({
+    versions: [7, 6].map((modRevision) => ({ ...version, modRevision })),
+    end: 'created' as const,
+    next: null,
+  }));
+  const cluster = summary(change);
+  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
+  const kept: RetainedState[] = [];
+  const app = {
+    cluster,
+    info: null,
+    rowPx: 26,
+    nowMs: 0,
+    workspace: { of: () => storage, shared: storage },
+    i18n: new I18n(),
+    toasts: new Toasts(),
+    shortcuts: new Shortcuts(false),
+    setPlace: () => {},
+    offer: () => () => {},
+    keep: (_id: string, _name: string, make: () => RetainedState) => kept[kept.push(make()) - 1],
+  } as unknown as AppContext;
+  const view = render(
+    ((anchor, props) => {
+      setAppContext(app);
+      return KeysView(anchor, props);
+    }) as typeof KeysView,
+    { cluster, overview: null, client: fake.client, params: { key: name } },
+  );
+  const { model } = kept[0] as RetainedState & { model: KeysModel };
+  onTestFinished(() => model.dispose());
+  const find = (selector: string) => until(() => view.querySelector<HTMLElement>(selector));
+  const click = async (testid: string) =>
+    (await find(`[data-testid="${testid}"]:not([disabled])`)).click();
+  const press = (keys: string) => flushSync(() => app.shortcuts.run(keys));
+  const editor = async () => {
+    const host = await find('.code[data-ready=true]');
+    const dom = host.shadowRoot?.querySelector<HTMLElement>('.cm-editor');
+    return EditorView.findFromDOM(dom as HTMLElement) as EditorView;
+  };
+  await editor();
+  return { fake, stored, app, model, find, click, press, editor };
+}
+
+function pressCtrl({ contentDOM }: EditorView, key: string): void {
+  contentDOM.dispatchEvent(new KeyboardEvent('keydown', { key, ctrlKey: true, cancelable: true }));
+  flushSync();
+}
+
+test('Ctrl S does not save the draft that the transaction editor hides', async () => {
+  const { fake, model, press } = await opened('/port');
+  press('e');
+  model.browser.editor.drafts[0]?.type('9090');
+  const saveReviewed = () => ['mod+s', 'mod+s'].forEach(press);
+  const puts = () => fake.calls.filter(({ name }) => name === 'keys.put');
+  press('x');
+  saveReviewed();
+  expect(puts()).toEqual([]);
+  press('x');
+  saveReviewed();
+  expect(puts()).toMatchObject([{ input: { value: utf8Encode('9090') } }]);
+});
+
+test('undo does not bring back text that was typed in another notation', async () => {
+  const { model, editor } = await opened('/port');
+  const { browser } = model;
+  // E would focus the editor, and happy-dom's synchronous selection events break a focused CodeMirror.
+  const draft = flushSync(
+    () => browser.opened.detail && browser.editor.begin(browser.opened.detail),
+  );
+  const view = await editor();
+  flushSync(() => draft?.setMode('hex'));
+  pressCtrl(view, 'z');
+  expect(draft?.bytes).toEqual({ ok: true, bytes: utf8Encode('8080') });
+  view.dispatch({ changes: { from: 0, insert: '31 ' } });
+  expect(draft?.isChanged).toBe(true);
+  pressCtrl(view, 'z');
+  expect(draft?.isChanged).toBe(false);
+});
+
+test('the viewer cannot undo a live update', async () => {
+  const { stored, model, editor } = await opened('/port');
+  Object.assign(stored, { value: '9090', modRevision: 8 });
+  await model.browser.opened.update();
+  flushSync();
+  const view = await editor();
+  pressCtrl(view, 'u');
+  expect(view.state.doc.toString()).toBe('9090');
+});
+
+/** Starts to restore a version of a Kubernetes key, and opens another key before the response. */
+async function restoringInBackground() {
+  const kubernetes = { prefixes: ['/registry/'] } as ClusterSummary['kubernetes'];
+  const { fake, app, model, find, click, press } = await opened('/registry/a', { kubernetes });
+  press('h');
+  const list = await find('[data-testid=history-list]');
+  await find('[data-testid=history-restore]');
+  list.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowDown', bubbles: true }));
+  await click('history-restore');
+  await click('restore-confirm');
+  const put = await until(() => fake.calls.find(({ name }) => name === 'keys.put'));
+  expect(displayBytes((put.input as { key: Uint8Array }).key)).toBe('/registry/a');
+  flushSync(() => model.tabs.keep(utf8Encode('/port')));
+  return { put, toast: () => until(() => app.toasts.current) };
+}
+
+test('the Undo of a restore warns about the restored key, not the open one', async () => {
+  const { put, toast } = await restoringInBackground();
+  put.resolve({ revision: 10, undoId: 'b1' });
+  expect((await toast()).action?.warning).toContain('Kubernetes');
+});
+
+test.each(['Conflict', 'Unavailable'] as const)(
+  'a restore that fails with %s after another key was opened names its key',
+  async (code) => {
+    const { put, toast } = await restoringInBackground();
+    put.reject(new ContractCallError(code, 'no'));
+    expect((await toast()).kind).toBe('failed');
+    expect((await toast()).text).toContain('/registry/a');
+  },
+);

@@ -57,10 +57,11 @@ async function withoutToasts(): Promise<void> {
   await expect(page.getByTestId('toast')).toHaveCount(0, { timeout: 30_000 });
 }
 
-/** Takes a screenshot at the manual's width. `height` should fit the view's content. */
+/** Takes a screenshot at the manual's width. `height` should fit the view's content, and the sidebar needs 560. */
 async function take(name: string, height: number, top?: Locator): Promise<void> {
   await page.setViewportSize({ width: WIDTH, height });
   await top?.evaluate((element) => element.scrollIntoView({ block: 'start' }));
+  await page.mouse.move(0, 0);
   // Lists and plots redraw after a resize.
   await page.waitForTimeout(500);
   const path = join(PICTURES, `${name}.webp`);
@@ -102,12 +103,13 @@ test('keys', async () => {
   await page.keyboard.press('t');
   const row = (name: string) => page.getByTestId('tree-row').filter({ hasText: name }).first();
   await row('config/').click();
+  await row('cart').dblclick();
   await row('checkout').click();
   await expect(page.getByTestId('key-value')).toContainText('retries');
   await take('keys', 560);
   for (let i = 0; i < 3; i++) await page.getByTestId('divider').press('ArrowLeft');
   await page.getByRole('tab', { name: 'History' }).click();
-  await take('key-history', 560);
+  await take('key-history', 760);
 });
 
 test('watch', async () => {
@@ -122,17 +124,17 @@ test('watch', async () => {
   await take('watch', 600);
 });
 
-test('changes', async () => {
+test('history', async () => {
   await goTo('history');
   await page.getByTestId('history-entry').first().click();
   await page.getByTestId('history-values').waitFor();
-  await take('changes', 600);
+  await take('history', 600);
 });
 
 test('leases', async () => {
   await goTo('leases');
   await expect(page.getByTestId('lease-row')).toHaveCount(5);
-  await take('leases', 400);
+  await take('leases', 560);
 });
 
 test('clients', async () => {
@@ -184,7 +186,7 @@ test('members', async () => {
   await expect(joined).toHaveAttribute('data-role', 'learner', { timeout: 90_000 });
   await healthy();
   await withoutToasts();
-  await take('members', 440);
+  await take('members', 560);
 });
 
 test('users and roles', async () => {
@@ -222,7 +224,7 @@ test('users and roles', async () => {
 
 test('logs and notes', async () => {
   await goTo('logs');
-  await take('logs', 500);
+  await take('logs', 560);
   await goTo('notes');
   for (const answer of ['needs.no', 'job.state', 'changes.no', 'takeover.yes']) {
     await page.getByTestId(`fit-${answer}`).click();
@@ -234,7 +236,7 @@ test('raft and an isolated leader', async () => {
   await goTo('raft');
   const leader = page.locator('[data-testid="raft-members"] [role="row"][data-role="leader"]');
   const name = (await leader.getAttribute('data-testid'))?.replace('raft-', '') ?? '';
-  await page.getByTestId('open-lab').click();
+  // The fault lab is still open from the slow disk.
   await page.getByTestId('fault-kind').selectOption('isolate');
   await page.getByTestId('fault-node').selectOption(name);
   await page.getByTestId('fault-inject').click();
@@ -259,7 +261,7 @@ test('storage', async () => {
     await addRemote(page, etcd.address, 'staging', 'degraded');
     await expect(finding('quota')).toContainText('Database is full');
     await withoutToasts();
-    await take('incident-quota', 560);
+    await take('incident-quota', 600);
     await goTo('storage');
     await page.getByTestId('recovery-scan').click();
     await expect(page.getByTestId('recovery-culprits')).toBeVisible();

@@ -1,5 +1,5 @@
 // Builds kine, which serves part of etcd's API from a SQL database. The app is tested against it, and it is the
-// baseline for benchmarks of our database-backed nodes. Run as a command, it builds the variant that the tests use.
+// baseline for benchmarks of our database-backed nodes.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -37,9 +37,4 @@ export function ensureKine({ withSqlite = false } = {}) {
   });
   if (status !== 0) throw new Error(`kine was not built: ${stderr}`);
   return path;
-}
-
-if (process.argv[1] === import.meta.filename) {
-  const path = ensureKine({ withSqlite: true });
-  console.log(`kine ${KINE_VERSION}: ${path ?? 'LEFT OUT, it needs Go and gcc to build'}`);
 }

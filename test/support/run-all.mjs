@@ -186,7 +186,7 @@ async function buildEtcds(...versions) {
 
 async function buildKine() {
   if (flags['no-download']) return;
-  await check('kine', (options) => spawnFile('test/support/kine.mjs', options));
+  await check('kine', (options) => spawnFile('test/support/build-kine.mjs', options));
 }
 
 async function testRest() {

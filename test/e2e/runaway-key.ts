@@ -14,7 +14,12 @@ const KINDS = [
   ['leases', 4, 500, 30],
 ] as const;
 
-/** Fills a store to 85% of its quota, with keys named as in Kubernetes and many versions of one key. */
+/** etcd reports its size as of its last commit. Unless it commits every write, a fast fill can overshoot the quota. */
+export function quotaFlags(quotaBytes: number): string[] {
+  return ['--quota-backend-bytes', String(quotaBytes), '--backend-batch-limit', '1'];
+}
+
+/** Fills an etcd with `quotaFlags` to 85% of its quota, with keys named as in Kubernetes and many versions of one key. */
 export async function fillLikeKubernetes(client: TestClient, quotaBytes: number): Promise<void> {
   for (const [kind, count, bytes, writes] of KINDS) {
     const write = async (i: number) => {
@@ -27,8 +32,5 @@ export async function fillLikeKubernetes(client: TestClient, quotaBytes: number)
   }
   while ((await client.status()).dbSize < 0.85 * quotaBytes) {
     await client.put(RUNAWAY_KEY, 'x'.repeat(200_000));
-    // etcd reports its size only after a commit, which a deletion forces.
-    await client.put('/registry/health', '');
-    await client.delete('/registry/health');
   }
 }

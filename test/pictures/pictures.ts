@@ -6,7 +6,7 @@ import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { Examples } from '../e2e/examples.ts';
 import { addRemote } from '../e2e/fixtures.ts';
 import { closeChromium, openInBrowser, type RunningApp, serve } from '../e2e/hosts.ts';
-import { fillLikeKubernetes, RUNAWAY_KEY } from '../e2e/runaway-key.ts';
+import { fillLikeKubernetes, quotaFlags, RUNAWAY_KEY } from '../e2e/runaway-key.ts';
 import { etcdctl, ROOT, removeDir, startMember, tempDir } from '../support/cluster.ts';
 import { Shop } from './shop.ts';
 
@@ -251,7 +251,7 @@ test('raft and an isolated leader', async () => {
 
 // These come last, because their clusters would appear in the other screenshots.
 test('storage', async () => {
-  const etcd = await startMember('etcd', ['--quota-backend-bytes', String(QUOTA_BYTES)]);
+  const etcd = await startMember('etcd', quotaFlags(QUOTA_BYTES));
   try {
     await fillLikeKubernetes(etcd.client, QUOTA_BYTES);
     const runAway = async () => {

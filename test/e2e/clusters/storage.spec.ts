@@ -17,7 +17,7 @@ import {
   screenshots,
   test,
 } from '../fixtures.ts';
-import { fillLikeKubernetes, RUNAWAY_KEY } from '../runaway-key.ts';
+import { fillLikeKubernetes, quotaFlags, RUNAWAY_KEY } from '../runaway-key.ts';
 import { savedBy } from '../saved.ts';
 
 const FOLDERS = ['/registry/pods/', '/registry/events/', '/config/', '/config/deep/'];
@@ -302,7 +302,7 @@ test.describe('a remote etcd that is full', inFull, () => {
   const quotaBytes = 16 * 1024 * 1024;
   let etcd: TestMember;
   test.beforeAll(async () => {
-    etcd = await startMember('etcd', ['--quota-backend-bytes', String(quotaBytes)]);
+    etcd = await startMember('etcd', quotaFlags(quotaBytes));
   });
   test.afterAll(() => etcd.dispose());
 

@@ -69,21 +69,31 @@ test(
     await goTo(page, 'keys');
     const list = page.getByTestId('keys-list');
     const row = (name: string) => page.getByTestId('key-row').filter({ hasText: name });
+    // The list reuses its row elements, so a row must be found and measured in one step.
+    const topsOf = (name: string) =>
+      list.evaluate(
+        (grid, text) =>
+          [...grid.querySelectorAll('[data-testid=key-row]')]
+            .filter(({ textContent }) => textContent?.includes(text))
+            .map((element) => element.getBoundingClientRect().top),
+        name,
+      );
     await expect(page.getByTestId('keys-say')).toContainText('3,000');
     await list.hover();
     await page.mouse.wheel(0, 26 * 700);
     await row('0705').getByRole('checkbox').click();
-    const box = await row('0705').boundingBox();
+    const tops = await topsOf('0705');
+    expect(tops).toHaveLength(1);
     await page.mouse.move(0, 0);
     await putMany(client, 600, (i) => [`/above/${i}`, 'v']);
     await client.put('/n/0710-new', 'v');
     await expect(row('0710-new')).toBeVisible();
-    expect(await row('0705').boundingBox()).toEqual(box);
+    expect(await topsOf('0705')).toEqual(tops);
 
     await goTo(page, 'leases');
     await goTo(page, 'keys');
     await expect(row('0705').getByRole('checkbox')).toBeChecked();
-    await expect.poll(() => row('0705').boundingBox()).toEqual(box);
+    await expect.poll(() => topsOf('0705')).toEqual(tops);
 
     await expect(page.getByTestId('keys-live')).toHaveAttribute('data-state', 'live');
     await client.compact((await client.put(numbered(2_999), 'last')).header?.revision ?? 0);

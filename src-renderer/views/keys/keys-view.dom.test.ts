@@ -1,4 +1,3 @@
-import { EditorView } from '@codemirror/view';
 import { flushSync } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
@@ -10,6 +9,7 @@ import { Shortcuts } from '#lib/keyboard.ts';
 import { Toasts } from '#lib/toasts.svelte.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { render } from '#testing/render.ts';
+import { editorViewIn, pressCtrl } from './detail/testing/editor-view.ts';
 import KeysView from './index.svelte';
 import type { KeysModel } from './keys-model.svelte.ts';
 
@@ -61,18 +61,9 @@ async function opened(name: string, change: Partial<ClusterSummary> = {}) {
   const click = async (testid: string) =>
     (await find(`[data-testid="${testid}"]:not([disabled])`)).click();
   const press = (keys: string) => flushSync(() => app.shortcuts.run(keys));
-  const editor = async () => {
-    const host = await find('.code[data-ready=true]');
-    const dom = host.shadowRoot?.querySelector<HTMLElement>('.cm-editor');
-    return EditorView.findFromDOM(dom as HTMLElement) as EditorView;
-  };
+  const editor = async () => editorViewIn(await find('.code[data-ready=true]'));
   await editor();
   return { fake, stored, app, model, find, click, press, editor };
-}
-
-function pressCtrl({ contentDOM }: EditorView, key: string): void {
-  contentDOM.dispatchEvent(new KeyboardEvent('keydown', { key, ctrlKey: true, cancelable: true }));
-  flushSync();
 }
 
 test('Ctrl S does not save the draft that the transaction editor hides', async () => {

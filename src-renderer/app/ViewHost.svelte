@@ -84,6 +84,9 @@ $effect(() => {
   shownClusterId = id;
 });
 
+/** Keys has one model per user, so it is remounted after a login as another user. */
+const reader = $derived(view === 'keys' ? cluster?.user : undefined);
+
 /** A snapshot has no nodes, so its overview describes the file. */
 const folder = $derived(view === 'overview' && cluster?.snapshot !== undefined ? 'snapshot' : view);
 let attempt = $state(0);
@@ -105,7 +108,7 @@ const load = $derived.by(() => {
     </div>
   {:then { default: View }}
     <svelte:boundary onerror={report}>
-      {#key switches}<View {cluster} {overview} client={app.client} {params} />{/key}
+      {#key `${switches} ${reader}`}<View {cluster} {overview} client={app.client} {params} />{/key}
       {#snippet failed(error, reset)}
         <EmptyState title={t('app.viewBroke')} text={w('brokeText')} testid="view-broke">
           <pre class="broke">{errorText(error)}</pre>

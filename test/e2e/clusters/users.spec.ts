@@ -1,3 +1,4 @@
+import { connectToApp } from '#hosts/control/client.ts';
 import { inFull } from '../../support/full.ts';
 import { has } from '../../support/programs/find.mjs';
 import { etcdctl } from '../../support/tools.ts';
@@ -174,7 +175,7 @@ test.describe('a user who can only read one prefix', inFull, () => {
   test(
     'is shown as the current user, starts at that prefix, and is offered no writes',
     ownApp,
-    async ({ page }) => {
+    async ({ page, dataDir }) => {
       test.skip(!has('etcdctl'), 'etcdctl was not found');
       const nodes = await endpoints(page);
       for (const key of ['/admin/a', '/app/public/a']) etcdctl(nodes, 'put', key, '1');
@@ -220,6 +221,17 @@ test.describe('a user who can only read one prefix', inFull, () => {
       });
       await expect(writes).toHaveCount(0);
       await screenshots(page, 'keys-restricted');
+
+      // A login from another window or the command line replaces the rows of the open view.
+      const client = await connectToApp(dataDir);
+      const hidden = page.getByTestId('key-row').filter({ hasText: '/admin/a' });
+      await client?.call('users.logIn', { clusterId: 'dev', name: 'root', password: 'secret' });
+      await page.getByTestId('keys-search').fill('');
+      await expect(hidden).toBeVisible();
+      await client?.call('users.logIn', { clusterId: 'dev', name: 'viewer', password: 'word' });
+      client?.close();
+      await expect(hidden).toHaveCount(0);
+
       await goTo(page, 'leases');
       await expect(page.getByTestId('leases-grant')).toHaveCount(0);
     },

@@ -33,7 +33,7 @@ export class StoredDrafts {
     const previous = this.#editor;
     this.#editor = editor;
     if (previous !== null) {
-      editor.drafts = previous.drafts;
+      editor.shareDraftsOf(previous);
       return 0;
     }
     // Without IndexedDB, drafts last only until the next reload.

@@ -105,3 +105,19 @@ test('stored drafts are restored after a reload, and an unreadable draft store i
   const broken = setup(() => Promise.reject(new Error('no database')));
   expect(await broken.restore()).toBe(0);
 });
+
+test('a save that finishes after a change of user removes its draft from the new editor', async () => {
+  const { fake, browser, model, open, drafts, restore } = setup();
+  await restore();
+  await open('/a');
+  model.edit();
+  const { draft } = model;
+  if (draft === null) throw new Error('no draft');
+  draft.type('{"a":2}');
+  const { editor } = new KeyBrowser(fake.client, 'c1');
+  const saving = browser.editor.save(draft);
+  void drafts.attach(editor);
+  expect(editor.changed).toEqual([draft]);
+  await saving;
+  expect(editor.drafts).toEqual([]);
+});

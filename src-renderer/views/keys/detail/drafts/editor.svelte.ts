@@ -23,9 +23,13 @@ interface SavedEdit {
   undoId: string | undefined;
 }
 
+class DraftList {
+  items = $state.raw<readonly Draft[]>([]);
+}
+
 /** The drafts of one cluster. A draft lasts until it is saved or discarded, even while another key is open. */
 export class Editor {
-  drafts = $state.raw<readonly Draft[]>([]);
+  #list = $state.raw(new DraftList());
   lastSave: SavedEdit | null = null;
   readonly decoder: DecoderClient;
   readonly #client: ContractClient;
@@ -41,6 +45,19 @@ export class Editor {
     this.#client = client;
     this.#clusterId = clusterId;
     this.#onSaved = onSaved;
+  }
+
+  get drafts(): readonly Draft[] {
+    return this.#list.items;
+  }
+
+  set drafts(drafts: readonly Draft[]) {
+    this.#list.items = drafts;
+  }
+
+  /** Shares another editor's drafts from now on, so that a save that it is still running removes its draft here too. */
+  shareDraftsOf(other: Editor): void {
+    this.#list = other.#list;
   }
 
   of(key: Uint8Array): Draft | null {

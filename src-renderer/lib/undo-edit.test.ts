@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import { FakeClient } from '#testing/fake-client.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import type { AppContext } from './context.ts';
 import { undoAction } from './undo-edit.ts';
 
@@ -13,8 +13,8 @@ it.each([
   const fake = new FakeClient();
   const failed = vi.fn();
   const i18n = { messages: () => (id: string) => id };
-  const app = { toasts: { failed }, i18n, cluster: null } as unknown as AppContext;
-  undoAction(app, fake.client, 'dev', { key: new Uint8Array([1]), undoId: '1' })?.run();
+  const app = { toasts: { failed }, i18n } as unknown as AppContext;
+  undoAction(app, fake.client, summary(), { key: new Uint8Array([1]), undoId: '1' })?.run();
   const stream = fake.lastStream('keys.bulkUndo');
   stream.push(progress);
   stream.end(new ContractCallError('Unavailable', 'lost'));
@@ -25,10 +25,14 @@ it('names the cluster of the edit, even after a switch to another one', () => {
   const fake = new FakeClient();
   const done = vi.fn();
   const i18n = { messages: () => (_id: string, params?: object) => params };
-  const app = { toasts: { done }, i18n, cluster: { id: 'r-1', name: 'prod' } };
+  const app = { toasts: { done }, i18n, cluster: summary({ id: 'dev', name: 'dev' }) };
   const edit = { key: new Uint8Array([1]), undoId: '1' };
-  const action = undoAction(app as unknown as AppContext, fake.client, 'r-1', edit);
-  app.cluster = { id: 'dev', name: 'dev' };
+  const action = undoAction(
+    app as unknown as AppContext,
+    fake.client,
+    summary({ id: 'r-1', name: 'prod' }),
+    edit,
+  );
   action?.run();
   const stream = fake.lastStream('keys.bulkUndo');
   stream.push({ changed: 1, conflicts: 0, leaseEnded: 0, revision: 5 });

@@ -1,4 +1,5 @@
 import { asCallError, type ContractClient, errorText } from '#api/client.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import { storePrefixOf } from '#contract/kubernetes/store.ts';
 import type { AppContext } from './context.ts';
@@ -7,19 +8,18 @@ import { undoMessages } from './undo-messages.ts';
 
 /**
  * Returns the toast action that undoes an edit, or undefined if the change was not recorded. `onundone` is
- * called after the key has been written, also by a redo.
+ * called after the key has been written, also by a redo. `cluster` is that of the edit, which may no longer be selected.
  */
 export function undoAction(
-  app: Pick<AppContext, 'toasts' | 'i18n' | 'cluster'>,
+  app: Pick<AppContext, 'toasts' | 'i18n'>,
   client: ContractClient,
-  clusterId: string,
+  cluster: Pick<ClusterSummary, 'id' | 'name' | 'kubernetes'>,
   { key, undoId }: { key: Uint8Array; undoId: string | undefined },
   onundone: () => void = () => {},
 ): Toast['action'] {
   const w = app.i18n.messages(undoMessages);
-  const isInStore = storePrefixOf(app.cluster ?? {}, key) !== null;
-  // The toast stays when the user switches to another cluster.
-  const cluster = app.cluster?.id === clusterId ? app.cluster.name : clusterId;
+  const { id: clusterId, name } = cluster;
+  const isInStore = storePrefixOf(cluster, key) !== null;
   const action = (id: string, isRedo: boolean) => ({
     label: w(isRedo ? 'redo' : 'undo'),
     run: () => run(id, isRedo),
@@ -50,7 +50,7 @@ export function undoAction(
       const reverse = action(last.id, !isRedo);
       if (skipped > 0)
         app.toasts.failed(w('partial', { changed, total: changed + skipped }), reverse);
-      else app.toasts.done(w(done, { cluster, revision }), reverse);
+      else app.toasts.done(w(done, { cluster: name, revision }), reverse);
       onundone();
     };
     client.open('keys.bulkUndo', { clusterId, id, stays: true }, { onItems, onEnd });

@@ -26,10 +26,11 @@ interface Props {
   oncreated: (key: Uint8Array) => void;
   /** Opens the existing key of the same name. */
   onopen: (key: Uint8Array) => void;
+  onfailed: (key: Uint8Array) => void;
   onclose: () => void;
 }
 
-const { form, reach, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
+const { form, reach, editor, oncollected, oncreated, onopen, onfailed, onclose }: Props = $props();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
@@ -58,8 +59,13 @@ const leaseError = $derived(form.problem('lease') === null ? null : w('leaseNotH
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
   const key = form.keyBytes;
-  if (isDenied) form.tried = true;
-  else if ((await form.submit()) === 'created') oncreated(key);
+  if (isDenied) {
+    form.tried = true;
+    return;
+  }
+  const outcome = await form.submit();
+  if (outcome === 'created') oncreated(key);
+  else if (outcome !== 'refused') onfailed(key);
 }
 
 async function collect(): Promise<void> {

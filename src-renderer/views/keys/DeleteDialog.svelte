@@ -24,10 +24,11 @@ interface Props {
   onreload: () => void;
   /** Collects the deletion instead. */
   onlater: () => void;
+  onfailed: () => void;
   onclose: () => void;
 }
 
-const { plan, reach, ondone, onreload, onlater, onclose }: Props = $props();
+const { plan, reach, ondone, onreload, onlater, onfailed, onclose }: Props = $props();
 const w = useMessages(keysMessages);
 
 const row = $derived(plan.row);
@@ -36,7 +37,8 @@ const isConflict = $derived(plan.error !== null && asCallError(plan.error).code 
 
 async function run(): Promise<void> {
   const revision = await plan.run();
-  if (revision !== null) ondone(revision);
+  if (revision === null) onfailed();
+  else ondone(revision);
 }
 </script>
 

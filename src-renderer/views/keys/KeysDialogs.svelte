@@ -29,13 +29,15 @@ interface Props {
   onfocus: () => void;
 }
 
-const { model, dialog, cluster, refusal, onfocus }: Props = $props();
-const { browser } = $derived(model);
+const props: Props = $props();
+const { cluster, refusal } = $derived(props);
+// A write can outlive this component, so these props are read only once.
+const { model, dialog, cluster: ownCluster, onfocus } = untrack(() => ({ ...props }));
+const { browser } = model;
 const app = useApp();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
-const clusterName = untrack(() => cluster.name);
-const named = (key: Uint8Array) => ({ key: displayShort(key, 80), cluster: clusterName });
+const named = (key: Uint8Array) => ({ key: displayShort(key, 80), cluster: ownCluster.name });
 const place = $derived({
   cluster,
   dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null,
@@ -52,8 +54,9 @@ $effect.pre(() => {
   };
 });
 
+/** Closes this dialog, but not one that the user has opened while a write was running. */
 function onclose(): void {
-  model.dialog = null;
+  if (model.dialog === dialog) model.dialog = null;
 }
 
 async function open(key: Uint8Array): Promise<void> {
@@ -62,11 +65,9 @@ async function open(key: Uint8Array): Promise<void> {
   browser.openKey(key);
 }
 
-/** The toast outlives this component, so the action must not read its props. */
 function undoOf(key: Uint8Array, undoId: string | undefined): ReturnType<typeof undoAction> {
-  const keys = model;
-  const { client, clusterId } = keys.operations;
-  return undoAction(app, client, clusterId, { key, undoId }, () => void keys.reload());
+  const { client } = model.operations;
+  return undoAction(app, client, ownCluster, { key, undoId }, () => void model.reload());
 }
 
 async function created({ written }: CreateForm, key: Uint8Array): Promise<void> {
@@ -80,6 +81,11 @@ async function deleted({ row, undoId }: DeletePlan, revision: number): Promise<v
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
   app.toasts.done(w('deleted', { ...named(row.key), revision }), undoOf(row.key, undoId));
   await browser.deleted(isIt);
+}
+
+/** An open dialog shows its own error, so only a closed one needs a toast. */
+function failed(key: Uint8Array): void {
+  if (model.dialog !== dialog) app.toasts.failed(w('writeUnconfirmed', named(key)));
 }
 
 function collected(key: Uint8Array): void {
@@ -116,31 +122,36 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
 </script>
 
 {#if dialog.kind === 'create'}
-  {@const { form } = dialog}
   <CreateDialog
-    {form}
+    form={dialog.form}
     reach={cluster}
     editor={browser.editor}
     oncollected={collected}
-    oncreated={(key) => void created(form, key)}
+    oncreated={(key) => void created(dialog.form, key)}
     onopen={(key) => void open(key)}
+    onfailed={failed}
     {onclose}
   />
 {:else if dialog.kind === 'review'}
   <ReviewDialog {model} review={dialog.review} {cluster} {refusal} />
 {:else if dialog.kind === 'delete'}
-  {@const { plan } = dialog}
   <DeleteDialog
-    {plan}
+    plan={dialog.plan}
     reach={cluster}
-    ondone={(revision) => void deleted(plan, revision)}
-    onlater={() => deleteLater(plan)}
+    ondone={(revision) => void deleted(dialog.plan, revision)}
+    onlater={() => deleteLater(dialog.plan)}
     onreload={refresh}
+    onfailed={() => failed(dialog.plan.row.key)}
     {onclose}
   />
 {:else if dialog.kind === 'restore'}
-  {@const { plan } = dialog}
-  <RestoreDialog {plan} reach={cluster} ondone={() => restored(plan)} {onclose} />
+  <RestoreDialog
+    plan={dialog.plan}
+    reach={cluster}
+    ondone={() => restored(dialog.plan)}
+    onfailed={() => failed(dialog.plan.old.key)}
+    {onclose}
+  />
 {:else if dialog.kind === 'export'}
   <ExportDialog
     run={dialog.run}

@@ -239,5 +239,7 @@ function leave(): void {
 </div>
 
 {#if model.dialog !== null}
-  <KeysDialogs {model} dialog={model.dialog} {cluster} {refusal} onfocus={focusList} />
+  {#key model.dialog}
+    <KeysDialogs {model} dialog={model.dialog} {cluster} {refusal} onfocus={focusList} />
+  {/key}
 {/if}

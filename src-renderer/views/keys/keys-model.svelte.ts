@@ -74,7 +74,7 @@ export class KeysModel {
   /** The first constructor arguments of every model created here. */
   readonly #source: readonly [client: ContractClient, clusterId: string];
   readonly #cluster: () => ViewProps['cluster'];
-  #newKey: CreateForm | null = null;
+  #newKey: (KeysDialog & { kind: 'create' }) | null = null;
   /** The key that the user chose last, in display form. */
   #chosen: string | undefined;
   #hasListed = false;
@@ -310,11 +310,11 @@ export class KeysModel {
   create(lease?: string): void {
     if (this.refusal !== null) return;
     // Reuse the form if the dialog was closed with unsaved input.
-    if (this.#newKey?.isUnfinished !== true) {
+    if (this.#newKey?.form.isUnfinished !== true) {
       const prefix = displayBytes(this.#writablePrefix(this.browser.typed().prefix));
-      this.#newKey = new CreateForm(...this.#source, prefix, lease);
-    } else if (lease !== undefined) this.#newKey.lease = lease;
-    this.dialog = { kind: 'create', form: this.#newKey };
+      this.#newKey = { kind: 'create', form: new CreateForm(...this.#source, prefix, lease) };
+    } else if (lease !== undefined) this.#newKey.form.lease = lease;
+    this.dialog = this.#newKey;
   }
 
   delete(row: KeyRow): void {

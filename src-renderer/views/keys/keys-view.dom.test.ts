@@ -2,6 +2,7 @@ import { flushSync } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { type AppContext, type RetainedState, setAppContext } from '#lib/context.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
@@ -39,6 +40,7 @@ async function opened(name: string, change: Partial<ClusterSummary> = {}) {
     cluster,
     info: null,
     rowPx: 26,
+    shell: 'bash',
     nowMs: 0,
     workspace: { of: () => storage, shared: storage },
     i18n: new I18n(),
@@ -138,3 +140,33 @@ test.each(['Conflict', 'Unavailable'] as const)(
     expect((await toast()).text).toContain('/registry/a');
   },
 );
+
+/** Starts to delete a key, closes the dialog before the response, and opens the dialog for another key. */
+async function deletingInBackground() {
+  const { fake, app, model, click } = await opened('/a');
+  const rowOf = (key: string) => ({ key: utf8Encode(key), modRevision: 7, lease: null }) as KeyRow;
+  model.delete(rowOf('/a'));
+  await click('delete-submit');
+  flushSync(() => {
+    model.dialog = null;
+  });
+  flushSync(() => model.delete(rowOf('/b')));
+  return {
+    call: fake.lastCall('keys.delete'),
+    model,
+    toast: () => until(() => app.toasts.current),
+  };
+}
+
+test('a deletion that finishes after its dialog was closed leaves the next dialog open', async () => {
+  const { call, model, toast } = await deletingInBackground();
+  call.resolve({ revision: 10, deleted: 1, undoId: 'b1' });
+  expect((await toast()).text).toContain('Deleted /a ');
+  expect(model.dialog?.kind).toBe('delete');
+});
+
+test('a deletion that fails after its dialog was closed is reported with its key', async () => {
+  const { call, toast } = await deletingInBackground();
+  call.reject(new ContractCallError('Unavailable', 'no'));
+  expect(await toast()).toMatchObject({ kind: 'failed', text: expect.stringContaining('/a ') });
+});

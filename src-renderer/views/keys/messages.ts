@@ -132,6 +132,8 @@ const en = {
   deleted: 'Deleted {key} in {cluster} at revision {revision}.',
   deleteConflict: 'The key has changed since it was shown. Nothing was deleted.',
   deleteFailed: 'Cannot delete: {error}',
+  writeUnconfirmed:
+    'The change to {key} in {cluster} was not confirmed. Check the key before you try again.',
   reload: 'Reload',
   stoppedTitle: 'The cluster is stopped',
   stoppedText: 'Start it to read and write its keys.',
@@ -269,6 +271,7 @@ const zh: Translation<typeof en> = {
   deleted: '已在 {cluster} 中删除 {key}，修订版本 {revision}。',
   deleteConflict: '这个键在显示之后已被修改。没有删除任何内容。',
   deleteFailed: '删除失败：{error}',
+  writeUnconfirmed: '对 {cluster} 中 {key} 的更改未得到确认。请先检查该键再重试。',
   reload: '重新读取',
   stoppedTitle: '集群已停止',
   stoppedText: '启动后才能读写它的键。',

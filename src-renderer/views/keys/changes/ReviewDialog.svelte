@@ -61,7 +61,7 @@ function report({ revisions, transactions, undoId, stop }: SaveResult, keys: Uin
   // Undo shows a warning if any key belongs to Kubernetes.
   const key = keys.find((one) => storePrefixOf(cluster, one) !== null) ?? new Uint8Array();
   const { client } = model.operations;
-  const undo = undoAction(app, client, cluster.id, { key, undoId }, () => void model.reload());
+  const undo = undoAction(app, client, cluster, { key, undoId }, () => void model.reload());
   const n = revisions.length;
   const place = { cluster: cluster.name };
   if (stop !== null) {

@@ -12,7 +12,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import DiffBody from '#components/values/DiffBody.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
-import type { ClientSettings } from '#contract/clusters/summary.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
@@ -28,7 +28,7 @@ import { useRevisionTimes } from './revision-times.svelte.ts';
 interface Props {
   key: Uint8Array;
   client: ContractClient;
-  clusterId: string;
+  cluster: ClusterSummary;
   /** The mod revision of the key when the list was read, or 0 if the key did not exist. */
   modRevision: number;
   /** Whether the key has changed since. */
@@ -40,7 +40,6 @@ interface Props {
   isRaw: boolean;
   /** False hides Restore. */
   isWritable: boolean;
-  reach: ClientSettings;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** Reads the key again. */
@@ -51,14 +50,13 @@ interface Props {
 const {
   key,
   client,
-  clusterId,
+  cluster,
   modRevision,
   isOutdated,
   isPast,
   view,
   isRaw,
   isWritable,
-  reach,
   refusal,
   onrefresh,
   onback,
@@ -67,6 +65,7 @@ const app = useApp();
 const w = useMessages(keyDetailMessages);
 const viewMessages = useMessages(keysMessages);
 
+const clusterId = untrack(() => cluster.id);
 const history = untrack(() => new KeyHistory(client, clusterId, key));
 let list: VirtualList | undefined = $state();
 let confirmButton: HTMLButtonElement | undefined = $state();
@@ -127,12 +126,13 @@ function cancelRestore(): void {
 async function restore(): Promise<void> {
   if (entry === null) return;
   const { revision } = entry;
-  // The prop names another key if the user changes tabs before the response.
+  // The props change if the user opens another tab or cluster before the response.
   const { key } = history;
-  const names = { key: displayShort(key, 80), cluster: app.cluster?.name ?? clusterId };
+  const ownCluster = cluster;
+  const names = { key: displayShort(key, 80), cluster: ownCluster.name };
   try {
     await history.restore(revision, modRevision);
-    const undo = undoAction(app, client, clusterId, { key, undoId: history.undoId }, onrefresh);
+    const undo = undoAction(app, client, ownCluster, { key, undoId: history.undoId }, onrefresh);
     app.toasts.done(w('restored', { ...names, revision }), undo);
     onrefresh();
   } catch (error) {
@@ -320,7 +320,7 @@ function onkey(event: KeyboardEvent): void {
     {:else}
       <span class="grow faint ell">{restoreRefusal ?? ''}</span>
       <CopyAs
-        {reach}
+        reach={cluster}
         testid="history-copy-as"
         actions={entry.kind === 'delete'
           ? [{ verb: 'Read', action: () => ({ kind: 'get', key, revision: entry.revision - 1 }) }]

@@ -84,7 +84,9 @@ const valueText = useMessages(valueMessages);
 const storeMessages = useMessages(keysStoreMessages);
 const changesMessages = useMessages(keyChangesMessages);
 
-const { id: clusterId, name: clusterName } = untrack(() => cluster);
+// A save can outlive this component, and the prop then names another cluster.
+const ownCluster = untrack(() => cluster);
+const { id: clusterId, name: clusterName } = ownCluster;
 const hasHistory = $derived(app.cluster === null || can(app.cluster, 'history'));
 const model = untrack(
   () => new DetailModel(browser, clusterId, app.workspace.of(cluster), app.workspace.shared),
@@ -208,7 +210,7 @@ export async function save(): Promise<void> {
 async function afterSave(outcome: SaveOutcome): Promise<void> {
   const edit = editor.lastSave;
   if (outcome !== 'saved' || edit === null) return;
-  const undo = undoAction(app, client, clusterId, edit, () => void browser.refresh());
+  const undo = undoAction(app, client, ownCluster, edit, () => void browser.refresh());
   const place = { key: displayShort(edit.key, 80), cluster: clusterName };
   app.toasts.done(viewMessages('saved', { ...place, revision: edit.revision }), undo);
   await tick();
@@ -334,14 +336,13 @@ function choose(next: ViewKind | 'auto'): void {
           <HistoryPane
             {key}
             {client}
-            {clusterId}
+            {cluster}
             modRevision={historyRevision}
             isOutdated={(detail !== null || isGone) && modRevision !== historyRevision}
             isPast={browser.past !== null}
             view={kind}
             isRaw={model.chosen !== null && !isDecodedKind(kind)}
             {isWritable}
-            reach={cluster}
             {refusal}
             onrefresh={() => void browser.refresh()}
             {onback}

@@ -24,10 +24,11 @@ interface Props {
   plan: RestorePlan;
   reach: ClientSettings;
   ondone: () => void;
+  onfailed: () => void;
   onclose: () => void;
 }
 
-const { plan, reach, ondone, onclose }: Props = $props();
+const { plan, reach, ondone, onfailed, onclose }: Props = $props();
 const w = useMessages(keysPastMessages);
 
 const { present } = $derived(plan);
@@ -45,6 +46,7 @@ onMount(() => void plan.read());
 
 async function run(): Promise<void> {
   if (await plan.run()) ondone();
+  else onfailed();
 }
 </script>
 

@@ -530,6 +530,17 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     expect(put.header?.revision).toBe(3);
   });
 
+  it('keeps a connection whose round trip takes more than a second', inFull, async () => {
+    const link = await SlowLink.open({ roundTripMs: 1_400, bitsPerSecond: 1_000_000 });
+    cleanups.push(() => link.close());
+    const etcd = await startMember('etcd');
+    cleanups.push(() => etcd.dispose());
+    link.leadsTo(etcd.clientUrl);
+    const connection = connect([link.url]);
+    for (let read = 0; read < 4; read++) await connection.range({ key }, { timeoutMs: 60_000 });
+    expect(link.accepted).toBe(1);
+  });
+
   it('extends the timeout while a large value crosses a slow link', inFull, async () => {
     const link = await SlowLink.open({ roundTripMs: 20, bitsPerSecond: 1_000_000 });
     cleanups.push(() => link.close());

@@ -33,6 +33,8 @@ export class Transport {
   isAdmitted = false;
   /** Set once the server has been identified as kine. */
   kine: Kine | null = null;
+  /** The shortest time in which a call has had a response; null before the first one. */
+  roundTripMs: number | null = null;
 
   constructor(endpoint: Endpoint, access: Access) {
     this.createdAtMs = access.clock.nowMs();

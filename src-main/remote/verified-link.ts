@@ -30,6 +30,8 @@ import { sendUnary, type UnaryCall } from './unary-call.ts';
 /** A connection counts as dead if it stays silent this long while a call waits, unless it is younger than MIN_AGE_MS. */
 const SILENT_MS = 900;
 export const MIN_AGE_MS = 3_000;
+/** On a slow link the silence must also last this many round trips. */
+const SILENT_ROUND_TRIPS = 2;
 /** Long enough for one more connection attempt after the maximum backoff. */
 const RECONNECT_MS = MAX_BACKOFF_MS + 100;
 /** The methods that are safe to send twice. */
@@ -185,8 +187,9 @@ export class VerifiedLink implements Disposable {
    */
   replaceIfSilent(startedAtMs: number): void {
     const now = this.#access.clock.nowMs();
-    const isSilent = this.#lastResponseAtMs < startedAtMs && now - startedAtMs > SILENT_MS;
-    const { createdAtMs, isReady } = this.#transport;
+    const { createdAtMs, isReady, roundTripMs } = this.#transport;
+    const limitMs = Math.max(SILENT_MS, SILENT_ROUND_TRIPS * (roundTripMs ?? 0));
+    const isSilent = this.#lastResponseAtMs < startedAtMs && now - startedAtMs > limitMs;
     if (this.#isDisposed || !isSilent || !isReady || now - createdAtMs < MIN_AGE_MS) return;
     this.#replaceTransport();
     this.streams.interruptAll();
@@ -253,6 +256,8 @@ export class VerifiedLink implements Disposable {
     try {
       return await sendUnary(transport.client, call, clock, () => {
         this.#lastResponseAtMs = clock.nowMs();
+        const tookMs = this.#lastResponseAtMs - startedAtMs;
+        transport.roundTripMs = Math.min(transport.roundTripMs ?? tookMs, tookMs);
       });
     } catch (error) {
       const failure = this.#failure(error, context);

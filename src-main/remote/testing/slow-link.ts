@@ -14,6 +14,8 @@ const MAX_QUEUE_BYTES = 64 * 1024;
 
 /** Forwards a local port over a simulated slow network, whose bandwidth all connections share. */
 export class SlowLink {
+  /** The number of connections that have been opened. */
+  accepted = 0;
   readonly #server: Server;
   readonly #speed: LinkSpeed;
   readonly #sockets = new Set<Socket>();
@@ -25,6 +27,7 @@ export class SlowLink {
   private constructor(speed: LinkSpeed) {
     this.#speed = speed;
     this.#server = createServer({ noDelay: true }, (near) => {
+      this.accepted += 1;
       const far = connect({ host: '127.0.0.1', port: this.#targetPort, noDelay: true });
       for (const socket of [near, far]) this.#track(socket);
       void this.#carry(near, far, 'there');

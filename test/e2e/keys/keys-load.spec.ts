@@ -66,6 +66,9 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
     };
     try {
       await putMany(client, KEYS, (i) => [nameOf(i), `of ${i}`]);
+      // Those transactions run concurrently, so one more put decides which key is the newest.
+      const newest = nameOf(KEYS / 2);
+      await client.put(newest, 'newest');
       // Once the app has counted the keys, it knows where each page starts.
       await expect(page.getByTestId('nav-keys')).toContainText(KEYS.toLocaleString('en'), {
         timeout: 60_000,
@@ -109,6 +112,9 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
         text('tree-row', 'user-000000'),
       );
       await page.getByTestId('keys-kind').getByRole('radio').first().click();
+      // Beside an open key the list is too narrow for its revision column.
+      await page.getByTestId('keys-list').press('Escape');
+      await expect(page.getByRole('columnheader', { name: 'Mod rev' })).toBeVisible();
       const enter = `press('keys-search', 'Enter')`;
       const isDone = `one('find-status')?.dataset.state === 'done'`;
       await measure(
@@ -116,7 +122,7 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
         `one('keys-list').querySelector('[aria-sort] button').click()`,
         isDone,
       );
-      await expect(page.getByTestId('key-row').first()).toContainText('/load/199/');
+      await expect(page.getByTestId('key-row').first()).toContainText(newest);
       await page.getByTestId('keys-list').getByRole('button', { name: 'Key', exact: true }).click();
       await measure('5,000 matches', `type('user'); ${enter}`, isDone);
       await page.getByTestId('keys-search').fill(`199/ ${last}`);

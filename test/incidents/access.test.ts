@@ -6,10 +6,8 @@ import { causesOf } from '#services/diagnosis/testing/recordings.ts';
 import { findServer } from '../matrix/servers.ts';
 import { inFull } from '../support/full.ts';
 import { url } from '../support/tools.ts';
-import { fillTo } from './incidents.ts';
+import { fillTo, MIB } from './incidents.ts';
 import { ETCD_3_7, raftdeckJson, Scene } from './scene.ts';
-
-const MIB = 1024 ** 2;
 
 describe('a restricted user', inFull, () => {
   // 3.6.11 reports its status only to root.

@@ -2,7 +2,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
 import { startsWorker, workers } from './resources/build/workers.ts';
-import { inFull, isSecondTier } from './test/support/full.ts';
+import { inFull, WORKERS } from './test/support/full.ts';
 import { LongestFirst } from './test/support/longest-first.ts';
 
 // Nodes, clients and the runner share two cores, so there are few workers and long timeouts. Test files share a process to
@@ -32,8 +32,7 @@ const onServers = {
   testTimeout: 300_000,
   hookTimeout: 300_000,
   sequence: { groupOrder: 1 },
-  // `npm run test:all` runs one cluster at a time. free-ports.ts supports at most four workers.
-  ...(isSecondTier ? { maxWorkers: 1, maxConcurrency: 1 } : { maxWorkers: 3 }),
+  maxWorkers: WORKERS,
 };
 
 /** Excludes modules from the cache that would still name deleted files (`import.meta.glob`) or an outdated worker. */

@@ -1,5 +1,5 @@
 import { defineConfig } from '@playwright/test';
-import { isSecondTier } from '../support/full.ts';
+import { WORKERS } from '../support/full.ts';
 
 /** The load tests run after all others, so that they have the machine to themselves. */
 const LOADS = ['watch-load.spec.ts', 'keys-load.spec.ts', 'live-load.spec.ts'];
@@ -21,7 +21,7 @@ export default defineConfig({
   outputDir: '../../test-output/e2e',
   globalSetup: './hosts.ts',
   // A test waits for its nodes, host or page about half of the time.
-  workers: isSecondTier ? 1 : 3,
+  workers: WORKERS,
   fullyParallel: false,
   retries: 0,
   // The longest tests take half a minute, and several times that on a busy machine.

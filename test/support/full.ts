@@ -12,5 +12,5 @@
  */
 export const inFull = { tags: ['full'], tag: '@full' };
 
-/** True under `npm run test:all`, which runs one cluster at a time. */
-export const isSecondTier: boolean = process.env.TEST_TIER === 'full';
+/** The number of test files with servers that run concurrently. `npm run test:all` sets it for each part. */
+export const WORKERS: number = Number(process.env.TEST_WORKERS ?? 3);

@@ -1,6 +1,15 @@
-// Reads counts and failures from the JSON reports of Vitest and Playwright.
-import { relative } from 'node:path';
+// Reads counts, failures and durations from the JSON reports of Vitest and Playwright.
+import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+
+/**
+ * @typedef {object} Result What one or more steps found.
+ * @property {number} passed
+ * @property {number} failed
+ * @property {number} skipped
+ * @property {{ text: string, file?: string }[]} failures A failure outside the tests has no file.
+ * @property {{ file: string, ms: number }[]} durations
+ */
 
 /** A stack frame of a library or of Node itself. */
 const FOREIGN_FRAME = /^\s+at .*(node_modules|node:internal|<anonymous>\)$)/;
@@ -12,47 +21,72 @@ export function shortened(message) {
   return own.map((line) => `    ${line.slice(0, 300)}`).join('\n');
 }
 
-/** Tests of the tier that `filter` excludes do not count as skipped. */
-export function countsOfVitest(root, { testResults }, filter) {
-  const files = testResults.map((result) => ({ ...result, name: relative(root, result.name) }));
-  const tests = files.flatMap(({ name, assertionResults }) =>
-    assertionResults.map((test) => ({ ...test, file: name })),
-  );
-  const selected = tests.filter(
-    ({ tags }) => !filter || tags.includes('full') === (filter === 'full'),
-  );
-  const count = (...states) => selected.filter(({ status }) => states.includes(status)).length;
+/** Adds up results, whose missing fields count as empty. */
+export function combine(results) {
+  const sum = (field) => results.reduce((total, result) => total + (result[field] ?? 0), 0);
+  const all = (field) => results.flatMap((result) => result[field] ?? []);
   return {
-    passed: count('passed'),
-    failed: count('failed'),
-    skipped: count('skipped', 'pending', 'todo'),
-    failures: files.flatMap(failuresOfFile),
+    passed: sum('passed'),
+    failed: sum('failed'),
+    skipped: sum('skipped'),
+    failures: all('failures'),
+    durations: all('durations'),
   };
 }
 
-function failuresOfFile({ name, message, assertionResults }) {
-  const failed = assertionResults.filter(({ status }) => status === 'failed');
-  if (failed.length === 0) return message ? [`${name}\n${shortened(message)}`] : [];
-  return failed.map(
-    ({ fullName, failureMessages }) =>
-      `${name} > ${fullName}\n${shortened(failureMessages.join('\n'))}`,
-  );
+export const failedCheck = (text) => combine([{ failed: 1, failures: [{ text }] }]);
+
+const pathIn = (root, path) => relative(root, path).replaceAll('\\', '/');
+
+/** Tests of the tier that `filter` excludes do not count as skipped. */
+export function resultOfVitest(root, { testResults }, filter) {
+  return combine(testResults.map((file) => resultOfFile(pathIn(root, file.name), file, filter)));
 }
 
-export function countsOfPlaywright({ stats, suites }) {
+function resultOfFile(file, { message, assertionResults, startTime, endTime }, filter) {
+  const selected = assertionResults.filter(
+    ({ tags }) => !filter || tags.includes('full') === (filter === 'full'),
+  );
+  const having = (...states) => selected.filter(({ status }) => states.includes(status));
+  const texts = having('failed').map(
+    ({ fullName, failureMessages }) =>
+      `${file} > ${fullName}\n${shortened(failureMessages.join('\n'))}`,
+  );
+  // A file that cannot be loaded has a message, but no failed test.
+  if (texts.length === 0 && message) texts.push(`${file}\n${shortened(message)}`);
   return {
+    passed: having('passed').length,
+    failed: texts.length,
+    skipped: having('skipped', 'pending', 'todo').length,
+    failures: texts.map((text) => ({ file, text })),
+    durations: [{ file, ms: endTime - startTime }],
+  };
+}
+
+export function resultOfPlaywright(root, { config, stats, suites }) {
+  const counts = {
     passed: stats.expected + stats.flaky,
     failed: stats.unexpected,
     skipped: stats.skipped,
-    failures: suites.flatMap(specsOf).flatMap(failuresOfSpec),
   };
+  const files = suites.map((suite) =>
+    resultOfSpecs(pathIn(root, join(config.rootDir, suite.file)), specsOf(suite)),
+  );
+  return combine([counts, ...files]);
 }
 
 /** Returns the specs of a suite and its nested suites. */
 const specsOf = (suite) => [...(suite.specs ?? []), ...(suite.suites ?? []).flatMap(specsOf)];
 
-function failuresOfSpec({ ok, file, title, tests }) {
-  if (ok) return [];
-  const errors = tests.flatMap(({ results }) => results.flatMap((result) => result.errors));
-  return [`${file} > ${title}\n${shortened(errors.map((error) => error.message).join('\n'))}`];
+const runsOf = ({ tests }) => tests.flatMap(({ results }) => results);
+
+function resultOfSpecs(file, specs) {
+  const failures = specs
+    .filter(({ ok }) => !ok)
+    .map((spec) => {
+      const messages = runsOf(spec).flatMap(({ errors }) => errors.map(({ message }) => message));
+      return { file, text: `${file} > ${spec.title}\n${shortened(messages.join('\n'))}` };
+    });
+  const ms = specs.flatMap(runsOf).reduce((total, { duration }) => total + duration, 0);
+  return { failures, durations: [{ file, ms }] };
 }

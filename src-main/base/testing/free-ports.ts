@@ -10,7 +10,7 @@ const MAX_ATTEMPTS = 50;
 /** Left unused after each block, because a member that the app adds takes the next free ports. */
 const SPARE_PORTS = 4;
 /** The most workers that a test runner may run concurrently. */
-const MAX_WORKERS = 4;
+export const MAX_WORKERS = 8;
 
 /** The next port to hand out. Counting up reuses a port only after the worker's entire range. */
 let nextPort: number | undefined;

@@ -1,0 +1,44 @@
+// Formats the end of `npm run test:all`. Each part is `{ name, args, ms, result }`, where `args` are the arguments that
+// selected it, and `result` is defined in reports.mjs.
+const SLOWEST_FILES = 10;
+
+function duration(ms) {
+  const seconds = Math.round(ms / 1000);
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`.padStart(6);
+}
+
+function verdict({ passed, failed }) {
+  if (failed > 0) return 'FAIL';
+  return passed > 0 ? 'ok' : 'skip';
+}
+
+function partLine({ name, ms, result }) {
+  const counts = `${result.passed} passed, ${result.failed} failed, ${result.skipped} skipped`;
+  return `${verdict(result).padEnd(4)} ${name.padEnd(10)} ${duration(ms)}  ${counts}`;
+}
+
+function slowestLines(parts) {
+  return parts
+    .flatMap(({ name, result }) => result.durations.map(({ file, ms }) => ({ name, file, ms })))
+    .sort((a, b) => b.ms - a.ms)
+    .slice(0, SLOWEST_FILES)
+    .map(({ name, file, ms }) => `${duration(ms)}  ${name}:${file}`);
+}
+
+/** Returns the arguments that repeat a part's failed files, or the whole part if a failure has no file. */
+function failedArgs({ name, args, result }) {
+  const files = new Set(result.failures.map(({ file }) => file));
+  return files.has(undefined) ? args : [...files].map((file) => `${name}:${file}`);
+}
+
+export function summarizeParts(parts, totalMs) {
+  const failed = parts.flatMap(failedArgs);
+  const paragraphs = [
+    ['Slowest files:', ...slowestLines(parts)],
+    [...parts.map(partLine), `     ${'total'.padEnd(10)} ${duration(totalMs)}`],
+  ];
+  if (failed.length > 0) {
+    paragraphs.push(['To repeat only the failures:', `npm run test:all -- ${failed.join(' ')}`]);
+  }
+  return paragraphs.map((lines) => `${lines.join('\n')}\n\n`).join('');
+}

@@ -1,0 +1,128 @@
+// Runs the steps of `npm test` and `npm run test:all`. Each step prints one line, keeps its full output in
+// test-output/reports, and resolves with a Result (see reports.mjs) instead of throwing.
+import { once } from 'node:events';
+import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
+import { join } from 'node:path';
+import { root, spawnFile, spawnScript, spawnTool } from './commands.mjs';
+import { prepare } from './prepare.mjs';
+import { combine, failedCheck, resultOfPlaywright, resultOfVitest, shortened } from './reports.mjs';
+
+/** How much of a runner's output is shown when it crashes. */
+const CRASH_LINES = 30;
+const reports = join(root, 'test-output', 'reports');
+mkdirSync(reports, { recursive: true });
+
+const slug = (title) => title.replace(/\W+/g, '-');
+const reportOf = (title, extension) => join(reports, `${slug(title)}.${extension}`);
+const outputOf = (title) => readFileSync(reportOf(title, 'log'), 'utf8').trim();
+
+/** @param start spawns the step with the given `spawn` options */
+async function run(title, start) {
+  const started = Date.now();
+  const log = openSync(reportOf(title, 'log'), 'w');
+  const child = start({ stdio: ['ignore', log, log] });
+  // A process that cannot be started has no status.
+  const [status] = await once(child, 'exit').catch(() => [null]);
+  const seconds = Math.round((Date.now() - started) / 1000);
+  console.log(`${status === 0 ? 'ok  ' : 'FAIL'} ${title} (${seconds} s)`);
+  for (const line of new Set(outputOf(title).match(/^.*(SKIPPED|LEFT OUT).*$/gm))) {
+    console.log(`     ${line}`);
+  }
+  return status === 0;
+}
+
+export const script = (name) => (options) => spawnScript(name, options);
+
+/** Runs a step at low CPU priority. */
+export const inSpareTime = (start) => (options) => {
+  const child = start(options);
+  setPriority(child.pid, constants.priority.PRIORITY_LOW);
+  return child;
+};
+
+/** Runs a step that is not a test suite. It counts as one check. */
+export async function check(title, start) {
+  if (await run(title, start)) return combine([{ passed: 1 }]);
+  return failedCheck(`${title}\n${shortened(outputOf(title))}`);
+}
+
+export const buildIfNeeded = () => check('build', script('build -- --if-needed'));
+
+/** Builds these versions of etcd, or all of them, unless the cache has them. */
+export async function buildEtcds(flags, ...versions) {
+  if (flags['no-download']) return combine([]);
+  const start = (options) => spawnFile('test/support/etcd-versions.mjs', options, ...versions);
+  return check('etcd in other versions', inSpareTime(start));
+}
+
+/** Finds or downloads these programs, and adds their paths to the suites' environment `env`. */
+export async function provide(names, flags, env) {
+  try {
+    env.TEST_PROGRAMS = JSON.stringify(await prepare(names, flags));
+    return combine([]);
+  } catch (error) {
+    return failedCheck(`programs: ${error.message}`);
+  }
+}
+
+/** Returns the result of a runner that failed with no failed test, which means that it crashed or ran nothing. */
+function crashed(title, reason) {
+  const tail = outputOf(title).split('\n').slice(-CRASH_LINES).join('\n');
+  return failedCheck(`${title}: ${reason}\n${tail}`);
+}
+
+async function suite(title, args, { tags, env }, resultOf) {
+  const [report, unhandled] = [reportOf(title, 'json'), reportOf(title, 'unhandled.json')];
+  writeFileSync(report, '');
+  writeFileSync(unhandled, '[]');
+  const files = { PLAYWRIGHT_JSON_OUTPUT_NAME: report, UNHANDLED_ERRORS: unhandled };
+  const ok = await run(title, (options) =>
+    spawnTool(args, { ...options, env: { ...process.env, ...files, ...env } }),
+  );
+  try {
+    const tests = resultOf(JSON.parse(readFileSync(report, 'utf8')));
+    const errors = JSON.parse(readFileSync(unhandled, 'utf8'));
+    const reasons = errors.map(shortened);
+    if (!ok && tests.failed + errors.length === 0) reasons.push('failed without a failed test');
+    const total = tests.passed + tests.failed + tests.skipped;
+    if (total === 0 && tags !== 'full') reasons.push('ran no test');
+    return combine([tests, ...reasons.map((reason) => crashed(title, reason))]);
+  } catch (error) {
+    return crashed(title, `no report: ${error.message}`);
+  }
+}
+
+/**
+ * Runs Vitest with the arguments that select its projects and files.
+ * @param {{ tags?: 'full' | '!full', env: object }} options `tags` selects the test tier; see full.ts
+ */
+export function vitest(title, selection, options) {
+  const args = ['vitest', ...selection, '--run'];
+  if (options.tags) args.push(`--tags-filter=${options.tags}`);
+  args.push('--reporter=default', '--reporter=json');
+  args.push(`--outputFile.json=${reportOf(title, 'json')}`);
+  args.push('--reporter=./test/support/unhandled-errors.mjs');
+  return suite(title, args, options, (json) => resultOfVitest(root, json, options.tags));
+}
+
+/** Runs the browser tests of one tier, with the options of `vitest`. */
+export function playwright(title, selection, { tags, env }) {
+  const args = ['playwright', 'test', '-c', 'test/e2e/playwright.config.ts', ...selection];
+  // Without --no-deps, the load tests would repeat all others as their dependencies.
+  if (tags === 'full') args.push('--grep', '@full', '--no-deps', '--pass-with-no-tests');
+  else args.push('--grep-invert', '@full');
+  // Playwright empties this folder, so a shared one would lose the screenshots of an earlier step's failures.
+  args.push(`--output=${join(root, 'test-output', 'e2e', slug(title))}`, '--reporter=list,json');
+  const options = { tags, env: { ...env, SCREENSHOTS: 'off' } };
+  return suite(title, args, options, (json) => resultOfPlaywright(root, json));
+}
+
+/** Prints the failures, the summary and one line of counts, and exits. Often only the tail of a long output is kept. */
+export function finish({ passed, failed, skipped, failures }, summary = '') {
+  const lines = ['', ...failures.map(({ text }) => `FAILED ${text}\n`)];
+  const counts = `${passed} passed, ${failed} failed, ${skipped} skipped`;
+  process.stdout.write(`${lines.join('\n')}\n${summary}${counts}\n`, () =>
+    process.exit(failed === 0 ? 0 : 1),
+  );
+}

@@ -25,11 +25,16 @@ export const CONTRACT_ERROR_CODES = [
 ] as const;
 export type ContractErrorCode = (typeof CONTRACT_ERROR_CODES)[number];
 
+/** What became of a write that failed. A write with the outcome 'unknown' may also be partly applied. */
+export type WriteOutcome = 'notApplied' | 'applied' | 'unknown';
+
 /** An error as clients receive it: what failed and, if known, the next step. */
 export interface ContractError {
   code: ContractErrorCode;
   message: string;
   hint?: string;
+  /** Absent for reads, and in the errors of version 0.4.0 and older. Never derive it from `code`. */
+  outcome?: WriteOutcome;
   /** Ids and parameters for translation. They are absent for text from elsewhere, such as etcd's own errors. */
   messageRef?: MessageRef;
   hintRef?: MessageRef;

@@ -8,6 +8,12 @@ export const rendererMessage = defineMessages('renderer', {
   endedEarly: { en: 'the stream ended early', zh: '数据流提前结束' },
   tooManyCalls: { en: '{max} calls are already in progress', zh: '已有 {max} 个调用正在进行' },
   tooManyStreams: { en: '{max} streams are already open', zh: '已有 {max} 个流处于打开状态' },
+  applied: { en: 'the change was applied', zh: '更改已生效' },
+  maybeApplied: {
+    en: 'the change may have been applied, so check the current state before you retry',
+    zh: '更改可能已生效，重试前请先检查当前状态',
+  },
+  keyDeleted: { en: 'the key has been deleted in the meantime', zh: '该键已被删除' },
   notConfirmed: {
     en: 'the action was not confirmed, so nothing was changed',
     zh: '操作未经确认，未做任何更改',

@@ -11,6 +11,7 @@ export {
   errorText,
   isPortTaken,
   localize,
+  writeErrorText,
 } from './errors.ts';
 
 /** The limit on calls that are in flight or queued. It equals the main process's limit per client. */
@@ -142,11 +143,15 @@ export class ContractClient {
   ): Promise<CallOutput<N>> {
     const { signal } = options;
     return new Promise<CallOutput<N>>((resolve, reject) => {
-      if (signal?.aborted) return reject(cancelled());
-      if (!this.#canWait()) return reject(unavailable());
+      if (signal?.aborted) return reject(cancelled(false));
+      if (!this.#canWait()) return reject(unavailable(false));
       if (this.#calls.size >= MAX_PENDING_CALLS) {
         return reject(
-          clientError('Unavailable', rendererMessage('tooManyCalls', { max: MAX_PENDING_CALLS })),
+          clientError(
+            'Unavailable',
+            rendererMessage('tooManyCalls', { max: MAX_PENDING_CALLS }),
+            'notApplied',
+          ),
         );
       }
       const id = this.#nextId++;
@@ -209,9 +214,10 @@ export class ContractClient {
       return clientError(
         'Unavailable',
         rendererMessage('tooManyStreams', { max: MAX_OPEN_STREAMS }),
+        'notApplied',
       );
     }
-    return this.#canWait() || RESUMED_STREAMS.has(name) ? null : unavailable();
+    return this.#canWait() || RESUMED_STREAMS.has(name) ? null : unavailable(false);
   }
 
   #sendCall(id: number, call: PendingCall): void {
@@ -245,7 +251,7 @@ export class ContractClient {
     if (call === undefined) return;
     this.#calls.delete(id);
     if (call.sent && this.#state === 'open') this.#transport.send({ t: 'cancel', id });
-    call.reject(cancelled());
+    call.reject(cancelled(call.sent));
   }
 
   #closeStream(stream: OpenStream): void {
@@ -317,13 +323,13 @@ export class ContractClient {
     this.#calls.clear();
     for (const call of calls) {
       call.release();
-      call.reject(unavailable());
+      call.reject(unavailable(call.sent));
     }
     for (const stream of [...this.#streams.values()]) {
       // A handler may have closed this stream during the loop.
       if (!this.#streams.delete(stream.id)) continue;
       if (!RESUMED_STREAMS.has(stream.name)) {
-        stream.handlers.onEnd?.(unavailable());
+        stream.handlers.onEnd?.(unavailable(stream.sent));
         continue;
       }
       const wasSent = stream.sent;
@@ -340,14 +346,16 @@ export class ContractClient {
   }
 }
 
-function unavailable(): ContractCallError {
-  return clientError('Unavailable', rendererMessage('connectionLost'));
+function unavailable(wasSent: boolean): ContractCallError {
+  const outcome = wasSent ? 'unknown' : 'notApplied';
+  return clientError('Unavailable', rendererMessage('connectionLost'), outcome);
 }
 
-function cancelled(): ContractCallError {
-  return clientError('Cancelled', rendererMessage('cancelled'));
+function cancelled(wasSent: boolean): ContractCallError {
+  return clientError('Cancelled', rendererMessage('cancelled'), wasSent ? 'unknown' : 'notApplied');
 }
 
 function sendError(error: unknown): ContractCallError {
-  return new ContractCallError('Internal', error instanceof Error ? error.message : String(error));
+  const message = error instanceof Error ? error.message : String(error);
+  return new ContractCallError('Internal', message, null, { outcome: 'notApplied' });
 }

@@ -94,7 +94,12 @@ export class ConfirmingTransport implements Transport {
     }
     this.#requests.delete(request.id);
     const { text, ref } = rendererMessage('notConfirmed');
-    const declined = { code: 'Cancelled', message: text, messageRef: ref } as const;
+    const declined = {
+      code: 'Cancelled',
+      message: text,
+      messageRef: ref,
+      outcome: 'notApplied',
+    } as const;
     listener(confirmation === null ? rejection : { ...rejection, error: declined });
   }
 

@@ -1,7 +1,8 @@
 import type { Message, MessageRef } from '#base/message.ts';
-import type { ContractError, ContractErrorCode } from '#contract/errors.ts';
+import type { ContractError, ContractErrorCode, WriteOutcome } from '#contract/errors.ts';
 import { joinSentences } from '#lib/format.ts';
 import { refInChinese, startsWithOwnWord, textInChinese } from '#lib/i18n/main-messages.ts';
+import { rendererMessage } from '#messages/renderer.ts';
 
 type Refs = Pick<ContractError, 'messageRef' | 'hintRef'>;
 
@@ -10,23 +11,35 @@ export class ContractCallError extends Error {
   readonly code: ContractErrorCode;
   readonly hint: string | null;
   readonly refs: Refs;
+  /** What became of the request, if it was a write. */
+  readonly outcome: WriteOutcome;
 
-  constructor(code: ContractErrorCode, message: string, hint?: string | null, refs: Refs = {}) {
+  constructor(
+    code: ContractErrorCode,
+    message: string,
+    hint?: string | null,
+    { outcome = 'unknown', ...refs }: Refs & Pick<ContractError, 'outcome'> = {},
+  ) {
     super(message);
     this.name = 'ContractCallError';
     this.code = code;
     this.hint = hint ?? null;
     this.refs = refs;
+    this.outcome = outcome;
   }
 
-  static from({ code, message, hint, ...refs }: ContractError): ContractCallError {
-    return new ContractCallError(code, message, hint, refs);
+  static from({ code, message, hint, ...details }: ContractError): ContractCallError {
+    return new ContractCallError(code, message, hint, details);
   }
 }
 
 /** Returns an error that the renderer raises itself. */
-export function clientError(code: ContractErrorCode, { text, ref }: Message): ContractCallError {
-  return new ContractCallError(code, text, null, { messageRef: ref });
+export function clientError(
+  code: ContractErrorCode,
+  { text, ref }: Message,
+  outcome: WriteOutcome = 'unknown',
+): ContractCallError {
+  return new ContractCallError(code, text, null, { messageRef: ref, outcome });
 }
 
 /** Converts any thrown value to an error with a code. */
@@ -45,6 +58,19 @@ export function errorText(error: unknown): string {
   const { message, hint, refs } = asCallError(error);
   const sentence = asSentence(message, refs.messageRef);
   return hint === null ? sentence : joinSentences(sentence, asSentence(hint, refs.hintRef));
+}
+
+/** The messages that already state the outcome of their write. */
+const STATES_OUTCOME = /^remote\.(writeApplied|writeMaybeApplied|\w+Ongoing)$/;
+
+/** Returns `errorText`, followed by a warning if the write was or may have been applied. */
+export function writeErrorText(error: ContractCallError): string {
+  const { outcome, refs } = error;
+  if (outcome === 'notApplied' || STATES_OUTCOME.test(refs.messageRef?.id ?? '')) {
+    return errorText(error);
+  }
+  const { text, ref } = rendererMessage(outcome === 'applied' ? 'applied' : 'maybeApplied');
+  return joinSentences(errorText(error), asSentence(text, ref));
 }
 
 /** Messages come without a capital letter and a period, because a terminal prints them after a prefix. */

@@ -2,6 +2,7 @@ import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
 import { rendererMessage } from '#messages/renderer.ts';
 import type { ContractClient, StreamHandle, StreamHandlers } from './client.ts';
 import { type ContractCallError, clientError } from './errors.ts';
+import { Failure, type Write } from './failure.svelte.ts';
 
 /** The delay before a followed stream that ended is reopened. */
 export const REOPEN_MS = 2_000;
@@ -17,6 +18,8 @@ export interface TaskHandlers<N extends StreamName> extends Partial<StreamHandle
 interface RunOptions<N extends StreamName> extends TaskHandlers<N> {
   /** Recognizes the stream's last item. A stream that ends without it has failed. */
   isComplete?(item: StreamItem<N>): boolean;
+  /** Declares that the stream writes. Its failure becomes a toast unless a component displays it. */
+  write?: Write;
 }
 
 interface FollowOptions<N extends StreamName> extends TaskHandlers<N> {
@@ -34,10 +37,23 @@ export class Task<Name extends StreamName = StreamName> {
   state = $state<TaskState>('idle');
   /** The newest item: the progress of a run, or the current state of a followed stream. */
   latest = $state.raw<StreamItem<Name> | null>(null);
-  /** Why the task failed, or why a followed stream is being reopened. */
-  error = $state.raw<ContractCallError | null>(null);
+  readonly #failure = new Failure();
+  /** Attach it to the element that displays `error`. */
+  readonly shown = this.#failure.shown;
+  /** Whether the current run is a write. */
+  #isWrite = false;
   /** Null unless the task is running. */
   #current: { stream?: StreamHandle; reopenTimer?: ReturnType<typeof setTimeout> } | null = null;
+
+  /** Why the task failed, or why a followed stream is being reopened. */
+  get error(): ContractCallError | null {
+    return this.#failure.error;
+  }
+
+  /** The text of `error`, or '' if there is none. */
+  get errorText(): string {
+    return this.#failure.text;
+  }
 
   get isRunning(): boolean {
     return this.state === 'running';
@@ -51,9 +67,10 @@ export class Task<Name extends StreamName = StreamName> {
     options: RunOptions<N> = {},
   ): void {
     this.reset();
+    this.#isWrite = options.write !== undefined;
     this.#open(client, name, input, options, (error, last) => {
       const isComplete = !options.isComplete || (last !== undefined && options.isComplete(last));
-      this.#finish(error ?? (isComplete ? null : endedEarly()), options);
+      this.#finish(error ?? (isComplete ? null : endedEarly()), options, options.write);
     });
   }
 
@@ -65,11 +82,12 @@ export class Task<Name extends StreamName = StreamName> {
     options: FollowOptions<N> = {},
   ): void {
     this.cancel();
+    this.#isWrite = false;
     this.#open(client, name, input, options, (error) => {
       if (options.isFinal?.(error)) return this.#finish(error, options);
       const reopen = () => this.follow(client, name, input, options);
       this.#current = { reopenTimer: setTimeout(reopen, REOPEN_MS) };
-      this.error = error ?? endedEarly();
+      this.#failure.set(error ?? endedEarly());
       options.onEnd?.(error);
     });
   }
@@ -83,12 +101,17 @@ export class Task<Name extends StreamName = StreamName> {
     this.state = 'cancelled';
   }
 
+  /** Call it when the task's dialog or view closes. It cancels a read, but a write continues and reports its failure. */
+  leave(): void {
+    if (!this.#isWrite) this.cancel();
+  }
+
   /** Stops the task and clears its result. */
   reset(): void {
     this.cancel();
     this.state = 'idle';
     this.latest = null;
-    this.error = null;
+    this.#failure.clear();
   }
 
   #open<N extends Name>(
@@ -109,7 +132,7 @@ export class Task<Name extends StreamName = StreamName> {
         if (!isCurrent() || newest === undefined) return;
         last = newest;
         this.latest = newest;
-        this.error = null;
+        this.#failure.clear();
         // The client waits for this promise before it grants more credit.
         const consumed = handlers.onItems?.(items);
         if (isCurrent()) handlers.onLatest?.(newest);
@@ -122,9 +145,14 @@ export class Task<Name extends StreamName = StreamName> {
     });
   }
 
-  #finish(error: ContractCallError | null, handlers: Pick<TaskHandlers<Name>, 'onEnd'>): void {
+  #finish(
+    error: ContractCallError | null,
+    handlers: Pick<TaskHandlers<Name>, 'onEnd'>,
+    write?: Write,
+  ): void {
     this.#current = null;
-    this.error = error;
+    if (error === null) this.#failure.clear();
+    else this.#failure.set(error, write);
     this.state = error === null ? 'done' : 'failed';
     handlers.onEnd?.(error);
   }

@@ -45,7 +45,8 @@ export interface FirstSteps {
 export interface AppContext {
   /** The selected cluster. */
   readonly cluster: ClusterSummary | null;
-  /** The nodes of that cluster that have injected link or disk faults. */
+  readonly clusters: { byId(id: string): ClusterSummary | null };
+  /** The nodes of the selected cluster that have injected link or disk faults. */
   readonly faults: readonly NodeFaults[];
   /** Null until the main process has responded. */
   readonly info: AppInfo | null;
@@ -80,6 +81,8 @@ export interface AppContext {
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
   /** Opens the dialog that enables TLS and authentication for a local cluster. */
   secureCluster(): void;
+  /** Opens the login dialog for a cluster, above any other dialog. */
+  logIn(clusterId: string): void;
   /** Opens the settings of a remote connection, with the focus on `field` if it is given. */
   editConnection(clusterId: string, field?: 'metrics'): void;
   /** Shows the dialog that opens a snapshot, and starts opening `file` if it is given. */

@@ -1,7 +1,7 @@
 /** How long a success toast is shown, or twice that if it has an action. A failure toast stays until it is closed. */
 export const TOAST_MS = 6_000;
-/** The limit on queued toasts. The oldest failure is dropped first. */
-export const MAX_TOASTS = 5;
+/** The limit on queued toasts. The oldest failure is dropped first, so the limit is far above what a user can cause. */
+export const MAX_TOASTS = 1_000;
 
 export interface Toast {
   id: number;
@@ -30,7 +30,7 @@ export class Toasts {
     );
   }
 
-  /** Shows a failure toast. The control or view that failed should show the error as well. */
+  /** Shows a failure toast. It replaces a toast with the same text. `Call` does this for a failed write. */
   failed(text: string, action?: Toast['action']): void {
     this.#add('failed', text, action);
   }
@@ -44,8 +44,10 @@ export class Toasts {
   #add(kind: Toast['kind'], text: string, action: Toast['action']): number {
     const id = this.#nextId++;
     const toast: Toast = action === undefined ? { id, kind, text } : { id, kind, text, action };
-    const kept = this.#list.filter((other) => other.kind === 'failed').slice(-(MAX_TOASTS - 1));
-    for (const other of this.#list) if (!kept.includes(other)) this.close(other.id);
+    const kept = this.#list
+      .filter((other) => other.kind === 'failed' && other.text !== text)
+      .slice(-(MAX_TOASTS - 1));
+    for (const shown of [...this.#timers.keys()]) this.close(shown);
     this.#list = [...kept, toast];
     return id;
   }

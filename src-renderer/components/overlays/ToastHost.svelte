@@ -1,12 +1,43 @@
 <script lang="ts">
-import { useApp, useT } from '#lib/context.ts';
+import { writeErrorText } from '#api/client.ts';
+import { type FailedWrite, reportFailedWrites } from '#api/failure.svelte.ts';
+import { writeActions } from '#api/write-actions.ts';
+import { displayShort, displayText } from '#lib/bytes.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
 import Button from '../controls/Button.svelte';
 import IconButton from '../controls/IconButton.svelte';
 import Icon from '../Icon.svelte';
+import { writeMessages } from './write-messages.ts';
 
-const { toasts } = useApp();
+const MAX_SUBJECT_CHARS = 80;
+
+const { toasts, clusters } = useApp();
+const w = useMessages(writeMessages);
+const actionName = useMessages(writeActions);
 const t = useT();
 const toast = $derived(toasts.current);
+
+/** Names the action, its subject and its cluster. */
+function describe({ action, subject, clusterId }: FailedWrite['write']): string {
+  let text = actionName(action);
+  if (subject !== undefined) {
+    const name =
+      typeof subject === 'string' ? displayText(subject) : displayShort(subject, MAX_SUBJECT_CHARS);
+    text = w('actionWithSubject', { action: text, subject: name });
+  }
+  const cluster = clusterId === null ? null : clusters.byId(clusterId);
+  return cluster === null
+    ? text
+    : w('actionInCluster', { action: text, cluster: displayText(cluster.name) });
+}
+
+$effect(() =>
+  reportFailedWrites(({ write, error }) => {
+    const headline = w(error.outcome, { action: describe(write) });
+    toasts.failed(joinSentences(headline, writeErrorText(error)), write.offer?.(error));
+  }),
+);
 </script>
 
 <div class="host" aria-live="polite" role="status">

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import TextField from '#components/controls/TextField.svelte';
@@ -26,11 +26,10 @@ interface Props {
   oncreated: (key: Uint8Array) => void;
   /** Opens the existing key of the same name. */
   onopen: (key: Uint8Array) => void;
-  onfailed: (key: Uint8Array) => void;
   onclose: () => void;
 }
 
-const { form, reach, editor, oncollected, oncreated, onopen, onfailed, onclose }: Props = $props();
+const { form, reach, editor, oncollected, oncreated, onopen, onclose }: Props = $props();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
@@ -63,9 +62,7 @@ async function submit(event: SubmitEvent): Promise<void> {
     form.tried = true;
     return;
   }
-  const outcome = await form.submit();
-  if (outcome === 'created') oncreated(key);
-  else if (outcome !== 'refused') onfailed(key);
+  if ((await form.submit()) === 'created') oncreated(key);
 }
 
 async function collect(): Promise<void> {
@@ -89,7 +86,7 @@ function onkeydown(event: KeyboardEvent): void {
 }
 </script>
 
-<WriteDialog places={[{ key: form.keyBytes, isPrefix: false }]} open title={w('createTitle')} locked={form.saving} testid="create-dialog" {onclose}>
+<WriteDialog places={[{ key: form.keyBytes, isPrefix: false }]} open title={w('createTitle')} locked={form.call.isRunning} testid="create-dialog" {onclose}>
   <form bind:this={element} onsubmit={submit}>
     <TextField
       bind:value={form.key}
@@ -127,8 +124,8 @@ function onkeydown(event: KeyboardEvent): void {
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>
   {#if laterError !== null}<Notice tone="danger" testid="create-later-error">{laterError}</Notice>{/if}
-  {#if form.existing !== null || form.error !== null}
-    <div {@attach (notice) => notice.scrollIntoView({ block: 'nearest' })}>
+  {#if form.existing !== null || form.hasError}
+    <div {@attach form.call.shown} {@attach (notice) => notice.scrollIntoView({ block: 'nearest' })}>
       {#if form.existing !== null}
         {@const existing = form.existing}
         <Notice tone="danger" testid="create-exists">
@@ -142,10 +139,8 @@ function onkeydown(event: KeyboardEvent): void {
             <Button size="sm" onclick={() => onopen(existing)}>{w('openExisting')}</Button>
           {/snippet}
         </Notice>
-      {:else if form.error !== null}
-        <Notice tone="danger" testid="create-error">
-          {w('saveFailed', { error: errorText(form.error) })}
-        </Notice>
+      {:else}
+        <CallError call={form.call} testid="create-error" text={(error) => w('saveFailed', { error })} />
       {/if}
     </div>
   {/if}
@@ -156,11 +151,11 @@ function onkeydown(event: KeyboardEvent): void {
       <CopyAs {reach} testid="create-copy-as" actions={[{ verb: 'Save', action }]} />
     {/if}
     <span class="grow"></span>
-    <CancelButton running={form.saving} {onclose} />
+    <CancelButton running={form.call.isRunning} {onclose} />
     <Button title={w('laterHint')} testid="create-later" onclick={() => void collect()}>{w('createLater')}</Button>
     <Button
       variant="primary"
-      busy={form.saving}
+      busy={form.call.isRunning}
       busyLabel={w('creating')}
       testid="create-submit"
       onclick={() => element?.requestSubmit()}

@@ -129,7 +129,6 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     oncollected={collected}
     oncreated={(key) => void created(dialog.form, key)}
     onopen={(key) => void open(key)}
-    onfailed={failed}
     {onclose}
   />
 {:else if dialog.kind === 'review'}

@@ -1,8 +1,11 @@
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
+import { clientError } from '#api/errors.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { equalBytes, typedBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_KEY_BYTES } from '#lib/limits.ts';
+import { rendererMessage } from '#messages/renderer.ts';
 import { Draft } from './detail/drafts/draft.svelte.ts';
 import type { Editor } from './detail/drafts/editor.svelte.ts';
 
@@ -19,8 +22,7 @@ export class CreateForm {
   key = $state('');
   value = $state('');
   lease = $state('');
-  saving = $state(false);
-  error = $state.raw<unknown>(null);
+  readonly call = new Call();
   /** Whether the user has tried to submit. The empty-key error is hidden until then. */
   tried = $state(false);
   /** Set by a successful write. */
@@ -57,6 +59,11 @@ export class CreateForm {
     return this.#existing && equalBytes(this.#existing, this.keyBytes) ? this.#existing : null;
   }
 
+  /** Whether the last failure is shown as an error. A key that exists has its own notice, until the name is changed. */
+  get hasError(): boolean {
+    return this.call.error !== null && this.#existing === null;
+  }
+
   problem(field: CreateProblem['field']): CreateProblem | null {
     return this.problems.find((problem) => problem.field === field) ?? null;
   }
@@ -68,42 +75,36 @@ export class CreateForm {
 
   /** Attaches the existing key to the lease and keeps its value. Returns whether that succeeded. */
   async attach(): Promise<boolean> {
-    const { existing: key } = this;
-    if (key === null || this.saving) return false;
+    const { existing: key, leaseHex: lease } = this;
+    if (key === null || this.call.isRunning) return false;
     const clusterId = this.#clusterId;
-    this.saving = true;
-    try {
+    this.#existing = null;
+    const write = { action: 'leases.attach', clusterId, subject: key } as const;
+    const result = await this.call.write(write, async () => {
       const there = await this.#client.call('keys.get', { clusterId, key });
-      // The key has been deleted since, so it can now be created.
-      if (there === null) return false;
+      if (there === null)
+        throw clientError('NotFound', rendererMessage('keyDeleted'), 'notApplied');
       const { value, modRevision: expectModRevision } = there;
-      const put = { key, value, expectModRevision, expectValue: value, lease: this.leaseHex };
+      const put = { key, value, expectModRevision, expectValue: value, lease };
       this.written = await this.#client.call('keys.put', { clusterId, ...put, undoable: true });
-      this.#isDone = true;
-      return true;
-    } catch (error) {
-      this.error = error;
-      return false;
-    } finally {
-      this.#existing = null;
-      this.saving = false;
-    }
+    });
+    this.#isDone = result.ok;
+    return result.ok;
   }
 
   /** Adds the key to the unsaved changes instead of writing it. */
   async collect(editor: Editor): Promise<'collected' | 'hasDraft' | 'full' | 'refused'> {
     this.tried = true;
-    if (this.problems.length > 0 || this.saving) return 'refused';
+    if (this.problems.length > 0 || this.call.isRunning) return 'refused';
     const draft = Draft.ofNewKey(this.keyBytes, this.valueBytes, this.leaseHex || undefined);
     const { key } = draft;
-    this.saving = true;
     // If the key cannot be read now, the save still refuses to overwrite it.
-    const current = await this.#client
-      .call('keys.get', { clusterId: this.#clusterId, key })
-      .catch(() => null);
-    this.saving = false;
-    this.#existing = current && key;
-    if (current !== null) return 'refused';
+    const current = await this.call.read(() =>
+      this.#client.call('keys.get', { clusterId: this.#clusterId, key }).catch(() => null),
+    );
+    if (!current.ok) return 'refused';
+    this.#existing = current.value && key;
+    if (current.value !== null) return 'refused';
     if (editor.changeOf(key) !== null) return 'hasDraft';
     this.#isDone = editor.add([draft]);
     return this.#isDone ? 'collected' : 'full';
@@ -111,33 +112,29 @@ export class CreateForm {
 
   async submit(): Promise<CreateOutcome> {
     this.tried = true;
-    if (this.problems.length > 0 || this.saving) return 'refused';
+    if (this.problems.length > 0 || this.call.isRunning) return 'refused';
     const key = this.keyBytes;
-    this.saving = true;
-    this.error = null;
+    const clusterId = this.#clusterId;
     this.#existing = null;
-    try {
-      this.written = await this.#client.call('keys.put', {
-        clusterId: this.#clusterId,
+    const result = await this.call.write({ action: 'keys.create', clusterId, subject: key }, () =>
+      this.#client.call('keys.put', {
+        clusterId,
         key,
         value: this.valueBytes,
         expectModRevision: 0,
         undoable: true,
         lease: this.leaseHex === '' ? undefined : this.leaseHex,
-      });
+      }),
+    );
+    if (result.ok) {
+      this.written = result.value;
       this.#isDone = true;
       return 'created';
-    } catch (error) {
-      const { code } = asCallError(error);
-      if (code === 'Conflict' || code === 'AlreadyExists') {
-        this.#existing = key;
-        return 'exists';
-      }
-      this.error = error;
-      return 'failed';
-    } finally {
-      this.saving = false;
     }
+    const code = result.error?.code;
+    if (code !== 'Conflict' && code !== 'AlreadyExists') return 'failed';
+    this.#existing = key;
+    return 'exists';
   }
 
   #problems(): CreateProblem[] {

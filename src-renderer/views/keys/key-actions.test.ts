@@ -81,7 +81,7 @@ describe('a new key', () => {
     expect(form.existing).toEqual(utf8('/a'));
     failure = new Error('no leader');
     expect(await form.submit()).toBe('failed');
-    expect([form.existing, form.error, form.saving]).toEqual([null, failure, false]);
+    expect([form.existing, form.call.error?.message]).toEqual([null, 'no leader']);
   });
 
   test('that already exists can be attached to the lease with its current value', async () => {

@@ -13,35 +13,56 @@ permissions:
   contents: read
 
 jobs:
-  suites:
+  gate:
     runs-on: ubuntu-24.04
     # The tests unpack etcd, PostgreSQL, sshd and Chromium from Debian's packages.
     container:
       image: node:22-bookworm
       options: --init
-    timeout-minutes: 90
-    env:
-      IS_NIGHTLY: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
-      - name: Let Git read a checkout that another user owns
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # Go builds the other versions of etcd. micromamba provides Consul, PowerShell and Kubernetes.
-      - uses: actions/setup-go@v5
-        with:
-          go-version: stable
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
+      - uses: ./.github/actions/test-tools
       - run: .ci/run
-      - run: npm run test:all -- --require-programs
-        if: env.IS_NIGHTLY == 'true'
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: test-output
+          path: test-output
+
+  # One job for each part in test/support/parts.mjs. A limit allows 20 minutes for the set-up without a cache, and at
+  # least three times the part's duration on two cores.
+  nightly:
+    name: nightly (${{ matrix.part }})
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { part: database, minutes: 35 }
+          - { part: commands, minutes: 40 }
+          - { part: services, minutes: 35 }
+          - { part: compat, minutes: 35 }
+          - { part: matrix, minutes: 35 }
+          - { part: incidents, minutes: 45 }
+          - { part: robustness, minutes: 40 }
+          - { part: browser, minutes: 60 }
+          - { part: unit, minutes: 30 }
+          - { part: kills, minutes: 30 }
+    runs-on: ubuntu-24.04
+    container:
+      image: node:22-bookworm
+      options: --init
+    timeout-minutes: ${{ matrix.minutes }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/test-tools
+      - run: npm ci
+      - run: npm run test:all -- ${{ matrix.part }} --require-programs
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-output-${{ matrix.part }}
           path: test-output
 
   # Without root, and with only the runner's own programs, the gate must skip tests instead of failing.

@@ -1,5 +1,4 @@
-// Formats the end of `npm run test:all`. Each part is `{ name, args, ms, result }`, where `args` are the arguments that
-// selected it, and `result` is defined in reports.mjs.
+// Formats the end of `npm run test:all`.
 const SLOWEST_FILES = 10;
 
 function duration(ms) {

@@ -4,15 +4,7 @@ import { join } from 'node:path';
 import { root } from './commands.mjs';
 import { secondTierFiles } from './second-tier-files.mjs';
 
-/**
- * @typedef {object} Part
- * @property {number} workers The number of files that run concurrently. It is highest where the tests mostly wait.
- * @property {RegExp} [paths] Selects the part's files. A file belongs to the first part that matches it.
- * @property {string[]} [repeats] Files of other parts, all of whose tests run again in the environment `env`.
- * @property {Record<string, string>} [env]
- */
-
-/** @type {Record<string, Part>} */
+/** parts.d.mts describes the fields. */
 export const PARTS = {
   database: {
     paths: /^src-main\/(node|services)\/database\/|^test\/(app|robustness)\/database-/,
@@ -54,7 +46,7 @@ export const SERIAL = [
 ];
 
 /** Returns the test files that may have second-tier tests. */
-function testFiles() {
+export function testFiles() {
   const specs = readdirSync(join(root, 'test', 'e2e'), { recursive: true })
     .filter((name) => name.endsWith('.spec.ts'))
     .map((name) => join('test', 'e2e', name));

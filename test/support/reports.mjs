@@ -2,15 +2,6 @@
 import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-/**
- * @typedef {object} Result What one or more steps found.
- * @property {number} passed
- * @property {number} failed
- * @property {number} skipped
- * @property {{ text: string, file?: string }[]} failures A failure outside the tests has no file.
- * @property {{ file: string, ms: number }[]} durations
- */
-
 /** A stack frame of a library or of Node itself. */
 const FOREIGN_FRAME = /^\s+at .*(node_modules|node:internal|<anonymous>\)$)/;
 

@@ -1,5 +1,5 @@
 // Runs the steps of `npm test` and `npm run test:all`. Each step prints one line, keeps its full output in
-// test-output/reports, and resolves with a Result (see reports.mjs) instead of throwing.
+// test-output/reports, and resolves with a Result (see reports.d.mts) instead of throwing.
 import { once } from 'node:events';
 import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';

@@ -7,7 +7,7 @@ import { parseAllDocuments } from 'yaml';
 import { errorMessage } from '#base/errors.ts';
 import { until } from '#base/testing/wait.ts';
 import type { KubeEtcd, KubeRefusal } from '#contract/clusters/kubernetes.ts';
-import { readMetrics } from '#services/shared/prometheus-text.ts';
+import { MetricsSource } from '#services/shared/metrics-source.ts';
 import { inFull } from '#test/support/full.ts';
 import { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
@@ -100,8 +100,8 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('etcd inside Kubernetes', inFull, ()
       server.close().closeAllConnections();
     });
     for (const host of [NODE_ADDRESS, '127.0.0.1']) {
-      const metrics = await readMetrics(`http://${host}:2381`, access);
-      expect(metrics?.value('etcd_server_has_leader'), host).toBe(1);
+      const { metrics } = await new MetricsSource(access).scrape(`http://${host}:2381`);
+      expect(metrics.value('etcd_server_has_leader'), host).toBe(1);
     }
   });
 

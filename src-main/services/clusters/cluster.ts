@@ -179,7 +179,7 @@ export class Cluster implements Disposable {
     if (this.kind === 'remote' && !times.isOnDemand) {
       this.#ownNodes = this.#disposables.add(new OwnNodes(this.etcd, monitor));
     }
-    this.database = this.#disposables.add(new DatabaseInspector({ monitor, access, ...times }));
+    this.database = this.#disposables.add(new DatabaseInspector({ monitor, ...times }));
     this.members = this.#disposables.add(
       new MemberAdmin({ etcd: this.etcd, monitor, supervisor, clock: times.clock }),
     );

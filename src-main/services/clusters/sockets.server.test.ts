@@ -13,7 +13,7 @@ import { hasSshd, startSshd, type TestSshd } from '#remote/testing/sshd.ts';
 import { has, programPath } from '#test/support/programs/find.mjs';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import type { App } from '../app/app.ts';
-import { readMetrics } from '../shared/prometheus-text.ts';
+import { MetricsSource } from '../shared/metrics-source.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 
 describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
@@ -64,7 +64,8 @@ describe.skipIf(!has('etcd') || !hasOpenssl)('a unix socket', () => {
     }
     vi.stubEnv('ETCDCTL_ENDPOINTS', url);
     expect((await keys('list')).stdout).toBe('/k\n');
-    expect((await readMetrics(url, new Access()))?.value('etcd_server_has_leader')).toBe(1);
+    const { metrics } = await new MetricsSource(new Access()).scrape(url);
+    expect(metrics.value('etcd_server_has_leader')).toBe(1);
   });
 
   it('verifies the file name with TLS, which certificates also select for unix:', async () => {

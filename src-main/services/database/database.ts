@@ -2,12 +2,9 @@ import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { DatabaseSample, DatabaseView } from '#contract/database/database.ts';
-import type { NodeView } from '#contract/overview/overview.ts';
-import type { Access } from '#remote/access.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';
-import { readMetrics } from '../shared/prometheus-text.ts';
 import { countsOf, type NodeCounts, workSince } from './node-counts.ts';
 
 const POLL_MS = 2_000;
@@ -20,7 +17,6 @@ const MAX_SPAN_MS = 4 * BACKGROUND_MS;
 
 interface Options {
   monitor: ClusterMonitor;
-  access: Access;
   clock: Clock;
   wallClockMs: () => number;
 }
@@ -96,10 +92,12 @@ export class DatabaseInspector implements Disposable {
   async #read(): Promise<void> {
     const { monitor, clock, wallClockMs } = this.#options;
     const online = monitor.overview().nodes.filter(({ reach }) => reach === 'answers');
-    const read = await Promise.all(
-      online.map(async (node) => [node.name, await this.#countsOf(node)] as const),
-    );
-    const counts = new Map(read.flatMap(([name, own]) => (own === null ? [] : [[name, own]])));
+    const metrics = await monitor.metrics.read(online);
+    const counts = new Map<string, NodeCounts>();
+    for (const { name, memberId } of online) {
+      const own = countsOf(metrics.get(memberId ?? '') ?? null);
+      if (own !== null) counts.set(name, own);
+    }
     const nowMs = clock.nowMs();
     const forMs = nowMs - this.#readAtMs;
     if (forMs < MAX_SPAN_MS) {
@@ -114,13 +112,6 @@ export class DatabaseInspector implements Disposable {
     this.#counts = counts;
     this.#tables = [...counts.values()][0] ?? this.#tables;
     this.#readAtMs = nowMs;
-  }
-
-  /** Returns null if the address serves the metrics of another node, as a load balancer may. */
-  async #countsOf({ clientUrl, memberId }: NodeView): Promise<NodeCounts | null> {
-    const metrics = await readMetrics(clientUrl, this.#options.access);
-    const ids = metrics?.by('etcd_server_id', 'server_id');
-    return memberId !== null && ids?.has(memberId) ? countsOf(metrics) : null;
   }
 
   #view(): DatabaseView {

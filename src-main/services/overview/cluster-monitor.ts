@@ -18,6 +18,7 @@ import type {
   Comparison,
   Observations,
 } from '../diagnosis/rules/observations.ts';
+import { MetricsSource } from '../shared/metrics-source.ts';
 import { availabilityOf, snapshotOf } from './cluster-snapshot.ts';
 import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
@@ -52,6 +53,8 @@ export interface MonitorOptions extends SamplerOptions {
  * MemberSampler sends the requests, ClusterState keeps the history, and Collector adds what the diagnosis needs.
  */
 export class ClusterMonitor implements Disposable {
+  /** Every service reads the members' metrics through this source. */
+  readonly metrics: MetricsSource;
   readonly #clock: Clock;
   readonly #sampler: MemberSampler;
   readonly #state: ClusterState;
@@ -76,6 +79,7 @@ export class ClusterMonitor implements Disposable {
     const isPolled = (): boolean => this.#interest() !== null;
     const sampler = new MemberSampler({ kind, engine: options.traits().engine }, options);
     const state = new ClusterState({ sampler, clock, wallClockMs, isPolled, onChange });
+    this.metrics = new MetricsSource(options.access);
     this.#clock = clock;
     this.#sampler = sampler;
     this.#state = state;
@@ -85,6 +89,7 @@ export class ClusterMonitor implements Disposable {
       toMembers: sampler.toMembers,
       toCluster: sampler.toCluster,
       access: options.access,
+      metrics: this.metrics,
       clock,
       wallClockMs,
       snapshot: () => snapshotOf(this.#sources, sampler.facts()),

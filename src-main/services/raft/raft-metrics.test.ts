@@ -2,12 +2,14 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Access } from '#remote/access.ts';
+import { MetricsSource } from '../shared/metrics-source.ts';
 import { RaftMetrics } from './raft-metrics.ts';
 
 const PEER = 'etcd_network_peer_round_trip_time_seconds';
 const WAL = 'etcd_disk_wal_fsync_duration_seconds';
 const text = (syncs: number, seconds: number, trips: number, tripSeconds: number) =>
   [
+    'etcd_server_id{server_id="a1"} 1',
     `${WAL}_sum ${seconds}\n${WAL}_count ${syncs}`,
     `${PEER}_sum{To="b"} ${tripSeconds}\n${PEER}_count{To="b"} ${trips}`,
     'etcd_server_leader_changes_seen_total 2',
@@ -30,13 +32,20 @@ afterEach(() => {
   server.closeAllConnections();
 });
 
+const member = () => ({ memberId: 'a1', clientUrl: url });
+const newMetrics = () =>
+  new RaftMetrics(new MetricsSource(new Access()), {
+    nowMs: () => nowMs,
+    setTimer: () => () => {},
+  });
+
 it('reports the means since the previous scrape', async () => {
-  const metrics = new RaftMetrics(new Access(), { nowMs: () => nowMs, setTimer: () => () => {} });
+  const metrics = newMetrics();
   const read = async (text: string | null) => {
     answer = text;
     nowMs += 5_000;
-    await metrics.read('a', 'a1', url);
-    return metrics.of('a', new Map([['b', 'n2']]));
+    await metrics.read(member());
+    return metrics.of(member(), new Map([['b', 'n2']]));
   };
   const trip = (ms: number) => [{ name: 'n2', ms: expect.closeTo(ms) }];
   expect(await read(text(10, 0.1, 4, 0.008))).toMatchObject({
@@ -52,8 +61,8 @@ it('reports the means since the previous scrape', async () => {
   // Without new samples, the last metrics remain. A read that comes too soon sends no request.
   expect(await read(text(20, 0.3, 8, 0.02))).toMatchObject({ walSyncMs: expect.closeTo(20) });
   answer = null;
-  await metrics.read('a', 'a1', url);
-  expect(metrics.of('a', new Map())).not.toBeNull();
+  await metrics.read(member());
+  expect(metrics.of(member(), new Map())).not.toBeNull();
   // The member restarted, which reset its counters.
   expect(await read(text(2, 0.01, 1, 0.001))).toMatchObject({
     walSyncMs: expect.closeTo(5),
@@ -63,26 +72,28 @@ it('reports the means since the previous scrape', async () => {
 });
 
 it('ignores the metrics of another member behind a gateway', async () => {
-  const metrics = new RaftMetrics(new Access(), { nowMs: () => nowMs, setTimer: () => () => {} });
+  const metrics = newMetrics();
   const read = async (id: string, changes: number) => {
     answer = `etcd_server_id{server_id="${id}"} 1\netcd_server_leader_changes_seen_total ${changes}`;
     nowMs += 5_000;
-    await metrics.read('a', 'a1', url);
-    return metrics.of('a', new Map())?.leaderChanges;
+    await metrics.read(member());
+    return metrics.of(member(), new Map())?.leaderChanges;
   };
   expect(await read('a1', 2)).toBe(2);
   expect(await read('b2', 9)).toBe(2);
   expect(await read('a1', 3)).toBe(3);
+  nowMs += 60_000;
+  expect(await read('b2', 9)).toBeUndefined();
 });
 
 it('reports a member as disconnected instead of with a round trip of 0', async () => {
-  const metrics = new RaftMetrics(new Access(), { nowMs: () => nowMs, setTimer: () => () => {} });
+  const metrics = newMetrics();
   const read = async (trips: number, active?: number, names = new Map([['b', 'n2']])) => {
     const peers = `etcd_network_active_peers{Local="a1",Remote="b"} ${active}`;
     answer = `${text(1, 1, trips, 0.008)}\n${active === undefined ? '' : peers}`;
     nowMs += 5_000;
-    await metrics.read('a', 'a1', url);
-    const { roundTrips, disconnected } = metrics.of('a', names) ?? {};
+    await metrics.read(member());
+    const { roundTrips, disconnected } = metrics.of(member(), names) ?? {};
     return [roundTrips?.length, disconnected];
   };
   expect(await read(4, 1)).toEqual([1, []]);

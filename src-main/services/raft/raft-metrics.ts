@@ -1,10 +1,11 @@
 import type { Clock } from '#base/clock.ts';
 import type { RaftMetricsView } from '#contract/raft/raft.ts';
-import type { Access } from '#remote/access.ts';
-import { type Metrics, readMetrics } from '../shared/prometheus-text.ts';
+import type { MemberAddress, MetricsSource } from '../shared/metrics-source.ts';
+import type { Metrics } from '../shared/prometheus-text.ts';
 import type { Names } from './raft-model.ts';
 
 const READ_EVERY_MS = 5_000;
+const MAX_AGE_MS = 60_000;
 const MS_PER_S = 1_000;
 const WAL_SYNC = 'etcd_disk_wal_fsync_duration_seconds';
 const ROUND_TRIP = 'etcd_network_peer_round_trip_time_seconds';
@@ -12,7 +13,7 @@ const ACTIVE_PEERS = 'etcd_network_active_peers';
 
 interface Reading {
   readAtMs: number;
-  metrics: Metrics | null;
+  metrics: Metrics;
   walSyncMs: number | null;
   /** By member id in hex. */
   roundTrips: ReadonlyMap<string, number>;
@@ -20,60 +21,59 @@ interface Reading {
 
 /** Reads the Raft metrics of etcd members, which supplement their Status responses. */
 export class RaftMetrics {
-  readonly #access: Access;
+  readonly #source: MetricsSource;
   readonly #clock: Clock;
+  /** By member ID. */
   readonly #readings = new Map<string, Reading>();
+  /** By member ID. */
+  readonly #dueAtMs = new Map<string, number>();
 
-  constructor(access: Access, clock: Clock) {
-    this.#access = access;
+  constructor(source: MetricsSource, clock: Clock) {
+    this.#source = source;
     this.#clock = clock;
   }
 
   /**
-   * Refreshes a member's metrics at most every READ_EVERY_MS. The last reading is kept if the address serves the
-   * metrics of another member, as a gateway may.
+   * Refreshes a member's metrics at most every READ_EVERY_MS. The last reading is kept for up to MAX_AGE_MS if only
+   * other members respond, as behind a gateway.
    */
-  async read(member: string, memberId: string | null, url: string): Promise<void> {
-    const before = this.#readings.get(member);
+  async read(member: MemberAddress): Promise<void> {
+    const { memberId } = member;
     const readAtMs = this.#clock.nowMs();
-    if (before !== undefined && readAtMs - before.readAtMs < READ_EVERY_MS) return;
-    const metrics = await readMetrics(url, this.#access);
-    const ids = [...(metrics?.by('etcd_server_id', 'server_id').keys() ?? [])];
-    if (ids.length > 0 && memberId !== null && !ids.includes(memberId)) return;
-    this.#readings.set(member, {
-      readAtMs,
-      metrics,
-      walSyncMs: metrics === null ? null : walSyncMs(before ?? null, metrics),
-      roundTrips: metrics === null ? new Map() : roundTrips(before ?? null, metrics),
-    });
+    if (memberId === null || readAtMs < (this.#dueAtMs.get(memberId) ?? readAtMs)) return;
+    this.#dueAtMs.set(memberId, readAtMs + READ_EVERY_MS);
+    const found = await this.#source.read([member]);
+    if (found.size === 0) this.#readings.delete(memberId);
+    for (const [id, metrics] of found) {
+      const before = this.#readings.get(id) ?? null;
+      this.#readings.set(id, {
+        readAtMs,
+        metrics,
+        walSyncMs: walSyncMs(before, metrics),
+        roundTrips: roundTrips(before, metrics),
+      });
+    }
   }
 
-  forget(member: string): void {
-    this.#readings.delete(member);
-  }
-
-  of(member: string, names: Names): RaftMetricsView | null {
-    const { metrics = null, walSyncMs: syncMs = null, roundTrips: trips } = this.#last(member);
-    if (metrics === null) return null;
+  of({ memberId }: MemberAddress, names: Names): RaftMetricsView | null {
+    const reading = this.#readings.get(memberId ?? '');
+    if (reading === undefined || this.#clock.nowMs() - reading.readAtMs > MAX_AGE_MS) return null;
+    const { metrics, walSyncMs: syncMs, roundTrips: trips } = reading;
     const active = metrics.by(ACTIVE_PEERS, 'Remote');
     // etcd records a failed probe as a round trip of 0. It keeps the metrics of removed members.
-    const isCut = (id: string) => (active.get(id) ?? trips?.get(id)) === 0;
+    const isCut = (id: string) => (active.get(id) ?? trips.get(id)) === 0;
     return {
       leaderChanges: metrics.value('etcd_server_leader_changes_seen_total'),
       pendingProposals: metrics.value('etcd_server_proposals_pending'),
       failedProposals: metrics.value('etcd_server_proposals_failed_total'),
       slowApplies: metrics.value('etcd_server_slow_apply_total'),
       walSyncMs: syncMs,
-      roundTrips: [...(trips ?? [])]
+      roundTrips: [...trips]
         .filter(([id, ms]) => ms > 0 && !isCut(id))
         .map(([id, ms]) => ({ name: names.get(id) ?? id, ms }))
         .sort((a, b) => a.name.localeCompare(b.name)),
       disconnected: [...names].flatMap(([id, name]) => (isCut(id) ? [name] : [])).sort(),
     };
-  }
-
-  #last(member: string): Partial<Reading> {
-    return this.#readings.get(member) ?? {};
   }
 }
 
@@ -95,8 +95,8 @@ function roundTrips(before: Reading | null, metrics: Metrics): Map<string, numbe
     metrics.by(`${ROUND_TRIP}_sum`, 'To'),
     metrics.by(`${ROUND_TRIP}_count`, 'To'),
   ];
-  const oldSums = before?.metrics?.by(`${ROUND_TRIP}_sum`, 'To');
-  const oldCounts = before?.metrics?.by(`${ROUND_TRIP}_count`, 'To');
+  const oldSums = before?.metrics.by(`${ROUND_TRIP}_sum`, 'To');
+  const oldCounts = before?.metrics.by(`${ROUND_TRIP}_count`, 'To');
   const found = new Map<string, number>();
   for (const [id, all] of counts) {
     const wasReset = all < (oldCounts?.get(id) ?? 0);

@@ -77,7 +77,7 @@ export class RaftInspector implements Disposable {
     this.#clock = clock;
     this.#wallClockMs = options.wallClockMs;
     const { access } = options;
-    this.#metrics = new RaftMetrics(access, clock);
+    this.#metrics = new RaftMetrics(options.monitor.metrics, clock);
     this.#connection = new EtcdConnection(options.endpoints, {
       timeoutMs: CALL_TIMEOUT_MS,
       access,
@@ -215,7 +215,6 @@ export class RaftInspector implements Disposable {
     for (const name of this.#reports.keys()) {
       if (nodes.some((node) => node.name === name)) continue;
       this.#reports.delete(name);
-      this.#metrics.forget(name);
     }
     const polls = nodes.map((node) => this.#poll(node));
     let cancel = () => {};
@@ -236,7 +235,7 @@ export class RaftInspector implements Disposable {
     }
     if (report.isPolling) return;
     if (report.notBeforeMs > this.#clock.nowMs()) {
-      await this.#metrics.read(node.name, node.memberId, node.clientUrl);
+      await this.#metrics.read(node);
       return;
     }
     report.isPolling = true;
@@ -291,7 +290,7 @@ export class RaftInspector implements Disposable {
       // This member was the leader at its last response and has hung since.
       const isPast = isPolling && raft?.role === Role.LEADER && raft.term < (term ?? 0);
       if (raft === null || isPast) {
-        const metrics = node.term === null ? null : this.#metrics.of(node.name, names);
+        const metrics = node.term === null ? null : this.#metrics.of(node, names);
         return { ...memberOf(node, leader), metrics };
       }
       const inForce = faults && faultsOf(faults.set, names, faults.atMs);

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { Access } from '#remote/access.ts';
-import { Metrics, readMetrics } from './prometheus-text.ts';
+import { Metrics, readText } from './prometheus-text.ts';
 
 const TEXT = [
   '# HELP etcd_server_quota_backend_bytes Current backend storage quota size in bytes.',
@@ -35,34 +35,21 @@ async function answering(body: Buffer, headers: Record<string, string>) {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   try {
-    return await readMetrics(url, new Access());
+    return new Metrics(await readText(url, '/metrics', new Access()));
   } finally {
     server.close();
     server.closeAllConnections();
   }
 }
 
-describe('readMetrics', () => {
-  it('decompresses gzip, and returns null for a truncated or oversized response', async () => {
+describe('readText', () => {
+  it('decompresses gzip, and rejects a truncated or oversized response', async () => {
     const packed = { 'content-encoding': 'gzip' };
     const metrics = await answering(gzipSync(TEXT), packed);
-    expect(metrics?.value('grpc_server_handled_total')).toBe(7);
-    expect(await answering(gzipSync(TEXT).subarray(0, 40), packed)).toBeNull();
-    expect(await answering(gzipSync(Buffer.alloc(5 * 1024 * 1024, 'a')), packed)).toBeNull();
-  });
-
-  it('returns null after a 404 or if the server is down', async () => {
-    const server = createServer((request, response) => {
-      response.statusCode = request.url === '/metrics' ? 200 : 404;
-      response.end(TEXT);
-    });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const access = new Access();
-    expect((await readMetrics(url, access))?.value('grpc_server_handled_total')).toBe(7);
-    expect(await readMetrics(`${url}/elsewhere`, access)).toBeNull();
-    server.close();
-    server.closeAllConnections();
-    expect(await readMetrics(url, access)).toBeNull();
+    expect(metrics.value('grpc_server_handled_total')).toBe(7);
+    await expect(answering(gzipSync(TEXT).subarray(0, 40), packed)).rejects.toThrow();
+    await expect(answering(gzipSync(Buffer.alloc(5 * 1024 * 1024, 'a')), packed)).rejects.toThrow(
+      'larger',
+    );
   });
 });

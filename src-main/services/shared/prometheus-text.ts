@@ -11,15 +11,6 @@ const MAX_BYTES = 4 * 1024 * 1024;
 const HTTP_OK = 200;
 const LINE = /^([A-Za-z_:][\w:]*)(?:\{([^}]*)\})? (\S+)/gm;
 
-/** Returns null if the endpoint's metrics are unavailable. They are optional, and views then show "unknown". */
-export async function readMetrics(endpoint: string, access: Access): Promise<Metrics | null> {
-  try {
-    return new Metrics(await readText(endpoint, '/metrics', access));
-  } catch {
-    return null;
-  }
-}
-
 /** One scrape. `value` sums a metric over all labels, and `by` sums it for each value of one label. */
 export class Metrics {
   readonly #sums = new Map<string, number>();

@@ -127,7 +127,7 @@ class SnapshotReceiver {
       const name = nodes.find((one) => one.memberId === memberId)?.name ?? from.name;
       parts.add(storage.work.begin('snapshot', { memberId, name }));
       this.readRevision = await confirmedRevision(channel, signal);
-      if (this.readRevision !== null) this.origin = await readOrigin(line, nodes, storage);
+      if (this.readRevision !== null) this.origin = await readOrigin(line, nodes, monitor.metrics);
       signal.throwIfAborted();
       const call = channel.serverStream(MaintenanceService.snapshot, SnapshotRequest.create());
       // Cancelling the call emits an error after the reader has stopped.

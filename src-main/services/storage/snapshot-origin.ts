@@ -2,22 +2,19 @@ import { idToHex } from '#base/bytes.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { SnapshotOrigin } from '#contract/storage/storage.ts';
 import type { MemberClient } from '../members/member-client.ts';
-import type { StorageInspector } from './storage.ts';
+import type { MetricsSource } from '../shared/metrics-source.ts';
 
 /** Returns undefined without a Raft leader. A node on a database keeps running while that database is restored. */
 export async function readOrigin(
   member: MemberClient,
   nodes: readonly NodeView[],
-  storage: StorageInspector,
+  source: MetricsSource,
 ): Promise<SnapshotOrigin | undefined> {
   const voters = nodes.filter(({ role }) => role === 'leader' || role === 'follower');
-  const scrapes = await Promise.all(voters.map((node) => storage.metricsOf(node)));
   const startedAtS: Record<string, number> = {};
-  for (const metrics of scrapes) {
-    // Behind a proxy, the metrics may be another member's or the proxy's own.
-    const [id = ''] = metrics?.by('etcd_server_id', 'server_id').keys() ?? [];
-    const start = metrics?.value('process_start_time_seconds');
-    if (start && /^[0-9a-f]{1,16}$/.test(id)) startedAtS[idToHex(BigInt(`0x${id}`))] = start;
+  for (const [memberId, metrics] of await source.read(voters)) {
+    const start = metrics.value('process_start_time_seconds');
+    if (start) startedAtS[memberId] = start;
   }
   const { header, leader, raftTerm } = await member.status();
   if (voters.length === 0 || leader === 0n) return undefined;

@@ -21,7 +21,6 @@ import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToId } from '../shared/ids.ts';
 import { Poller } from '../shared/poller.ts';
-import { type Metrics, readMetrics } from '../shared/prometheus-text.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { defragment } from './defragment.ts';
 import { InUseLag } from './in-use-lag.ts';
@@ -45,7 +44,6 @@ export class StorageInspector implements Disposable {
   readonly #etcd: EtcdConnection;
   readonly #monitor: ClusterMonitor;
   readonly #clock: Clock;
-  readonly #access: Access;
   /** Null for a remote cluster, whose flags are unknown. */
   readonly #supervisor: ClusterSupervisor | null;
   readonly #rolling: RollingRestart | null;
@@ -79,7 +77,6 @@ export class StorageInspector implements Disposable {
     this.#etcd = options.etcd;
     this.#monitor = options.monitor;
     this.#clock = options.clock;
-    this.#access = options.access;
     const { supervisor, monitor } = options;
     this.#supervisor = supervisor;
     this.#rolling = supervisor && new RollingRestart({ supervisor, monitor, clock: options.clock });
@@ -302,10 +299,6 @@ export class StorageInspector implements Disposable {
     this.#keyCount = count;
     const tookMs = this.#clock.nowMs() - startedAtMs;
     this.#nextCountAtMs = startedAtMs + tookMs / COUNT_SHARE;
-  }
-
-  metricsOf({ clientUrl }: NodeView): Promise<Metrics | null> {
-    return readMetrics(clientUrl, this.#access);
   }
 
   #autoCompaction(): StorageView['autoCompaction'] {

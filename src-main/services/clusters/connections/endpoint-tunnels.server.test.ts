@@ -12,7 +12,7 @@ import { httpProxy } from '#remote/testing/proxies.ts';
 import { hasSshd, startSshd, type TestSshd } from '#remote/testing/sshd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { readMetrics } from '../../shared/prometheus-text.ts';
+import { MetricsSource } from '../../shared/metrics-source.ts';
 import { testEndpoints } from './endpoint-test.ts';
 import { accessSettings, withoutPassword } from './profile-access.ts';
 
@@ -50,8 +50,10 @@ async function scrapeLeader(via: Via, address: string): Promise<number | null | 
   try {
     // In the app, the connection to the client port has already logged in to the SSH host.
     if (via.kind === 'ssh') await testEndpoints([node.address], accessSettings(input, {}, ssh));
-    const metrics = await readMetrics(access.metricsEndpoints[0] as string, access);
-    return metrics?.value('etcd_server_has_leader');
+    const { metrics } = await new MetricsSource(access).scrape(
+      access.metricsEndpoints[0] as string,
+    );
+    return metrics.value('etcd_server_has_leader');
   } finally {
     access.dispose();
     await ssh.dispose();

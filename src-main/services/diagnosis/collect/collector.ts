@@ -1,5 +1,4 @@
 import type { Disposable } from '#base/disposable.ts';
-import { parseEndpoint } from '#remote/endpoint.ts';
 import { type Assessment, diagnose } from '../rules/diagnose.ts';
 import { compareRevisions } from '../rules/diverged.ts';
 import { FLAPPING_PERIOD_MS } from '../rules/leader-flapping.ts';
@@ -226,7 +225,6 @@ export class Collector implements Disposable {
 
   #metricsUrls(): string[] {
     const examined = [...this.#examinations].flatMap(({ metricsEndpoints }) => metricsEndpoints);
-    const all = [...this.#options.access.metricsEndpoints, ...examined];
-    return [...new Set(all.map((text) => parseEndpoint(text).url))];
+    return this.#options.metrics.addresses(examined);
   }
 }

@@ -7,6 +7,7 @@ import { remoteMessage } from '#messages/remote.ts';
 import type { Access } from '#remote/access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { parseEndpoint } from '#remote/endpoint.ts';
+import type { MetricsSource } from '../../shared/metrics-source.ts';
 import { readText } from '../../shared/prometheus-text.ts';
 import { CERTIFICATE_DAYS, DAY_MS } from '../rules/configuration.ts';
 import type {
@@ -37,6 +38,7 @@ export interface SampleSources {
   toMembers: Pick<EtcdConnection, 'status' | 'rangeAt'>;
   toCluster: Pick<EtcdConnection, 'leases' | 'range'>;
   access: Access;
+  metrics: MetricsSource;
   clock: Clock;
   wallClockMs: () => number;
 }
@@ -78,7 +80,7 @@ export class Sample implements Disposable {
     const ownReads = (id: string) => this.#probes.readsOf(id);
     this.#scrapes = new ScrapeHistory({
       clock,
-      get: (url, path) => this.#get(url, path),
+      scrape: (url) => this.#request((signal) => sources.metrics.scrape(url, signal)),
       ownReads,
     });
   }
@@ -197,14 +199,18 @@ export class Sample implements Disposable {
     return Math.min(RARE_MS, Math.max(OCCASIONAL_MS, (clock.nowMs() - startedAtMs) / COUNT_SHARE));
   }
 
-  async #get(url: string, path: string): Promise<string> {
+  #get(url: string, path: string): Promise<string> {
+    return this.#request((signal) => readText(url, path, this.#sources.access, signal));
+  }
+
+  async #request<T>(send: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { access, clock } = this.#sources;
     const request = new AbortController();
     const abort = () => request.abort();
     const cancel = clock.setTimer(HTTP_TIMEOUT_MS * access.timeoutFactor, abort);
     this.#abort.signal.addEventListener('abort', abort);
     try {
-      return await readText(url, path, access, request.signal);
+      return await send(request.signal);
     } catch (error) {
       if (request.signal.aborted) throw new Error(String(remoteMessage('timedOut')));
       const isNotHttp = systemErrorCode(error) === 'HPE_INVALID_CONSTANT';

@@ -1,10 +1,10 @@
 import type { Clock } from '#base/clock.ts';
 import { errorMessage } from '#base/errors.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
-import { Metrics } from '../../shared/prometheus-text.ts';
+import type { Scraped } from '../../shared/metrics-source.ts';
 import { FLAPPING_PERIOD_MS } from '../rules/leader-flapping.ts';
 import type { MemberObservations, MemberSnapshot, Scrape } from '../rules/observations.ts';
-import { memberIdIn, toScrape } from './scrape.ts';
+import { toScrape } from './scrape.ts';
 
 /** Two addresses of one member are scraped at the same time, and only one of the results is kept. */
 const MIN_GAP_MS = 200;
@@ -20,14 +20,11 @@ interface Source {
 
 export interface ScrapeOptions {
   clock: Clock;
-  get: (url: string, path: string) => Promise<string>;
+  scrape: (url: string) => Promise<Scraped>;
   ownReads: (memberId: string) => number;
 }
 
-/**
- * Keeps the recent metrics of each member. A scrape is attributed by the member ID in it, because a metrics address
- * does not name its member, and a load balancer may lead to any.
- */
+/** Keeps the recent metrics of each member, and the reason why an address served none. */
 export class ScrapeHistory {
   readonly #options: ScrapeOptions;
   /** By URL. */
@@ -53,11 +50,10 @@ export class ScrapeHistory {
 
   /** Resolves with whether it succeeded. */
   async scrape(url: string): Promise<boolean> {
-    const { clock, get, ownReads } = this.#options;
+    const { clock, scrape, ownReads } = this.#options;
     const atMs = clock.nowMs();
     try {
-      const metrics = new Metrics(await get(url, '/metrics'));
-      const memberId = memberIdIn(metrics);
+      const { memberId, metrics } = await scrape(url);
       if (memberId === null) throw new Error(String(diagnosisMessage('reason.otherServer')));
       this.#add(memberId, url, toScrape(metrics, atMs, ownReads(memberId)));
       this.#sources.set(url, { attemptedAtMs: atMs, memberId, error: null });

@@ -9,11 +9,6 @@ const ROUND_TRIP = 'etcd_network_peer_round_trip_time_seconds';
 /** etcd sends a snapshot in messages of this size. */
 const SNAPSHOT_CHUNK_BYTES = 32 * 1024;
 
-/** Returns the ID of the member that sent the metrics; null if they are not etcd's. */
-export function memberIdIn(metrics: Metrics): string | null {
-  return [...metrics.by('etcd_server_id', 'server_id').keys()][0] ?? null;
-}
-
 /** `ownReads` is the number of reads that the diagnosis itself has sent to the member. */
 export function toScrape(metrics: Metrics, atMs: number, ownReads: number): Scrape {
   const value = (name: string) => metrics.value(name);

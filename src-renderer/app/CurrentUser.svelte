@@ -1,5 +1,5 @@
 <script lang="ts">
-// Shows who the app is logged in as, and links to that user's permissions.
+// Shows who the app is logged in as, and links to that user's permissions, or offers a required login.
 
 import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
@@ -14,14 +14,19 @@ const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(userMessages);
 const access = followAccess(() => ({ client: app.client, cluster }));
 
-const name = $derived(cluster.refusedUser === undefined ? access.user?.name : undefined);
+const isLoggedIn = $derived(cluster.refusedUser === undefined && !cluster.needsLogin);
+const name = $derived(isLoggedIn ? access.user?.name : undefined);
 const level = $derived.by(() => {
   if (!access.isRestricted) return 'full';
   return access.canWriteSome() ? 'limited' : 'readOnly';
 });
 </script>
 
-{#if name !== undefined}
+{#if cluster.needsLogin}
+  <button type="button" data-testid="title-login" onclick={() => app.logIn(cluster.id)}>
+    <Icon name="user" size={14} />{app.i18n.t('login.open')}
+  </button>
+{:else if name !== undefined}
   <button
     type="button"
     title={w(`about_${level}`, { name })}

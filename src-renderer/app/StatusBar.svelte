@@ -33,7 +33,7 @@ const isLeaderUnknown = $derived.by((): boolean => {
 });
 const findings = $derived(cluster === null || isLost ? [] : findingTexts(cluster, app.i18n));
 const role = $derived.by(() => {
-  if (isLost || isLeaderUnknown || isStopped || isStarting) return 'unknown';
+  if (isLost || isLeaderUnknown || isStopped || isStarting || cluster?.needsLogin) return 'unknown';
   if (isUnreachable) return 'down';
   if (isOnDatabase) return hasService ? 'serving' : 'waiting';
   return hasService ? 'leader' : 'candidate';
@@ -48,6 +48,7 @@ const leader = $derived.by(() => {
   if (overview === null) return '';
   if (isLost) return t('status.lost');
   if (isStopped) return t('status.stopped');
+  if (cluster?.needsLogin) return t('login.required');
   if (cluster !== null && isUnreachable) return t(outOfReachKey(cluster));
   if (cluster !== null && isStarting) return t(startingKey(cluster));
   if (isOnDatabase)

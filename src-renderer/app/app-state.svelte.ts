@@ -93,6 +93,8 @@ export class AppState implements AppContext {
     dialog: null,
     clusterId: null,
   });
+  /** The cluster that the user has chosen to log in to. This is separate from `dialog`, which stays open below it. */
+  loginClusterId = $state<string | null>(null);
   /** The query that the palette opens with. */
   paletteQuery = $state('');
   /** The clusters that are starting or stopping. */
@@ -358,6 +360,10 @@ export class AppState implements AppContext {
 
   secureCluster(): void {
     this.dialog = 'secure';
+  }
+
+  logIn(clusterId: string): void {
+    this.loginClusterId = clusterId;
   }
 
   showDiagnostics(): void {

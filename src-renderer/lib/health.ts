@@ -27,7 +27,7 @@ const HEALTH_TONES: Readonly<Record<ClusterHealth, Tone>> = {
 /** Returns the tone in which the shell shows a cluster. */
 export function clusterTone(cluster: ClusterSummary): Tone {
   if (isUnreliable(cluster.snapshot)) return 'warn';
-  const tone = HEALTH_TONES[cluster.health];
+  const tone = cluster.needsLogin ? 'warn' : HEALTH_TONES[cluster.health];
   return tone === 'danger' ? tone : (findingsTone(cluster.findings) ?? tone);
 }
 
@@ -44,6 +44,7 @@ export function findingTexts(
 
 /** Returns a cluster's state in a few words. For a degraded cluster, that is its worst finding. */
 export function statusText(cluster: ClusterSummary, i18n: I18n): string {
+  if (cluster.needsLogin) return i18n.t('login.required');
   switch (cluster.health) {
     case 'noQuorum':
       return i18n.t(leaderlessKey(cluster));
@@ -100,7 +101,7 @@ export function kindText(cluster: ClusterSummary, t: I18n['t']): string {
   return t(can(cluster, 'database') ? 'cluster.kindRemoteNodes' : 'cluster.kindRemote', { n });
 }
 
-/** Returns the status of an unusable cluster. Members that are up either reject the user or are learners. */
+/** Returns the status of an unusable cluster. Unless they require a login, members that are up are learners. */
 export function outOfReachKey({ upCount }: ClusterSummary) {
   return upCount > 0 ? ('cluster.refused' as const) : ('cluster.unreachable' as const);
 }

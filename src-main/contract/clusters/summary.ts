@@ -163,6 +163,8 @@ export interface ClusterSummary extends ClusterTraits, ClientSettings {
   quotaWarning?: QuotaWarning | undefined;
   /** The user that the app logs in as, if the password is missing or was rejected. */
   refusedUser?: string | undefined;
+  /** Set while the members respond, but reject requests because the login is missing or invalid. */
+  needsLogin?: true;
   /** Set if a required pasted key or certificate is locked or was not stored. */
   missingKey?: 'locked' | 'lost' | undefined;
   /** The most recent unexpected exit of a node; local clusters only. */

@@ -85,6 +85,14 @@ function summarize(
     .map(({ id, severity, member, title }) => ({ id, severity, member, title }));
   const hasNoQuorum = findings.some(({ id }) => id === 'no-quorum');
   const isImpaired = health === 'degraded' || (health === 'noQuorum' && !hasNoQuorum);
+  const upCount = members.filter(({ reach }) => reach === 'answers' || reach === 'refuses').length;
+  const isRejected =
+    tokens?.isRefused ||
+    sampler.probe.isUnauthenticated ||
+    members.some(({ reach, error }) => reach === 'refuses' && error !== null);
+  // A login cannot succeed during an outage, and the app logs in automatically after it has secured a cluster.
+  const canLogIn = upCount > 0 && health !== 'noQuorum' && health !== 'noDatabase';
+  const needsLogin = isRejected && canLogIn && traits.securing === undefined;
   return {
     id: sources.id,
     ...traits,
@@ -93,7 +101,7 @@ function summarize(
     ...(sampler.isOnDatabase ? { store: 'database' as const } : {}),
     endpoints: sources.endpoints(),
     nodeCount: members.length,
-    upCount: members.filter(({ reach }) => reach === 'answers' || reach === 'refuses').length,
+    upCount,
     unseenCount: members.filter(({ reach }) => reach === 'unseen').length,
     isMemberListKnown: sampler.hasMemberList,
     health,
@@ -101,6 +109,7 @@ function summarize(
     ...(isImpaired && isLeaderUnknown(sources, current) ? { isLeaderUnknown: true } : {}),
     ...lastCrashOf(members),
     ...(tokens?.isRefused ? { refusedUser: tokens.user } : {}),
+    ...(needsLogin ? { needsLogin: true as const } : {}),
     ...(missing === null ? {} : { missingKey: missing }),
     ...(quotaWarning === null ? {} : { quotaWarning }),
     alarms: [...new Set(members.flatMap((m) => warningsOf(m.status)))].filter(isAlarm),

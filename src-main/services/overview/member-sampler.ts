@@ -125,7 +125,13 @@ export class MemberSampler implements Disposable {
   /** Polls all members and the read probe, and calls `onResponse` as each request completes. */
   pollAll(onResponse: (hasChanged: boolean) => void): void {
     this.#statuses.poll(this.#options.members.current(), onResponse);
-    if (this.isProbed) void this.probe.run().then(() => onResponse(false));
+    if (this.isProbed || this.#mayHideLogin()) void this.probe.run().then(() => onResponse(false));
+  }
+
+  /** Older versions of etcd report their status without a login, so only a read shows that one is required. */
+  #mayHideLogin(): boolean {
+    const isOld = ({ status }: MemberFacts) => /^3\.[0-6]\./.test(status?.version ?? '');
+    return this.probe.isUnauthenticated || this.facts().some(isOld);
   }
 
   /** Reloads the member list, and resolves when every member has responded or failed since. */

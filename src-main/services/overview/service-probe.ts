@@ -2,6 +2,7 @@
  * Checks whether a cluster serves clients, regardless of which members the app can reach: a linearizable read succeeds
  * only if a quorum follows a leader.
  */
+import { CodedError } from '#base/errors.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { AdaptiveTimeout } from './adaptive-timeout.ts';
@@ -16,6 +17,8 @@ export class ServiceProbe {
   hasCompleted = false;
   /** When the last read succeeded; null if none has. */
   servedAtMs: number | null = null;
+  /** The last read was rejected for a missing or invalid login. */
+  isUnauthenticated = false;
   readonly #etcd: Pick<EtcdConnection, 'range'>;
   readonly #wallClockMs: () => number;
   /** The result of the last read; null if it was inconclusive. */
@@ -38,6 +41,7 @@ export class ServiceProbe {
   reset(): void {
     this.#isServed = null;
     this.hasCompleted = false;
+    this.isUnauthenticated = false;
   }
 
   async run(): Promise<void> {
@@ -50,7 +54,9 @@ export class ServiceProbe {
         { timeoutMs: TIMEOUT_FACTOR * this.#slowRead.ms },
       );
       this.#isServed = true;
+      this.isUnauthenticated = false;
     } catch (error) {
+      this.isUnauthenticated = error instanceof CodedError && error.code === 'Unauthenticated';
       this.#isServed = provesQuorum(error);
     } finally {
       if (this.#isServed) {

@@ -62,7 +62,8 @@ function reveal(entry: HTMLElement): void {
         <span class="mark" style:background="var(--mark-{cluster.color})"></span>
       {/if}
       <span class={['state', tone]}>
-        {#if tone === 'danger' || tone === 'warn'}<Icon name="alert" size={14} />
+        {#if cluster.needsLogin && !isStale}<Icon name="user" size={14} />
+        {:else if tone === 'danger' || tone === 'warn'}<Icon name="alert" size={14} />
         {:else if can(cluster, 'snapshot')}<Icon name="file" size={14} />
         {:else}<span class="dot"></span>{/if}
       </span>

@@ -8,6 +8,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import ExactText from '../ExactText.svelte';
 import Icon from '../Icon.svelte';
 import KubernetesWriteWarning from '../kubernetes/KubernetesWriteWarning.svelte';
+import LoginNotice from '../LoginNotice.svelte';
 import UnverifiedTls from '../UnverifiedTls.svelte';
 import Dialog from './Dialog.svelte';
 import { writeMessages } from './write-messages.ts';
@@ -39,6 +40,7 @@ const target = $derived(cluster ?? app.cluster);
       {#if target.skipsTlsVerification}<UnverifiedTls />{/if}
     {/if}
   {/snippet}
+  {#if target !== null}<LoginNotice cluster={target} text={app.i18n.t('login.formText')} />{/if}
   <KubernetesWriteWarning cluster={target} {places} />
   {@render children()}
 </Dialog>

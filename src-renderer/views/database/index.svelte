@@ -1,4 +1,5 @@
 <script lang="ts">
+import CallError from '#components/CallError.svelte';
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
@@ -44,6 +45,7 @@ const downWorkers = $derived(
 const sentence = $derived.by(() => {
   if (view === null) return { lead: '', rest: w('loading') };
   if (cluster.health === 'stopped') return { lead: w('statusStopped'), rest: '' };
+  if (cluster.needsLogin) return { lead: t('login.required'), rest: '' };
   if (cluster.health === 'unreachable') return { lead: w('statusUnreachable'), rest: '' };
   if (downWorkers > 0)
     return { lead: w('statusWorkers', { n: downWorkers }), rest: w('statusWorkersRest') };
@@ -110,8 +112,8 @@ onMount(() => {
           onclick={() => void model.confirmRemoval()}>{w('doRemove', { node: name })}</Button>
       {/snippet}
     </Notice>
-  {:else if model.actionError !== null}
-    <Notice tone="danger" testid="database-refusal">{errorText(model.actionError)}</Notice>
+  {:else}
+    <CallError call={model.call} testid="database-refusal" />
   {/if}
   {#if view !== null}
     <div class="parts" {@attach scroll.attach}>

@@ -63,6 +63,7 @@ function textOf(why: Refusal | null): string | null {
   if (why === 'denied') return writeText('notAllowed', { user: access.user?.name ?? '' });
   if (why === 'noQuorum') return w('refuseNoQuorum');
   if (why === 'noDatabase') return t('cluster.noDatabase');
+  if (why === 'login') return t('login.required');
   if (why === 'unreachable') return t('cluster.unreachableWhy');
   return why === 'past' ? pastMessages('readOnly') : null;
 }
@@ -188,7 +189,8 @@ function leave(): void {
   {ondrop}
 >
   <KeysHead {model} {cluster} {actions} {refusal} />
-  {#if outage !== null && pages.loaded}
+  <!-- The shell shows the notice for a required login. -->
+  {#if outage !== null && outage !== 'login' && pages.loaded}
     <Notice
       tone={outage === 'stopped' ? 'plain' : 'warn'}
       testid="keys-{outage}"

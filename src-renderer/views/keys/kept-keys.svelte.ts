@@ -46,7 +46,19 @@ export function keepKeys(
   void drafts.attach(kept.model.browser.editor).then((n) => {
     if (n > 0) app.toasts.done(app.i18n.messages(keyDetailMessages)('restoredDrafts', { n }));
   });
+  const last = app.keep(cluster.id, 'last keys', () => new LastShown());
+  if (last.model !== null && last.user !== cluster.user) kept.model.takeFormsOf(last.model);
+  last.model = kept.model;
+  last.user = cluster.user;
   return kept;
+}
+
+/** The model that the view showed last, and its user. */
+class LastShown implements RetainedState {
+  model: KeysModel | null = null;
+  user: string | undefined;
+
+  dispose(): void {}
 }
 
 /** Its effects outlast the view, because a save can finish after the user has left. */

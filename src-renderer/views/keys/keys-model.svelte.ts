@@ -51,6 +51,7 @@ export type Refusal =
   | 'noQuorum'
   | 'noDatabase'
   | 'unreachable'
+  | 'login'
   | 'denied'
   | 'past';
 
@@ -118,8 +119,9 @@ export class KeysModel {
   }
 
   /** The cluster's outage state. `stale` means that there is no quorum, but a member can still serve its local data. */
-  readonly outage: 'stopped' | 'stale' | 'gone' | null = $derived.by(() => {
-    const { health, upCount } = this.#cluster();
+  readonly outage: 'stopped' | 'stale' | 'gone' | 'login' | null = $derived.by(() => {
+    const { health, upCount, needsLogin } = this.#cluster();
+    if (needsLogin) return 'login';
     if (health === 'stopped') return 'stopped';
     if (health === 'noQuorum') return upCount > 0 ? 'stale' : 'gone';
     return health === 'unreachable' || health === 'noDatabase' ? 'gone' : null;
@@ -133,9 +135,10 @@ export class KeysModel {
 
   /** The reason that writes are disabled, ignoring whether a past revision is shown. */
   readonly presentRefusal: Refusal | null = $derived.by(() => {
-    const { health, readOnly } = this.#cluster();
+    const { health, readOnly, needsLogin } = this.#cluster();
     if (health === 'stopped') return 'stopped';
     if (readOnly || !can(this.#cluster(), 'write')) return 'readOnly';
+    if (needsLogin) return 'login';
     if (!this.access.canWriteSome()) return 'denied';
     const isLost = health === 'noQuorum' || health === 'noDatabase' || health === 'unreachable';
     return isLost ? health : null;
@@ -208,6 +211,18 @@ export class KeysModel {
   async enter(params: ViewParams): Promise<void> {
     const refreshed = this.#hasListed ? this.browser.refresh() : undefined;
     await Promise.all([refreshed, this.go(params)]);
+  }
+
+  /** Takes over the unfinished forms of the model that this one replaces after a login, but nothing that it has read. */
+  takeFormsOf(previous: KeysModel): void {
+    this.#newKey = previous.#newKey;
+    this.txnDraft.load(previous.txnDraft.text);
+    const { dialog } = previous;
+    if (dialog?.kind === 'review') this.reviewChanges();
+    else if (dialog?.kind !== 'delete' && dialog?.kind !== 'restore') this.dialog = dialog;
+    // A preview shows keys that the previous user could read.
+    const run = dialog?.kind === 'bulk' ? dialog.model : dialog?.kind === 'import' && dialog.run;
+    if (run && run.phase === 'checked') run.startCheck();
   }
 
   /** Stops what must not outlast the view. The search, the selection and unfinished forms stay. */

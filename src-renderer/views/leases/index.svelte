@@ -3,6 +3,7 @@ import { onMount, tick, untrack } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { isLockKey } from '#contract/leases/lock-keys.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
@@ -54,6 +55,7 @@ const refusal = $derived.by(() => {
   if (isStopped) return w('stoppedNotice');
   if (cluster.readOnly) return app.i18n.t('cluster.readOnlyWhy');
   if (hasNoDatabase) return app.i18n.t('cluster.noDatabase');
+  if (cluster.needsLogin) return app.i18n.t('login.required');
   if (cluster.health === 'unreachable') return app.i18n.t('cluster.unreachableWhy');
   return hasNoQuorum ? w('grantNoQuorum') : '';
 });
@@ -61,10 +63,10 @@ const locksSentence = $derived.by(() => {
   const { list, items } = locks;
   if (list === null) return '';
   const waiting = items.reduce((sum, lock) => sum + lock.waiting, 0);
-  const overdue = items.filter(({ isOverdue }) => isOverdue).length;
+  const stopped = items.filter(({ hasMissedRenewal }) => hasMissedRenewal).length;
   return joinSentences(
     ...(items.length > 0 ? [l('summary', { held: items.length, waiting })] : []),
-    ...(overdue > 0 ? [l('overdue', { n: overdue })] : []),
+    ...(stopped > 0 ? [l('stopped', { n: stopped })] : []),
     ...(list.checked < list.leases
       ? [l('checking', { checked: list.checked, leases: list.leases })]
       : []),
@@ -81,6 +83,7 @@ const sentence = $derived.by(() => {
   const keys = keysText(table.keyCount);
   const isKnown = table.keysReadCount === table.livingCount;
   const parts = [isKnown ? w('statusSummary', { leases, keys }) : w('statusLeases', { leases })];
+  if (table.overdueCount > 0) parts.push(w('statusOverdue', { n: table.overdueCount }));
   if (table.isPart) return joinSentences(...parts);
   if (table.readCount < table.livingCount) {
     parts.push(w('statusReading', { count: table.readCount, total: table.livingCount }));
@@ -140,7 +143,7 @@ usePlace({
     table.query = search;
     table.filter = filter === 'expiring' || filter === 'noKeys' ? filter : 'all';
     if (id === undefined) model.close();
-    else model.open(id);
+    else model.openNamed(id);
   },
   steps: ['tab', 'id'],
 });
@@ -252,7 +255,7 @@ function keysText(count: number): string {
       granting = false;
       // Open the new lease, so that the user can copy its ID.
       model.open(id);
-      app.toasts.done(w('granted1', { id, ttl: formatTtl(ttl, app.i18n.language) }));
+      app.toasts.done(w('granted1', { id: formatLeaseId(id), ttl: formatTtl(ttl, app.i18n.language) }));
     }}
     onclose={() => (granting = false)}
   />

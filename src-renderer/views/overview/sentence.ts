@@ -27,6 +27,7 @@ export interface SentenceContext {
 
 export function sentenceOf(context: SentenceContext): Sentence {
   const { cluster, overview, w } = context;
+  if (cluster.needsLogin) return { tone: 'warn', lead: w('leadLogin'), rest: '' };
   switch (cluster.health) {
     case 'stopped': {
       const rest = w(can(cluster, 'database') ? 'dbStopped' : 'summaryStopped');

@@ -47,7 +47,7 @@ const emptyText = $derived.by(() => {
 
 {#if isDamaged}<Notice tone="warn">{w('damaged')}</Notice>{/if}
 {#if isUnconfirmed}<Notice tone="warn">{w('unconfirmed')}</Notice>{/if}
-{#if log?.shown && cluster.health === 'unreachable'}<Notice tone="warn">{w('unreachable')}</Notice>{/if}
+{#if log?.shown && cluster.health === 'unreachable' && !cluster.needsLogin}<Notice tone="warn">{w('unreachable')}</Notice>{/if}
 {#if error !== null && model.rows.length > 0}
   <Notice tone="warn" action={retry} testid="history-failed">{w('incomplete', { error: errorText(error) })}</Notice>
 {:else if error !== null}

@@ -70,6 +70,8 @@ $effect(() => {
   <EmptyState title={viewMessages('stoppedTitle')} text={viewMessages('stoppedText')} testid="keys-stopped">
     <Button onclick={() => app.navigate('overview')}>{viewMessages('openOverview')}</Button>
   </EmptyState>
+{:else if !pages.loaded && model.outage === 'login'}
+  <EmptyState title={app.i18n.t('login.required')} testid="keys-login" />
 {:else if isLoading}
   <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewMessages('statusLoading')} />
 {:else if scanProblem !== null && !isDenied(scanProblem)}
@@ -102,9 +104,6 @@ $effect(() => {
   </EmptyState>
 {:else if !pages.loaded && pages.problem !== null}
   <EmptyState title={viewMessages('listFailed')} text={errorText(pages.problem)} testid="keys-failed">
-    {#if asCallError(pages.problem).code === 'Unauthenticated' && model.isLive}
-      <Button variant="primary" onclick={() => app.navigate('users')}>{app.i18n.t('nav.users')}</Button>
-    {/if}
     <Button onclick={() => void pages.retry()}>{viewMessages('retry')}</Button>
   </EmptyState>
 {:else if !pages.loaded}

@@ -3,6 +3,7 @@ import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import EmptyState from '#components/EmptyState.svelte';
+import LoginNotice from '#components/LoginNotice.svelte';
 import ToastHost from '#components/overlays/ToastHost.svelte';
 import type { AppCommand } from '#contract/app/app.ts';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
@@ -255,7 +256,10 @@ onMount(() => {
       <ConnectionNotice {app} />
     {/if}
     <LostSnapshots {app} />
-    {#if cluster !== null && route.kind === 'cluster'}<IdentityNotice {app} {cluster} />{/if}
+    {#if cluster !== null && route.kind === 'cluster'}
+      <IdentityNotice {app} {cluster} />
+      {#if view !== 'users'}<LoginNotice {cluster} text={app.i18n.t('login.staleText')} />{/if}
+    {/if}
     <div class="view-place">
       {#if route.kind === 'add'}
         <AddCluster {app} />
@@ -311,7 +315,7 @@ onMount(() => {
     <SecureClusterDialog {app} cluster={about} />
   {/if}
 {/if}
-{#if cluster !== null}<LoginDialog {app} {cluster} hasOwnForm={view === 'users'} />{/if}
+<LoginDialog {app} hasOwnForm={view === 'users'} />
 <SecretsDialog {app} />
 <SshQuestionDialog {app} />
 <PluginOutputDialog client={app.client} />

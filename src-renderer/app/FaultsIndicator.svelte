@@ -1,7 +1,7 @@
 <script lang="ts">
 // Shows in the title bar that faults are injected, so that nobody leaves them on by mistake.
 
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -14,7 +14,7 @@ const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
 const w = useMessages(raftMessages);
 
-let isHealing = $state(false);
+const healing = new Call();
 const texts = $derived(
   faultTexts(
     (app.overview.current?.nodes ?? []).map(({ name, process }) => ({
@@ -33,16 +33,12 @@ function showFaults(): void {
   else app.navigate('overview');
 }
 
-async function heal(): Promise<void> {
-  isHealing = true;
-  try {
-    // A stopped node is not counted as a fault here, so it must not be started.
-    await app.client.call('faults.heal', { clusterId: cluster.id, startNodes: false });
-  } catch (error) {
-    app.toasts.failed(errorText(error));
-  } finally {
-    isHealing = false;
-  }
+function heal(): void {
+  const clusterId = cluster.id;
+  // A stopped node is not counted as a fault here, so it must not be started.
+  void healing.write({ action: 'faults.heal', clusterId }, () =>
+    app.client.call('faults.heal', { clusterId, startNodes: false }),
+  );
 }
 </script>
 
@@ -53,10 +49,10 @@ async function heal(): Promise<void> {
     </button>
     <Button
       size="sm"
-      busy={isHealing}
+      busy={healing.isRunning}
       title={t('faults.healWhat')}
       testid="title-heal"
-      onclick={() => void heal()}>{t('faults.heal')}</Button>
+      onclick={heal}>{t('faults.heal')}</Button>
   </div>
 {/if}
 

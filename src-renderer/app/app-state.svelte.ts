@@ -1,4 +1,5 @@
 import { untrack } from 'svelte';
+import { Call, type Write } from '#api/call.svelte.ts';
 import { type ContractClient, errorText, isPortTaken } from '#api/client.ts';
 import type { AppCommand, AppInfo } from '#contract/app/app.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -97,8 +98,8 @@ export class AppState implements AppContext {
   loginClusterId = $state<string | null>(null);
   /** The query that the palette opens with. */
   paletteQuery = $state('');
-  /** The clusters that are starting or stopping. */
-  busyClusters = $state.raw<ReadonlySet<string>>(new Set());
+  /** The call that starts or stops each cluster. */
+  readonly #powerCalls = new Map<string, Call>();
   /** The local time, updated once a second. */
   clockMs = $state(Date.now());
   /** View state that outlives its view, by view and cluster. */
@@ -382,9 +383,9 @@ export class AppState implements AppContext {
       if (next === undefined) this.router.go({ kind: 'add' });
       else this.goTo(next.id, 'overview');
     }
-    this.client.call('snapshots.close', { clusterId }).catch((error: unknown) => {
-      this.toasts.failed(errorText(error));
-    });
+    void new Call().write({ action: 'snapshots.close', clusterId }, () =>
+      this.client.call('snapshots.close', { clusterId }),
+    );
   }
 
   get firstSteps(): FirstSteps | null {
@@ -437,31 +438,29 @@ export class AppState implements AppContext {
    * needs a confirmation.
    */
   async power(clusterId: string, on: boolean, otherPorts = false): Promise<void> {
-    if (this.busyClusters.has(clusterId)) return;
     if (!on && this.clusters.byId(clusterId)?.throwAway === true) {
       this.#opened = { dialog: 'remove', clusterId };
       return;
     }
-    this.busyClusters = new Set([...this.busyClusters, clusterId]);
-    try {
-      if (on) await this.client.call('clusters.start', { clusterId, otherPorts });
-      else await this.client.call('clusters.stop', { clusterId });
-    } catch (error) {
-      const run = () => void this.power(clusterId, true, true);
-      const action = { label: this.i18n.t('cluster.otherPorts'), run };
-      this.toasts.failed(errorText(error), isPortTaken(error) ? action : undefined);
-    } finally {
-      this.busyClusters = new Set([...this.busyClusters].filter((id) => id !== clusterId));
-    }
+    const call = this.#powerCalls.get(clusterId) ?? new Call();
+    this.#powerCalls.set(clusterId, call);
+    const run = () => void this.power(clusterId, true, true);
+    const write: Write = {
+      action: on ? 'clusters.start' : 'clusters.stop',
+      clusterId,
+      offer: (error) =>
+        isPortTaken(error) ? { label: this.i18n.t('cluster.otherPorts'), run } : undefined,
+    };
+    await call.write(write, () =>
+      on
+        ? this.client.call('clusters.start', { clusterId, otherPorts })
+        : this.client.call('clusters.stop', { clusterId }),
+    );
   }
 
   async loadInfo(): Promise<void> {
-    try {
-      this.info = await this.client.call('app.info', {});
-    } catch {
-      // The info is optional, and is requested again after the next connection.
-      this.info = null;
-    }
+    // The info is optional, and is requested again after the next connection.
+    this.info = await this.client.call('app.info', {}).catch(() => null);
   }
 
   dispose(): void {

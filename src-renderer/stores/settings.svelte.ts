@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { Settings } from '#contract/app/app.ts';
 import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
@@ -7,7 +8,8 @@ const COPY_KEY = 'raftdeck.settings';
 /** The main process stores the settings. A copy in localStorage gives the first frame the right theme. */
 export class SettingsStore {
   current = $state.raw<Settings>(DEFAULT_SETTINGS);
-  error = $state.raw<unknown>(null);
+  /** The latest load or change. */
+  readonly call = new Call();
   readonly #client: Pick<ContractClient, 'call'>;
   readonly #storage: Pick<Storage, 'getItem' | 'setItem'>;
 
@@ -18,28 +20,25 @@ export class SettingsStore {
   }
 
   async load(): Promise<void> {
-    try {
-      this.#take(await this.#client.call('settings.get', {}));
-    } catch (error) {
-      this.error = error;
-    }
+    const result = await this.call.read(() => this.#client.call('settings.get', {}));
+    if (result.ok) this.#take(result.value);
   }
 
   /** Applies a change immediately, and rolls it back if it cannot be saved. */
   async set(change: Partial<Settings>): Promise<void> {
     const before = this.current;
     this.current = { ...before, ...change };
-    try {
-      this.#take(await this.#client.call('settings.set', change));
-    } catch (error) {
-      this.current = before;
-      this.error = error;
-    }
+    // An earlier change continues, and must not cause this one to be skipped.
+    this.call.reset();
+    const result = await this.call.write({ action: 'settings.set', clusterId: null }, () =>
+      this.#client.call('settings.set', change),
+    );
+    if (result.ok) this.#take(result.value);
+    else this.current = before;
   }
 
   #take(settings: Settings): void {
     this.current = settings;
-    this.error = null;
     this.#storage.setItem(COPY_KEY, JSON.stringify(settings));
   }
 }

@@ -200,7 +200,7 @@ describe('SettingsStore', () => {
     fake.lastCall('settings.set').reject(new ContractCallError('DataDir', 'disk full'));
     await refused;
     expect(store.current.theme).toBe('dark');
-    expect(store.error).toMatchObject({ code: 'DataDir' });
+    expect(store.call.error).toMatchObject({ code: 'DataDir' });
   });
 });
 

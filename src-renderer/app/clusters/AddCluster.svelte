@@ -62,7 +62,7 @@ function connect(event: SubmitEvent): void {
       <h2 id="add-local">{t('add.local')}</h2>
       <p class="about">{t('add.localText')}</p>
     </div>
-    <form onsubmit={submitLocal} oninput={() => (local.failure = null)}>
+    <form onsubmit={submitLocal} oninput={() => local.call.isRunning || local.call.reset()}>
       <div class="fields">
         <TextField
           bind:value={local.name}
@@ -97,7 +97,7 @@ function connect(event: SubmitEvent): void {
           <Button
             type="submit"
             variant="primary"
-            busy={local.busy}
+            busy={local.call.isRunning}
             busyLabel={t('add.starting')}
             kbd="Enter"
             testid="local-start">{t('add.startDo')}</Button>
@@ -112,7 +112,9 @@ function connect(event: SubmitEvent): void {
         {/if}
       </p>
       <LocalOptionFields options={local.options} />
-      {#if local.failure !== null}<p class="note t-danger" role="alert">{local.failure}</p>{/if}
+      {#if local.call.error !== null}
+        <p class="note t-danger" role="alert" {@attach local.call.shown}>{local.call.errorText}</p>
+      {/if}
     </form>
   </section>
 

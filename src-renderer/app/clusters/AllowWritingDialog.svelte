@@ -16,6 +16,7 @@ async function submit(): Promise<void> {
 <ClusterFormDialog
   {app}
   dialog="allowWriting"
+  action="clusters.setReadOnly"
   title={t('cluster.allowTitle', { name: clusterLabel(cluster, app.i18n) })}
   testid="allow-writing"
   submitLabel={t('cluster.allowDo')}

@@ -33,6 +33,7 @@ async function submit(): Promise<void> {
 <ClusterFormDialog
   {app}
   dialog="clone"
+  action="clusters.clone"
   title={w('cloneTitle', { name: cluster.name })}
   intro={w('cloneIntro', { name: cluster.name })}
   testid="clone-cluster"

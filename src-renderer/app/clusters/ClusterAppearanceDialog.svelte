@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import type { ClusterColor } from '#contract/clusters/appearance.ts';
@@ -50,12 +50,10 @@ function onopen(): void {
 
 /** Saves the new order of the clusters immediately. */
 async function move(clusterIds: readonly string[]): Promise<void> {
-  try {
-    await app.client.call('clusters.arrange', { clusterIds: [...clusterIds] });
-    isMoved = true;
-  } catch (error) {
-    app.toasts.failed(errorText(error));
-  }
+  const { ok } = await new Call().write({ action: 'clusters.arrange', clusterId: cluster.id }, () =>
+    app.client.call('clusters.arrange', { clusterIds: [...clusterIds] }),
+  );
+  if (ok) isMoved = true;
 }
 
 async function submit(): Promise<void> {
@@ -72,6 +70,7 @@ async function submit(): Promise<void> {
 <ClusterFormDialog
   {app}
   dialog="look"
+  action="clusters.setLook"
   title={w('lookTitle', { name: clusterLabel(cluster, app.i18n) })}
   testid="cluster-look"
   submitLabel={w('save')}

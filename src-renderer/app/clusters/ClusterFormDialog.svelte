@@ -1,8 +1,8 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import { errorText } from '#api/client.ts';
+import { Call, type Write } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
-import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
 import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -11,6 +11,8 @@ interface Props {
   app: AppState;
   /** The dialog is open while `app.dialog` has this value. */
   dialog: NonNullable<AppState['dialog']>;
+  /** Names the change in the toast of a failure that the dialog cannot show. */
+  action: Write['action'];
   title: string;
   intro?: string | undefined;
   testid: string;
@@ -32,6 +34,7 @@ interface Props {
 const {
   app,
   dialog,
+  action,
   title,
   intro,
   testid,
@@ -47,15 +50,15 @@ const {
 }: Props = $props();
 const t = useT();
 
-let busy = $state(false);
-let failure = $state<string | null>(null);
+const call = new Call();
+const busy = $derived(call.isRunning);
 
 const open = $derived(app.dialog === dialog);
 
 // Resets the form each time the dialog opens.
 $effect(() => {
   if (!open) return;
-  failure = null;
+  call.reset();
   untrack(() => onopen?.());
 });
 
@@ -66,27 +69,19 @@ function close(): void {
 
 async function onsubmit(event: Event): Promise<void> {
   event.preventDefault();
-  if (busy || invalid || unchanged) return;
-  busy = true;
-  failure = null;
-  try {
-    await submit();
-    close();
-  } catch (error) {
-    failure = errorText(error);
-  } finally {
-    busy = false;
-  }
+  if (invalid || unchanged) return;
+  const { ok } = await call.write({ action, clusterId: app.dialogCluster?.id ?? null }, submit);
+  if (ok) close();
 }
 </script>
 
 <Dialog {open} {title} {intro} {testid} width="440px" locked={busy} isLeft={app.hasLeftDialogCluster} onclose={close}>
-  <form {onsubmit} oninput={() => (failure = null)}>
+  <form {onsubmit} oninput={() => busy || call.reset()}>
     {@render children()}
     <!-- Makes Enter submit the form, because the buttons are outside it. -->
     <input type="submit" hidden />
   </form>
-  {#if failure !== null}<Notice tone="danger">{failure}</Notice>{/if}
+  <CallError {call} />
   {#snippet footer()}
     <Button disabled={busy} onclick={close}>{t('common.cancel')}</Button>
     <Button

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
 import CodeLine from '#components/commands/CodeLine.svelte';
 import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -64,12 +64,12 @@ async function certify(isWanted: boolean): Promise<void> {
   const { [name]: _, ...others } = files;
   files = others;
   if (!isWanted) return;
-  try {
-    const { path } = await app.client.call('users.certificate', { clusterId: cluster.id, name });
-    files = { ...files, [name]: path };
-  } catch (error) {
-    app.toasts.failed(errorText(error));
-  }
+  const clusterId = cluster.id;
+  const write = { action: 'users.certificate', clusterId, subject: name } as const;
+  const result = await new Call().write(write, () =>
+    app.client.call('users.certificate', { clusterId, name }),
+  );
+  if (result.ok) files = { ...files, [name]: result.value.path };
 }
 </script>
 

@@ -22,6 +22,7 @@ async function submit(): Promise<void> {
 <ClusterFormDialog
   {app}
   dialog="database"
+  action="clusters.setDatabase"
   title={w('changeDatabaseTitle', { name: cluster.name })}
   intro={w('changeDatabaseText')}
   testid="change-database"

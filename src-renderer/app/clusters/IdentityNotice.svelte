@@ -1,5 +1,6 @@
 <!-- Shown above every view of a cluster that has been replaced, or that has an address of another cluster. -->
 <script lang="ts">
+import { Call } from '#api/call.svelte.ts';
 import { ContractCallError, errorText } from '#api/errors.ts';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
@@ -14,9 +15,10 @@ const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(identityMessages);
 
 function dismiss(): void {
-  app.client
-    .call('clusters.dismissReplacement', { clusterId: cluster.id })
-    .catch((error: unknown) => app.toasts.failed(errorText(error)));
+  const clusterId = cluster.id;
+  void new Call().write({ action: 'clusters.dismissReplacement', clusterId }, () =>
+    app.client.call('clusters.dismissReplacement', { clusterId }),
+  );
 }
 </script>
 

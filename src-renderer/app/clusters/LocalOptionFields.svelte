@@ -59,13 +59,13 @@ const isOnDatabase = $derived(options.engine === 'database');
             error={options.path !== '' && options.pathProblem !== null ? w(options.pathProblem) : null}
             oninput={() => {
               options.checked = null;
-              options.engineFailure = null;
+              options.clearEngineFailure();
             }}
             testid="local-engine-path"
           />
           <Button
             size="sm"
-            busy={options.checking}
+            busy={options.checking.isRunning}
             busyLabel={w('engineChecking')}
             disabled={options.pathProblem !== null}
             testid="local-engine-check"
@@ -94,7 +94,7 @@ const isOnDatabase = $derived(options.engine === 'database');
           />
         </div>
       {/if}
-      {#if options.engineFailure !== null && !isOnDatabase}
+      {#if options.engineFailure !== '' && !isOnDatabase}
         <p class="xs t-danger" role="alert">{options.engineFailure}</p>
       {/if}
       {#if isOnDatabase}

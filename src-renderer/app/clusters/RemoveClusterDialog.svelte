@@ -1,5 +1,6 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
@@ -16,10 +17,11 @@ const t = useT();
 const w = useMessages(localClusterMessages);
 
 let deleteData = $state(false);
-let busy = $state(false);
-let failure = $state<string | null>(null);
+const call = new Call();
+const busy = $derived(call.isRunning);
 
 const open = $derived(app.dialog === 'remove');
+const isTemporary = $derived(cluster.throwAway);
 const hasProcesses = $derived(can(cluster, 'processes'));
 const isOnDatabase = $derived(hasProcesses && can(cluster, 'database'));
 const title = $derived.by(() => {
@@ -47,33 +49,27 @@ const dataText = $derived.by(() => {
 // Resets the choice each time the dialog opens.
 $effect(() => {
   if (!open) return;
-  deleteData = cluster.throwAway;
-  failure = null;
+  deleteData = isTemporary;
+  call.reset();
 });
 
 async function remove(): Promise<void> {
-  busy = true;
-  failure = null;
   const { id } = cluster;
-  try {
-    const { leftover } = await app.client.call('clusters.remove', {
-      clusterId: id,
-      deleteData: hasProcesses && (deleteData || isOnDatabase),
-    });
-    if (leftover !== undefined) app.toasts.failed(w('filesRemain', { folder: leftover }));
-    app.dialog = null;
-    const { route } = app.router;
-    if (route.kind !== 'cluster' || route.clusterId !== id) return;
-    // The home route could redirect to the removed cluster, which may still be in the list.
-    const { locals, remotes } = app.clusters;
-    const next = [...locals, ...remotes].find((other) => other.id !== id);
-    if (next === undefined) app.router.go({ kind: 'add' });
-    else app.router.toView(next.id, 'overview');
-  } catch (error) {
-    failure = errorText(error);
-  } finally {
-    busy = false;
-  }
+  const input = { clusterId: id, deleteData: hasProcesses && (deleteData || isOnDatabase) };
+  const result = await call.write({ action: 'clusters.remove', clusterId: id }, () =>
+    app.client.call('clusters.remove', input),
+  );
+  if (!result.ok) return;
+  const { leftover } = result.value;
+  if (leftover !== undefined) app.toasts.failed(w('filesRemain', { folder: leftover }));
+  if (app.dialog === 'remove') app.dialog = null;
+  const { route } = app.router;
+  if (route.kind !== 'cluster' || route.clusterId !== id) return;
+  // The home route could redirect to the removed cluster, which may still be in the list.
+  const { locals, remotes } = app.clusters;
+  const next = [...locals, ...remotes].find((other) => other.id !== id);
+  if (next === undefined) app.router.go({ kind: 'add' });
+  else app.router.toView(next.id, 'overview');
 }
 </script>
 
@@ -108,7 +104,7 @@ async function remove(): Promise<void> {
       {t('cluster.deleteData')}
     </Checkbox>
   {/if}
-  {#if failure !== null}<p class="sm t-danger" role="alert">{failure}</p>{/if}
+  <CallError {call} />
   {#snippet footer()}
     <span data-autofocus>
       <Button

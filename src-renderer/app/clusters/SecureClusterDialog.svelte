@@ -1,4 +1,5 @@
 <script lang="ts">
+import { Call } from '#api/call.svelte.ts';
 import type { ConnectedProgram } from '#contract/clusters/local.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
@@ -17,35 +18,32 @@ let isStopped = $state(false);
 let programs = $state.raw<ConnectedProgram[] | null | undefined>(undefined);
 /** The users other than root that have write permission. */
 let writers = $state.raw<string[]>([]);
+const programsCall = new Call();
+const usersCall = new Call();
 
 function onopen(): void {
   isSecure = cluster.certificates !== undefined;
   programs = undefined;
   writers = [];
   isStopped = cluster.health === 'stopped';
-  const input = { clusterId: cluster.id };
-  // A response may arrive after the dialog was reopened for another cluster.
-  const isCurrent = () => input.clusterId === cluster.id;
-  app.client.call('clusters.programs', input).then(
-    (found) => {
-      if (isCurrent()) programs = found;
-    },
-    () => {
-      if (isCurrent()) programs = null;
-    },
-  );
+  void readPrograms(cluster.id);
   // Another process may be using the ports of a stopped cluster.
-  if (isStopped) return;
-  app.client.call('users.table', input).then(
-    (table) => {
-      if (!isCurrent()) return;
-      writers = table.users
-        .map(({ name }) => name)
-        .filter((name) => name !== ROOT && canWrite(name, table));
-    },
-    // Users cannot be listed without a leader.
-    () => {},
-  );
+  if (isStopped) usersCall.reset();
+  else void readWriters(cluster.id);
+}
+
+async function readPrograms(clusterId: string): Promise<void> {
+  const result = await programsCall.read(() => app.client.call('clusters.programs', { clusterId }));
+  if (result.ok) programs = result.value;
+  else if (result.error !== null) programs = null;
+}
+
+async function readWriters(clusterId: string): Promise<void> {
+  const result = await usersCall.read(() => app.client.call('users.table', { clusterId }));
+  // Users cannot be listed without a leader.
+  if (!result.ok) return;
+  const names = result.value.users.map(({ name }) => name);
+  writers = names.filter((name) => name !== ROOT && canWrite(name, result.value));
 }
 
 async function submit(): Promise<void> {
@@ -60,6 +58,7 @@ async function submit(): Promise<void> {
 <ClusterFormDialog
   {app}
   dialog="secure"
+  action={isSecure ? 'clusters.unsecure' : 'clusters.secure'}
   title={w(isSecure ? 'unsecureTitle' : 'secureTitle', { name: cluster.name })}
   intro={w(isSecure ? 'unsecureIntro' : 'secureIntro')}
   testid="secure-cluster"

@@ -1,4 +1,5 @@
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 import { LocalOptions } from './local-options.svelte.ts';
@@ -28,8 +29,7 @@ export class LocalForm {
   nodes = $state<NodeCount>('3');
   /** Empty selects free ports. */
   port = $state('');
-  busy = $state(false);
-  failure = $state<string | null>(null);
+  readonly call = new Call();
   readonly options: LocalOptions;
   readonly portProblem = $derived.by((): PortProblem | null => {
     const text = this.port.trim();
@@ -45,25 +45,20 @@ export class LocalForm {
     this.name = name;
   }
 
-  /** Returns the new cluster. Returns null if a field is invalid or the call failed, which sets `failure`. */
+  /** Returns the new cluster. Returns null if a field is invalid or the call failed. */
   async submit(others: readonly ClusterSummary[]): Promise<ClusterSummary | null> {
     const isInvalid = this.portProblem !== null || this.options.isInvalid;
-    if (this.busy || nameProblem(this.name, others) !== null || isInvalid) return null;
-    this.busy = true;
-    this.failure = null;
-    const port = this.port.trim();
-    try {
-      return await this.#client.call('clusters.createLocal', {
-        name: this.name.trim(),
+    if (nameProblem(this.name, others) !== null || isInvalid) return null;
+    const [name, port] = [this.name.trim(), this.port.trim()];
+    const write = { action: 'clusters.createLocal', clusterId: null, subject: name } as const;
+    const result = await this.call.write(write, () =>
+      this.#client.call('clusters.createLocal', {
+        name,
         nodes: Number(this.nodes) as 1 | 3 | 5 | 7,
         ...(port === '' ? {} : { basePort: Number(port) }),
         ...this.options.input(),
-      });
-    } catch (error) {
-      this.failure = errorText(error);
-      return null;
-    } finally {
-      this.busy = false;
-    }
+      }),
+    );
+    return result.ok ? result.value : null;
   }
 }

@@ -23,7 +23,7 @@ describe('LocalForm', () => {
     form.nodes = '5';
     form.port = '3000';
     const done = form.submit(others);
-    expect(form.busy).toBe(true);
+    expect(form.call.isRunning).toBe(true);
     expect(fake.lastCall('clusters.createLocal').input).toEqual({
       name: 'lab',
       nodes: 5,
@@ -31,7 +31,7 @@ describe('LocalForm', () => {
     });
     fake.lastCall('clusters.createLocal').resolve(summary({ id: 'new' }));
     expect(await done).toMatchObject({ id: 'new' });
-    expect(form.busy).toBe(false);
+    expect(form.call.isRunning).toBe(false);
   });
 
   it('sends nothing while a field is invalid, and shows an error from the main process', async () => {
@@ -48,6 +48,6 @@ describe('LocalForm', () => {
     const error = new ContractCallError('PortInUse', 'port 2379 is taken', 'Choose another.');
     fake.lastCall('clusters.createLocal').reject(error);
     expect(await done).toBeNull();
-    expect(form.failure).toBe('Port 2379 is taken. Choose another.');
+    expect(form.call.errorText).toBe('Port 2379 is taken. Choose another.');
   });
 });

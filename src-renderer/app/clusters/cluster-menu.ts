@@ -1,4 +1,5 @@
-import { asCallError, errorText } from '#api/client.ts';
+import { Call, type Write } from '#api/call.svelte.ts';
+import { asCallError } from '#api/client.ts';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import type { CallInput, CallName } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -174,19 +175,22 @@ function distinctItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
 }
 
 /** Makes a call and shows a toast if it fails. `done` is the toast for success. */
-async function change<N extends CallName>(
+async function change<N extends CallName & Write['action']>(
   app: AppState,
   name: N,
-  input: CallInput<N>,
+  input: CallInput<N> & { clusterId: string },
   done: string | null,
 ): Promise<void> {
-  try {
-    await app.client.call(name, input);
-    if (done !== null) app.toasts.done(done);
-  } catch (error) {
-    // A cancelled confirmation needs no message.
-    if (asCallError(error).code !== 'Cancelled') app.toasts.failed(errorText(error));
-  }
+  await new Call().write({ action: name, clusterId: input.clusterId }, async () => {
+    try {
+      await app.client.call(name, input);
+      if (done !== null) app.toasts.done(done);
+    } catch (error) {
+      // A declined confirmation needs no message.
+      const { code, outcome } = asCallError(error);
+      if (code !== 'Cancelled' || outcome !== 'notApplied') throw error;
+    }
+  });
 }
 
 async function copyEndpoints(app: AppState, { endpoints }: ClusterSummary): Promise<void> {

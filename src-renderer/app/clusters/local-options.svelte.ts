@@ -1,4 +1,5 @@
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { CallInput } from '#contract/calls.ts';
 import { parseDatabaseUrl } from '#contract/clusters/database-url.ts';
 import type { EtcdBinary, TimingPreset } from '#contract/clusters/local.ts';
@@ -27,8 +28,10 @@ export class LocalOptions {
   /** The binary at `path`. Null until the path has been checked. */
   checked = $state.raw<EtcdBinary | null>(null);
   databaseUrl = $state('');
-  checking = $state(false);
-  engineFailure = $state<string | null>(null);
+  /** Searches PATH for etcd. */
+  readonly search = new Call();
+  /** Checks the binary at `path`. */
+  readonly checking = new Call();
   timing = $state<TimingPreset>('local');
   /** In GiB. Empty uses etcd's default of 2. */
   quota = $state('');
@@ -88,29 +91,28 @@ export class LocalOptions {
   async toggle(): Promise<void> {
     this.isOpen = !this.isOpen;
     if (!this.isOpen || this.found !== undefined) return;
-    try {
-      this.found = await this.#client.call('engines.look', {});
-    } catch (error) {
-      // The binary on PATH is unusable. The form shows the error, and the user can enter another path.
-      this.found = null;
-      this.engineFailure = errorText(error);
-    }
+    const result = await this.search.read(() => this.#client.call('engines.look', {}));
+    // If the binary on PATH is unusable, the form shows the error, and the user can enter another path.
+    if (result.ok || result.error !== null) this.found = result.ok ? result.value : null;
   }
 
   async check(): Promise<void> {
-    if (this.checking || this.pathProblem !== null) return;
-    this.checking = true;
-    this.engineFailure = null;
+    if (this.checking.isRunning || this.pathProblem !== null) return;
+    this.clearEngineFailure();
     this.checked = null;
     const path = this.path.trim();
-    try {
-      const found = await this.#client.call('engines.look', { path });
-      if (path === this.path.trim()) this.checked = found;
-    } catch (error) {
-      this.engineFailure = errorText(error);
-    } finally {
-      this.checking = false;
-    }
+    const result = await this.checking.read(() => this.#client.call('engines.look', { path }));
+    if (result.ok && path === this.path.trim()) this.checked = result.value;
+  }
+
+  /** Why the binary cannot be used, or ''. */
+  get engineFailure(): string {
+    return this.checking.errorText || this.search.errorText;
+  }
+
+  clearEngineFailure(): void {
+    this.checking.reset();
+    if (!this.search.isRunning) this.search.reset();
   }
 
   /** Returns the options that differ from their defaults. */

@@ -1,6 +1,5 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import TextArea from '#components/controls/TextArea.svelte';
@@ -75,7 +74,7 @@ const warnings = $derived.by((): string[] => {
 
 // In a narrow window the result is below the fields, so it must be scrolled into view.
 $effect(() => {
-  const hasResult = form.failure !== null || form.test.results.length > 0;
+  const hasResult = form.failure !== '' || form.test.results.length > 0;
   if (hasResult && !form.test.isRunning && result !== undefined) reveal(result);
 });
 
@@ -101,13 +100,11 @@ onMount(() => {
 
 async function load(id: string): Promise<void> {
   const requested = app.takeField();
-  try {
-    form.load(await app.client.call('profiles.get', { clusterId: id }));
-    // The saved settings add fields, so the position of this one is known only now.
-    field = requested;
-  } catch (error) {
-    form.failure = errorText(error);
-  }
+  const result = await form.call.read(() => app.client.call('profiles.get', { clusterId: id }));
+  if (!result.ok) return;
+  form.load(result.value);
+  // The saved settings add fields, so the position of this one is known only now.
+  field = requested;
 }
 
 function leave(): void {
@@ -181,14 +178,14 @@ async function save(force = false): Promise<void> {
       </Button>
     {/if}
     <Button
-      busy={form.test.isRunning && !form.saving}
+      busy={form.test.isRunning && !form.call.isRunning}
       busyLabel={w('trying')}
       onclick={() => void form.runTest()}
       testid="connect-try">{w('try')}</Button>
     <Button
       type="submit"
       variant="primary"
-      busy={form.saving}
+      busy={form.call.isRunning}
       disabled={form.isUnchanged}
       title={form.isUnchanged ? t('common.unchanged') : undefined}
       busyLabel={clusterId === null ? w('connecting') : w('saving')}

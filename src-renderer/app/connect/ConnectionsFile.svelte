@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import { useMessages } from '#lib/context.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
@@ -10,7 +10,7 @@ const { app }: { app: AppState } = $props();
 const w = useMessages(connectMessages);
 
 let input: HTMLInputElement | undefined = $state();
-let failure = $state<string | null>(null);
+const call = new Call();
 let summary = $state<string | null>(null);
 let imported = $state.raw<readonly string[]>([]);
 const unverified = $derived(
@@ -20,35 +20,29 @@ const unverified = $derived(
 );
 
 async function exportAll(): Promise<void> {
-  failure = null;
-  try {
+  await call.write({ action: 'profiles.export', clusterId: null }, async () => {
     const { text, count } = await app.client.call('profiles.export', {});
     const name = fileName(['raftdeck', 'connections'], 'json', Date.now());
     saveBlob(name, new Blob([text], { type: 'application/json' }));
     summary = w('exported', { n: count });
-  } catch (error) {
-    failure = errorText(error);
-  }
+  });
 }
 
 async function importFile(): Promise<void> {
-  const file = input?.files?.[0];
-  if (file === undefined) return;
-  failure = null;
+  const field = input;
+  const file = field?.files?.[0];
+  if (field === undefined || file === undefined) return;
   summary = null;
   imported = [];
-  try {
+  await call.write({ action: 'profiles.import', clusterId: null, subject: file.name }, async () => {
     const text = await file.text();
     const { names, incomplete } = await app.client.call('profiles.import', { text });
     imported = names;
     const rest = incomplete.length === 0 ? '' : w('incomplete', { names: incomplete.join(', ') });
     summary = `${w('imported', { n: names.length })}. ${rest}`;
-  } catch (error) {
-    failure = errorText(error);
-  } finally {
-    // Resets the input so that the same file can be selected again.
-    if (input !== undefined) input.value = '';
-  }
+  });
+  // Resets the input so that the same file can be selected again.
+  field.value = '';
 }
 </script>
 
@@ -69,8 +63,8 @@ async function importFile(): Promise<void> {
       {w('exportAll')}
     </Button>
   {/if}
-  {#if failure !== null}
-    <span class="xs t-danger" role="alert">{failure}</span>
+  {#if call.error !== null}
+    <span class="xs t-danger" role="alert" {@attach call.shown}>{call.errorText}</span>
   {:else}
     <span class="xs faint" role="status" data-testid="profiles-said">
       {summary ?? w('transferText')}

@@ -74,13 +74,13 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
   label={w('kubeconfig')}
   placeholder={kube.contexts?.files.join(', ') ?? '~/.kube/config'}
   mono
-  error={kube.failure}
+  error={kube.call.errorText || null}
   onblur={() => void choose(kube.searchIfChanged())}
   testid="connect-kubeconfig"
 />
 <fieldset>
   <legend class="field-label">{w('found')}</legend>
-  {#if kube.busy}
+  {#if kube.call.isRunning}
     <p class="sm faint">{w('looking')}</p>
   {/if}
   {#each kube.found?.clusters ?? [] as etcd (`${etcd.namespace} ${etcd.labels}`)}
@@ -99,7 +99,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
       <p class="sm">{w('noneIn', { namespaces: searched })}</p>
     {:else if kube.found !== null && searched === null}
       <p class="sm">{w('none')}</p>
-    {:else if kube.chosen !== null && !kube.busy}
+    {:else if kube.chosen !== null && !kube.call.isRunning}
       <p class="sm">{w('saved', kube.chosen)}</p>
     {/if}
   {/each}
@@ -112,7 +112,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
     <p class="sm">{w('allow')}</p>
     <CodeLine code={refusal.manifest} testid="connect-roles" />
     <div class="again">
-      <Button onclick={searchAgain} busy={kube.busy} testid="connect-look-again">{w('again')}</Button>
+      <Button onclick={searchAgain} busy={kube.call.isRunning} testid="connect-look-again">{w('again')}</Button>
     </div>
   {/if}
   {#if onNode !== null && isMissing}

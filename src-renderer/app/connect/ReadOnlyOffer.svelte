@@ -1,7 +1,7 @@
 <!-- Offers once to make the connection to a Kubernetes store read-only. -->
 <script lang="ts">
 import { untrack } from 'svelte';
-import { errorText } from '#api/errors.ts';
+import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -28,9 +28,10 @@ $effect(() => {
 });
 
 function accept(): void {
-  app.client
-    .call('clusters.setReadOnly', { clusterId: cluster.id, readOnly: true })
-    .catch((error: unknown) => app.toasts.failed(errorText(error)));
+  const clusterId = cluster.id;
+  void new Call().write({ action: 'clusters.setReadOnly', clusterId }, () =>
+    app.client.call('clusters.setReadOnly', { clusterId, readOnly: true }),
+  );
 }
 </script>
 

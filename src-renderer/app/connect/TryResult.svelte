@@ -66,8 +66,8 @@ function headline({ ok, problem }: EndpointTest): string {
 </script>
 
 <section aria-label={w('result')} aria-live="polite" aria-busy={form.test.isRunning}>
-  {#if form.failure !== null}
-    <p class="t-danger" role="alert">{form.failure}</p>
+  {#if form.failure !== ''}
+    <p class="t-danger" role="alert" {@attach form.call.shown}>{form.failure}</p>
   {:else if form.test.isRunning}
     <h2>{w('trying')}</h2>
   {:else if test === undefined}

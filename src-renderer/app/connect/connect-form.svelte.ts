@@ -1,4 +1,5 @@
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import { readAddress, readSocket } from '#contract/clusters/address.ts';
 import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
 import { readStoreAddress } from '#contract/clusters/store-address.ts';
@@ -22,8 +23,8 @@ export class ConnectForm {
   readonly fields: ConnectionFields;
   readonly test: ConnectionTest;
   name = $state('');
-  saving = $state(false);
-  failure = $state<string | null>(null);
+  /** Loads and saves the connection. */
+  readonly call = new Call();
   /** Validation errors are shown only after the first attempt to test or save. */
   touched = $state(false);
 
@@ -94,6 +95,11 @@ export class ConnectForm {
     return nameProblem(this.#input().name, this.#others());
   }
 
+  /** Why the connection could not be loaded, tested or saved, or ''. */
+  get failure(): string {
+    return this.call.errorText || this.test.call.errorText;
+  }
+
   get isUnchanged(): boolean {
     return this.#loaded === JSON.stringify(this.#input());
   }
@@ -116,12 +122,8 @@ export class ConnectForm {
   async runTest(): Promise<boolean> {
     this.touched = true;
     if (this.test.isRunning || this.fields.isInvalid) return false;
-    this.failure = null;
-    try {
-      await this.test.run(this.#pasted);
-    } catch (error) {
-      this.failure = errorText(error);
-    }
+    if (!this.call.isRunning) this.call.reset();
+    await this.test.run(this.#pasted);
     return this.test.passed;
   }
 
@@ -129,18 +131,15 @@ export class ConnectForm {
   async save(force = false): Promise<ClusterSummary | null> {
     this.touched = true;
     const isInvalid = this.fields.isInvalid || this.nameProblem !== null;
-    if (this.saving || this.isUnchanged || isInvalid) return null;
-    this.saving = true;
-    try {
-      if (!force && !this.test.passed && !(await this.runTest())) return null;
-      this.failure = null;
-      return await this.#send();
-    } catch (error) {
-      this.failure = errorText(error);
-      return null;
-    } finally {
-      this.saving = false;
-    }
+    if (this.isUnchanged || isInvalid) return null;
+    const { clusterId } = this;
+    const subject = clusterId === null ? this.#input().name : undefined;
+    const write = { action: 'clusters.addRemote', clusterId, subject } as const;
+    const result = await this.call.write(write, async () => {
+      const mayBeSaved = force || this.test.passed || (await this.runTest());
+      return mayBeSaved ? this.#send() : null;
+    });
+    return result.ok ? result.value : null;
   }
 
   async #send(): Promise<ClusterSummary> {

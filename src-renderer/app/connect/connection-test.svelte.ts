@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { EndpointTest } from '#contract/clusters/profiles.ts';
 import type { ConnectionFields, Transport } from './connection-fields.svelte.ts';
@@ -15,7 +16,8 @@ const DOMAIN = /^[\w-]+(\.[\w-]+)*\.[a-z][\w-]*$/i;
 /** Tests the form's settings, and corrects them where it can: by SRV discovery, or by switching the transport. */
 export class ConnectionTest {
   results = $state.raw<readonly EndpointTest[]>([]);
-  isRunning = $state(false);
+  /** Its error means that the test itself could not run. */
+  readonly call = new Call();
   /** True if `results` were obtained without TLS verification, even if the form has changed since. */
   wasUnverified = $state(false);
   /** The settings that `results` belong to, as JSON. */
@@ -48,31 +50,32 @@ export class ConnectionTest {
     return !this.isStale && this.results.some(({ ok }) => ok);
   }
 
-  /** Runs the test. A pasted discovery domain is resolved first. Rejects if the test itself cannot run. */
-  async run({ domain, domainName }: Pasted): Promise<void> {
+  get isRunning(): boolean {
+    return this.call.isRunning;
+  }
+
+  /** Runs the test. A pasted discovery domain is resolved first. */
+  async run(pasted: Pasted): Promise<void> {
+    const { ok } = await this.call.read(() => this.#testAndCorrect(pasted));
+    if (!ok) this.results = [];
+  }
+
+  async #testAndCorrect({ domain, domainName }: Pasted): Promise<void> {
     const fields = this.#fields;
-    this.isRunning = true;
-    try {
-      if (fields.credentialsLoaded !== null) await fields.credentialsLoaded;
-      if (fields.addresses === domain) await this.#discover(domain, domainName);
+    if (fields.credentialsLoaded !== null) await fields.credentialsLoaded;
+    if (fields.addresses === domain) await this.#discover(domain, domainName);
+    await this.#test();
+    const possibleDomain = this.#possibleDomain();
+    if (possibleDomain !== null) {
+      await this.#discover(possibleDomain).then(
+        () => this.#test(),
+        () => {},
+      );
+    }
+    const other = this.#otherTransport();
+    if (other !== null) {
+      fields.setTransport(other);
       await this.#test();
-      const possibleDomain = this.#possibleDomain();
-      if (possibleDomain !== null) {
-        await this.#discover(possibleDomain).then(
-          () => this.#test(),
-          () => {},
-        );
-      }
-      const other = this.#otherTransport();
-      if (other !== null) {
-        fields.setTransport(other);
-        await this.#test();
-      }
-    } catch (error) {
-      this.results = [];
-      throw error;
-    } finally {
-      this.isRunning = false;
     }
   }
 

@@ -1,4 +1,5 @@
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type {
   FoundInKubernetes,
   KubeContexts,
@@ -25,12 +26,9 @@ export class KubeChoice {
   chosen = $state.raw<Pick<KubeEtcd, 'namespace' | 'labels'> | null>(null);
   /** The credentials of the selected etcd. Null while they are loading. */
   credentials = $state.raw<KubeCredentials | null>(null);
-  busy = $state(false);
-  failure = $state<string | null>(null);
+  readonly call = new Call();
   /** The field values that the last search used. */
   #searched = { kubeconfig: '', namespace: '' };
-  /** The number of the latest request. Responses to earlier requests are dropped. */
-  #searches = 0;
 
   constructor(client: Pick<ContractClient, 'call'>) {
     this.#client = client;
@@ -109,7 +107,7 @@ export class KubeChoice {
    */
   async searchIfChanged(): Promise<KubeEtcd | null> {
     const { kubeconfig, namespace } = this.#searched;
-    if (this.kubeconfig !== kubeconfig || this.failure !== null) return this.open();
+    if (this.kubeconfig !== kubeconfig || this.call.error !== null) return this.open();
     return this.namespace === namespace ? null : this.find();
   }
 
@@ -127,17 +125,7 @@ export class KubeChoice {
 
   /** Makes a call. Returns null if it failed or a newer request has started. */
   async #request<T>(call: () => Promise<T>): Promise<T | null> {
-    const search = ++this.#searches;
-    this.busy = true;
-    this.failure = null;
-    try {
-      const response = await call();
-      return search === this.#searches ? response : null;
-    } catch (error) {
-      if (search === this.#searches) this.failure = errorText(error);
-      return null;
-    } finally {
-      if (search === this.#searches) this.busy = false;
-    }
+    const result = await this.call.read(call);
+    return result.ok ? result.value : null;
   }
 }

@@ -194,8 +194,8 @@ const groupNames = {
         {:else}
           <p class="nothing" role="status">{t('palette.none', { query })}</p>
         {/each}
-        {#if keys.error !== null && query.startsWith('/')}
-          <p class="nothing t-danger" role="alert">{t('palette.keysFailed', { error: localize(keys.error) })}</p>
+        {#if keys.call.error !== null && query.startsWith('/')}
+          <p class="nothing t-danger" role="alert">{t('palette.keysFailed', { error: localize(keys.call.error.message) })}</p>
         {/if}
       </div>
       <footer>

@@ -1,4 +1,5 @@
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { IconName } from '#components/icons.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { matchKeyword } from './keywords.ts';
@@ -132,12 +133,11 @@ function byGroup(results: readonly PaletteResult[]): PaletteResult[] {
  */
 export class KeySearch {
   keys = $state.raw<readonly { name: string; bytes: Uint8Array }[]>([]);
-  error = $state<string | null>(null);
+  readonly call = new Call();
   /** The prefix that `keys` were found under. Null until the response arrives. */
   prefix = $state<string | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #abort: AbortController | null = null;
 
   constructor(client: Pick<ContractClient, 'call'>) {
     this.#client = client;
@@ -146,7 +146,6 @@ export class KeySearch {
   /** Starts a search after a pause in typing. An empty prefix clears the results. */
   request(clusterId: string | null, prefix: string): void {
     this.cancel();
-    this.error = null;
     this.prefix = null;
     if (clusterId === null || prefix === '') {
       this.keys = [];
@@ -157,30 +156,23 @@ export class KeySearch {
 
   cancel(): void {
     clearTimeout(this.#timer);
-    this.#abort?.abort();
+    this.call.reset();
   }
 
   async #find(clusterId: string, prefix: string): Promise<void> {
-    const abort = new AbortController();
-    this.#abort = abort;
-    const list = async (start: string) => {
-      const input = { clusterId, prefix: typedBytes(start), limit: MAX_KEYS };
-      return (await this.#client.call('keys.list', input, { signal: abort.signal })).rows;
-    };
-    try {
-      let rows = await list(prefix);
-      let found = prefix;
-      if (rows.length === 0 && !prefix.startsWith('/')) {
-        rows = await list(`/${prefix}`);
-        if (rows.length > 0) found = `/${prefix}`;
-      }
-      this.prefix = found;
-      this.keys = rows.map((row) => ({ name: displayBytes(row.key), bytes: row.key }));
-    } catch (error) {
-      const failure = asCallError(error);
-      if (failure.code === 'Cancelled') return;
-      this.keys = [];
-      this.error = failure.message;
-    }
+    const result = await this.call.read(async (signal) => {
+      const list = async (start: string) => {
+        const input = { clusterId, prefix: typedBytes(start), limit: MAX_KEYS };
+        return { start, rows: (await this.#client.call('keys.list', input, { signal })).rows };
+      };
+      const typed = await list(prefix);
+      if (typed.rows.length > 0 || prefix.startsWith('/')) return typed;
+      const withSlash = await list(`/${prefix}`);
+      return withSlash.rows.length > 0 ? withSlash : typed;
+    });
+    if (result.ok) {
+      this.prefix = result.value.start;
+      this.keys = result.value.rows.map((row) => ({ name: displayBytes(row.key), bytes: row.key }));
+    } else if (result.error !== null) this.keys = [];
   }
 }

@@ -110,7 +110,7 @@ describe('KeySearch', () => {
     fake.lastCall('keys.list').resolve({ rows: [{ key: utf8Encode('/abc') }] });
     await vi.advanceTimersByTimeAsync(0);
     expect(keys.keys.map((key) => key.name)).toEqual(['/abc']);
-    expect(keys.error).toBeNull();
+    expect(keys.call.error).toBeNull();
     keys.request('c1', '');
     expect(keys.keys).toEqual([]);
   });
@@ -137,6 +137,6 @@ describe('KeySearch', () => {
     await vi.advanceTimersByTimeAsync(500);
     fake.lastCall('keys.list').reject(new ContractCallError('NoLeader', 'no leader'));
     await vi.advanceTimersByTimeAsync(0);
-    expect(keys.error).toBe('no leader');
+    expect(keys.call.error?.message).toBe('no leader');
   });
 });

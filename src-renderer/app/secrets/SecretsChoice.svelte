@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
 import { Task } from '#api/task.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
@@ -18,8 +18,7 @@ let isTyping = $state(false);
 let passphrase = $state('');
 let again = $state('');
 let touched = $state(false);
-let running = $state(false);
-let failure = $state('');
+const call = new Call();
 
 const isUnchecked = $derived(secrets.keychain === 'unchecked');
 // This stream makes the app check the keychain. The result arrives in `secrets`.
@@ -47,7 +46,8 @@ const text = $derived.by(() => {
 });
 
 function choose(keeping: Keeping): void {
-  failure = '';
+  if (call.isRunning) return;
+  call.reset();
   isTyping = keeping === 'passphrase';
   if (!isTyping) void keep({ keeping });
 }
@@ -59,19 +59,14 @@ async function lock(event: SubmitEvent): Promise<void> {
 }
 
 async function keep(wanted: { keeping: Keeping; passphrase?: string }): Promise<void> {
-  if (running) return;
-  running = true;
-  try {
-    await app.client.call('secrets.keep', { ...wanted, forgetsLocked: secrets.isLocked });
-    isTyping = false;
-    touched = false;
-    passphrase = '';
-    again = '';
-  } catch (error) {
-    failure = errorText(error);
-  } finally {
-    running = false;
-  }
+  const { ok } = await call.write({ action: 'secrets.keep', clusterId: null }, () =>
+    app.client.call('secrets.keep', { ...wanted, forgetsLocked: secrets.isLocked }),
+  );
+  if (!ok) return;
+  isTyping = false;
+  touched = false;
+  passphrase = '';
+  again = '';
 }
 </script>
 
@@ -110,10 +105,10 @@ async function keep(wanted: { keeping: Keeping; passphrase?: string }): Promise<
         error={touched && passphrase !== '' && passphrase !== again ? w('errDiffers') : null}
         testid="secrets-again"
       />
-      <Button type="submit" busy={running} busyLabel={w('using')} testid="secrets-lock">{w('use')}</Button>
+      <Button type="submit" busy={call.isRunning} busyLabel={w('using')} testid="secrets-lock">{w('use')}</Button>
     </form>
   {/if}
-  {#if failure !== ''}<p class="t-danger" role="alert">{failure}</p>{/if}
+  {#if call.error !== null}<p class="t-danger" role="alert" {@attach call.shown}>{call.errorText}</p>{/if}
 </div>
 {/if}
 

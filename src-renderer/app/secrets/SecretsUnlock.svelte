@@ -1,5 +1,5 @@
 <script lang="ts">
-import { asCallError, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
@@ -10,7 +10,8 @@ const { app }: { app: AppState } = $props();
 const w = useMessages(secretsMessages);
 
 let passphrase = $state('');
-let failure = $state('');
+const call = new Call();
+const failure = $derived(call.error?.code === 'Unauthenticated' ? w('wrong') : call.errorText);
 /** Deleting the secrets cannot be undone, so it takes a second click. */
 let isSure = $state(false);
 
@@ -18,16 +19,11 @@ async function unlock(event: SubmitEvent): Promise<void> {
   event.preventDefault();
   if (app.isUnlocking || passphrase === '') return;
   app.isUnlocking = true;
-  failure = '';
-  try {
-    await app.client.call('secrets.unlock', { passphrase });
-  } catch (error) {
-    const isInvalid = asCallError(error).code === 'Unauthenticated';
-    failure = isInvalid ? w('wrong') : errorText(error);
-  } finally {
-    passphrase = '';
-    app.isUnlocking = false;
-  }
+  await call.write({ action: 'secrets.unlock', clusterId: null }, () =>
+    app.client.call('secrets.unlock', { passphrase }),
+  );
+  passphrase = '';
+  app.isUnlocking = false;
 }
 
 async function forget(): Promise<void> {
@@ -35,15 +31,13 @@ async function forget(): Promise<void> {
     isSure = true;
     return;
   }
-  try {
-    await app.client.call('secrets.keep', { keeping: 'memory', forgetsLocked: true });
-  } catch (error) {
-    failure = errorText(error);
-  }
+  await call.write({ action: 'secrets.keep', clusterId: null }, () =>
+    app.client.call('secrets.keep', { keeping: 'memory', forgetsLocked: true }),
+  );
 }
 </script>
 
-<form onsubmit={unlock}>
+<form onsubmit={unlock} {@attach call.shown}>
   <div data-autofocus>
     <TextField
       bind:value={passphrase}

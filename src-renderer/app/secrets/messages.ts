@@ -37,6 +37,7 @@ const en = {
     'If you lost the passphrase, delete all saved passwords and keys, then enter them again for each cluster.',
   loginTitle: 'Log in to {name}',
   loginText: 'The password for {user} is not saved or is no longer valid.',
+  loginNoUserText: 'This cluster has authentication enabled. Enter a user name and password.',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -71,6 +72,7 @@ const zh: Translation<typeof en> = {
   forgetText: '忘记口令了？全部删除后，各集群会重新询问密码。',
   loginTitle: '{name} 需要登录',
   loginText: '这里没有 {user} 的密码，或密码已失效。',
+  loginNoUserText: '此集群已启用身份验证。请输入用户名和密码。',
 };
 
 export const secretsMessages: Messages<typeof en> = { en, zh };

@@ -1,5 +1,7 @@
 <script lang="ts">
+import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import Notice from '#components/Notice.svelte';
@@ -16,23 +18,19 @@ const t = useT();
 const w = useMessages(aboutAppMessages);
 
 let about = $state.raw<About | null>(null);
-let failure = $state<string | null>(null);
+const call = new Call();
 let showsNotices = $state(false);
 const open = $derived(app.dialog === 'about');
 
 // Reloads each time the dialog opens, because etcd may have been installed in the meantime.
 $effect(() => {
   if (!open) return;
-  failure = null;
   showsNotices = false;
-  app.client.call('app.about', {}).then(
-    (found) => {
-      about = found;
-    },
-    (error: unknown) => {
-      failure = errorText(error);
-    },
-  );
+  void call
+    .read(() => app.client.call('app.about', {}))
+    .then((result) => {
+      if (result.ok) about = result.value;
+    });
 });
 
 const rows = $derived.by((): [label: string, value: string][] => {
@@ -68,7 +66,7 @@ function close(): void {
   testid="about"
   onclose={close}
 >
-  {#if failure !== null}<Notice tone="danger">{failure}</Notice>{/if}
+  <CallError {call} />
   <dl>
     {#each rows as [label, value] (label)}
       <dt>{label}</dt>

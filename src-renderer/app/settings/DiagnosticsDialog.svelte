@@ -1,7 +1,7 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
-import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
@@ -17,24 +17,19 @@ const t = useT();
 const w = useMessages(aboutAppMessages);
 
 let found = $state.raw<Diagnostics | null>(null);
-let failure = $state<string | null>(null);
+const call = new Call();
 const open = $derived(app.dialog === 'diagnostics');
 
 // The zip is made first, so that the list shows exactly what is saved.
 $effect(() => {
   if (!open) return;
   found = null;
-  failure = null;
-  const abort = new AbortController();
-  app.client.call('app.diagnostics', {}, { signal: abort.signal }).then(
-    (diagnostics) => {
-      if (!abort.signal.aborted) found = diagnostics;
-    },
-    (error: unknown) => {
-      if (!abort.signal.aborted) failure = errorText(error);
-    },
-  );
-  return () => abort.abort();
+  void call
+    .read((signal) => app.client.call('app.diagnostics', {}, { signal }))
+    .then((result) => {
+      if (result.ok) found = result.value;
+    });
+  return () => call.reset();
 });
 
 function save(): void {
@@ -61,8 +56,8 @@ const columns: Columns<Diagnostics['files'][number]> = $derived([
   testid="diagnostics"
   onclose={close}
 >
-  {#if failure !== null}
-    <Notice tone="danger">{w('diagFailed', { error: failure })}</Notice>
+  {#if call.error !== null}
+    <CallError {call} text={(error) => w('diagFailed', { error })} />
   {:else if found === null}
     <p class="dim" role="status">{w('diagCollecting')}</p>
   {:else}

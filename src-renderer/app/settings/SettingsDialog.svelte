@@ -1,10 +1,10 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import Segments from '#components/controls/Segments.svelte';
-import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
 import type { Settings } from '#contract/app/app.ts';
 import { SHELLS } from '#contract/shell/command.ts';
@@ -27,7 +27,7 @@ const isDesktop = $derived(info?.host === 'electron');
 /** Assumes support until the host reports otherwise. */
 const canLeave = $derived(info?.canLeaveNodes !== false);
 let permission = $state(notificationPermission());
-let folderError = $state<string | null>(null);
+const folderCall = new Call();
 
 const notifyNote = $derived(
   permission === 'unsupported'
@@ -47,13 +47,8 @@ async function setNotify(on: boolean): Promise<void> {
   set({ notifyTrouble: on && permission === 'granted' });
 }
 
-async function showFolder(): Promise<void> {
-  folderError = null;
-  try {
-    await app.client.call('app.showDataFolder', {});
-  } catch (error) {
-    folderError = errorText(error);
-  }
+function showFolder(): void {
+  void folderCall.read(() => app.client.call('app.showDataFolder', {}));
 }
 
 function close(): void {
@@ -68,11 +63,7 @@ function close(): void {
   testid="settings"
   onclose={close}
 >
-  {#if app.settings.error !== null}
-    <Notice tone="danger">
-      {t('settings.failed', { error: errorText(app.settings.error) })}
-    </Notice>
-  {/if}
+  <CallError call={app.settings.call} text={(error) => t('settings.failed', { error })} />
   <section aria-label={w('appearance')}>
     <h3>{w('appearance')}</h3>
     <div class="rows">
@@ -204,12 +195,10 @@ function close(): void {
         <code class="mono" data-testid="settings-folder">{info.dataDir}</code>
         <CopyButton text={info.dataDir} label={w('copyFolder')} />
         {#if info.canShowFolder}
-          <Button size="sm" onclick={() => void showFolder()}>{w('showFolder')}</Button>
+          <Button size="sm" onclick={showFolder}>{w('showFolder')}</Button>
         {/if}
       </div>
-      {#if folderError !== null}
-        <Notice tone="danger">{w('showFolderFailed', { error: folderError })}</Notice>
-      {/if}
+      <CallError call={folderCall} text={(error) => w('showFolderFailed', { error })} />
       <p class="note">
         {w('folderText', { flag: '--data-dir', variable: 'RAFTDECK_DATA_DIR' })}
       </p>

@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { Write } from '#api/call.svelte.ts';
 import TextField from '#components/controls/TextField.svelte';
 import { ROOT } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
@@ -11,7 +12,7 @@ import type { UsersModel } from './users-model.svelte.ts';
 interface Props {
   model: UsersModel;
   table: UserTable;
-  ondone: () => void;
+  ondone: (isEnabled: boolean) => void;
   onclose: () => void;
 }
 
@@ -21,16 +22,21 @@ const w = useMessages(usersMessages);
 let password = $state('');
 let touched = $state(false);
 const others = $derived(table.users.filter(({ name }) => name !== ROOT).length);
+const write: Write = $derived({
+  action: table.enabled ? 'users.disable' : 'users.enable',
+  clusterId: model.clusterId,
+});
 
 async function run(): Promise<void> {
-  if (table.enabled) await model.change('users.disable', {});
+  const { enabled } = table;
+  if (enabled) await model.change('users.disable', {});
   else await model.change('users.enable', { password, expectOff: true });
-  ondone();
+  ondone(!enabled);
 }
 </script>
 
 {#if table.enabled}
-  <ChangeForm title={w('offTitle')} intro={w('offText')} action={w('offDo')} danger {run} {onclose} />
+  <ChangeForm title={w('offTitle')} intro={w('offText')} action={w('offDo')} danger {write} {run} {onclose} />
 {:else}
   <ChangeForm
     title={w('onTitle')}
@@ -40,6 +46,7 @@ async function run(): Promise<void> {
       touched = true;
       return isPassword(password);
     }}
+    {write}
     {run}
     {onclose}
   >

@@ -1,6 +1,6 @@
 <script lang="ts">
-import type { Snippet } from 'svelte';
-import { asCallError, errorText } from '#api/client.ts';
+import { onDestroy, type Snippet } from 'svelte';
+import { Call, type Write } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
@@ -18,6 +18,8 @@ interface Props {
   validate?: () => boolean;
   /** Disables the submit button because nothing was edited. */
   unchanged?: boolean;
+  write: Write;
+  /** The dialog may be closed while this runs, so it must read its props first. */
   run: () => Promise<void>;
   /** Restarts the form from the current state. It is offered after a conflict. */
   onreload?: (() => void) | undefined;
@@ -34,6 +36,7 @@ const {
   width,
   validate,
   unchanged = false,
+  write,
   run,
   onreload,
   onclose,
@@ -41,33 +44,25 @@ const {
 }: Props = $props();
 const t = useT();
 const w = useMessages(usersMessages);
-let running = $state(false);
-let failure = $state('');
-let isConflict = $state(false);
+const call = new Call();
+let isOpen = true;
+onDestroy(() => (isOpen = false));
 
 async function submit(event?: Event): Promise<void> {
   event?.preventDefault();
-  if (running || unchanged || validate?.() === false) return;
-  running = true;
-  failure = '';
-  try {
-    await run();
-    onclose();
-  } catch (error) {
-    failure = errorText(error);
-    isConflict = asCallError(error).code === 'Conflict';
-  } finally {
-    running = false;
-  }
+  if (unchanged || validate?.() === false) return;
+  const { ok } = await call.write(write, run);
+  // Otherwise this would close a dialog that the user has opened since.
+  if (ok && isOpen) onclose();
 }
 </script>
 
-<WriteDialog open {title} {intro} {width} locked={running} testid="users-dialog" {onclose}>
+<WriteDialog open {title} {intro} {width} locked={call.isRunning} testid="users-dialog" {onclose}>
   <form class="fields" onsubmit={submit}>
     {@render children?.()}
-    {#if failure !== ''}
-      <p class="t-danger" role="alert">{failure}</p>
-      {#if isConflict && onreload}
+    {#if call.error !== null}
+      <p class="t-danger" role="alert" {@attach call.shown}>{call.errorText}</p>
+      {#if call.error.code === 'Conflict' && onreload}
         <div><Button size="sm" testid="users-reload" onclick={onreload}>{w('reload')}</Button></div>
       {/if}
     {/if}
@@ -75,10 +70,10 @@ async function submit(event?: Event): Promise<void> {
     <input type="submit" hidden />
   </form>
   {#snippet footer()}
-    <CancelButton {running} {onclose} />
+    <CancelButton running={call.isRunning} {onclose} />
     <Button
       variant={danger ? 'dangerFill' : 'primary'}
-      busy={running}
+      busy={call.isRunning}
       disabled={unchanged}
       title={unchanged ? t('common.unchanged') : undefined}
       busyLabel={w('saving')}

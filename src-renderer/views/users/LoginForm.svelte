@@ -1,45 +1,45 @@
 <script lang="ts">
-import { untrack } from 'svelte';
-import { errorText } from '#api/client.ts';
+import { onDestroy, untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import { useMessages, useT } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';
-import type { UsersModel } from './users-model.svelte.ts';
 
 interface Props {
-  model: UsersModel;
+  client: ContractClient;
+  clusterId: string;
   /** The initial user name: the previous user, or the most likely one. */
   user?: string | undefined;
   /** Known user names, offered as suggestions. */
   others?: readonly string[];
+  /** Called after a successful login, before `onclose`. */
+  ondone?: () => void;
   onclose?: () => void;
 }
 
-const { model, user = '', others = [], onclose }: Props = $props();
+const { client, clusterId, user = '', others = [], ondone, onclose }: Props = $props();
 const t = useT();
 const w = useMessages(usersMessages);
 let name = $state(untrack(() => user));
 let password = $state('');
 let touched = $state(false);
-let running = $state(false);
-let failure = $state('');
+const call = new Call();
+let isOpen = true;
+onDestroy(() => (isOpen = false));
 
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
   touched = true;
-  if (name.trim() === '' || !isPassword(password) || running) return;
-  running = true;
-  failure = '';
-  try {
-    await model.change('users.logIn', { name: name.trim(), password });
-    onclose?.();
-  } catch (error) {
-    failure = errorText(error);
-  } finally {
-    running = false;
-  }
+  const login = { clusterId, name: name.trim(), password };
+  if (login.name === '' || !isPassword(password)) return;
+  const write = { action: 'users.logIn', clusterId, subject: login.name } as const;
+  const { ok } = await call.write(write, () => client.call('users.logIn', login));
+  if (!ok || !isOpen) return;
+  ondone?.();
+  onclose?.();
 }
 </script>
 
@@ -62,9 +62,9 @@ async function submit(event: SubmitEvent): Promise<void> {
       testid="login-password"
     />
   </div>
-  {#if failure !== ''}<p class="t-danger" role="alert">{failure}</p>{/if}
+  {#if call.error !== null}<p class="t-danger" role="alert" {@attach call.shown}>{call.errorText}</p>{/if}
   <div class="acts">
-    <Button type="submit" variant="primary" busy={running} busyLabel={w('logIn')}>{w('logIn')}</Button>
+    <Button type="submit" variant="primary" busy={call.isRunning} busyLabel={w('logIn')}>{w('logIn')}</Button>
     {#if onclose}<Button kbd="Esc" onclick={onclose}>{t('common.cancel')}</Button>{/if}
   </div>
 </form>

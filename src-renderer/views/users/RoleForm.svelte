@@ -103,6 +103,7 @@ async function run(): Promise<void> {
   width="720px"
   {validate}
   unchanged={isSame}
+  write={{ action: 'users.setRole', clusterId: model.clusterId, subject: role ?? name.trim() }}
   {run}
   {onreload}
   {onclose}

@@ -20,7 +20,7 @@ interface Props {
   table: UserTable;
   /** The user whose roles are edited, or null to create a user. */
   user: string | null;
-  ondone: (name: string) => void;
+  ondone: (name: string, isNew: boolean) => void;
   onclose: () => void;
 }
 
@@ -74,20 +74,20 @@ function validate(): boolean {
 async function saveRole(): Promise<string> {
   const permissions = [permissionFor('prefix', typedBytes(prefix), new Uint8Array(), right)];
   const mustBeNew = createdRole === null ? { seen: null } : {};
-  await model.change('users.setRole', { name: roleName, permissions, ...mustBeNew });
-  createdRole = roleName;
-  return roleName;
+  const role = roleName;
+  await model.change('users.setRole', { name: role, permissions, ...mustBeNew });
+  createdRole = role;
+  return role;
 }
 
 async function run(): Promise<void> {
-  const given = { roles: [...roles] };
-  if (user !== null) await model.change('users.setRoles', { name: user, seen: before, ...given });
-  else {
+  const isNew = user === null;
+  const given = { name: user ?? name.trim(), roles: [...roles] };
+  if (isNew) {
     if (addsRole) given.roles.push(await saveRole());
-    const added = { name: name.trim(), password: hasPassword ? password : null, ...given };
-    await model.change('users.add', added);
-  }
-  ondone(user ?? name.trim());
+    await model.change('users.add', { ...given, password: hasPassword ? password : null });
+  } else await model.change('users.setRoles', { ...given, seen: before });
+  ondone(given.name, isNew);
 }
 </script>
 
@@ -96,6 +96,11 @@ async function run(): Promise<void> {
   action={w('save')}
   {validate}
   unchanged={isSame}
+  write={{
+    action: user === null ? 'users.add' : 'users.setRoles',
+    clusterId: model.clusterId,
+    subject: user ?? name.trim(),
+  }}
   {run}
   {onclose}
 >

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
@@ -101,12 +102,9 @@ function close(): void {
   password = '';
 }
 
-async function switchToRoot(): Promise<void> {
-  try {
-    await model.change('users.goOnAsRoot', {});
-  } catch (error) {
-    app.toasts.failed(errorText(error));
-  }
+function switchToRoot(): void {
+  const write = { action: 'users.goOnAsRoot', clusterId: cluster.id } as const;
+  void new Call().write(write, () => model.change('users.goOnAsRoot', {}));
 }
 
 function about({ kind, name }: Chosen): string {
@@ -120,15 +118,23 @@ function about({ kind, name }: Chosen): string {
   return roles.length === 0 ? w('noRoles') : roles.join(', ');
 }
 
+async function setPassword(name: string): Promise<void> {
+  await model.change('users.setPassword', { name, password });
+  app.toasts.done(w('donePassword', { name }));
+}
+
+function removalOf(kind: Chosen['kind']): 'users.remove' | 'users.removeRole' {
+  return kind === 'user' ? 'users.remove' : 'users.removeRole';
+}
+
 async function remove({ kind, name }: Chosen): Promise<void> {
-  await model.change(kind === 'user' ? 'users.remove' : 'users.removeRole', { name });
+  await model.change(removalOf(kind), { name });
   app.toasts.done(w('doneRemoved', { name }));
 }
 
-function saved(kind: Chosen['kind'], name: string): void {
-  selection = { kind, name };
-  const forUser = open === 'newUser' ? 'doneUser' : 'doneRoles';
-  app.toasts.done(w(kind === 'user' ? forUser : 'doneRole', { name }));
+function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): void {
+  selection = one;
+  app.toasts.done(w(message, { name: one.name }));
 }
 </script>
 
@@ -147,7 +153,7 @@ function saved(kind: Chosen['kind'], name: string): void {
     </p>
     <div class="acts">
       {#if canSwitchToRoot(cluster) && !model.isStopped}
-        <Button testid="users-root" onclick={() => void switchToRoot()}>{w('switchToRoot')}</Button>
+        <Button testid="users-root" onclick={switchToRoot}>{w('switchToRoot')}</Button>
       {/if}
       {#if table !== null}
         {#if table.enabled && (table.isPartial || others.length > 0)}
@@ -177,7 +183,7 @@ function saved(kind: Chosen['kind'], name: string): void {
     </EmptyState>
   {:else if model.needsLogin}
     <EmptyState title={w('logInTitle')} text={w('logInText')} testid="users-wants-login">
-      <LoginForm {model} />
+      <LoginForm {client} clusterId={cluster.id} ondone={() => void model.read()} />
       {#if can(cluster, 'processes') && cluster.certificates === undefined}
         <p class="sm faint" data-testid="login-owner">{w('logInOwner')}</p>
       {/if}
@@ -236,7 +242,7 @@ function saved(kind: Chosen['kind'], name: string): void {
     <AuthToggleDialog
       {model}
       table={tableAtOpen}
-      ondone={() => app.toasts.done(w(tableAtOpen?.enabled ? 'doneOff' : 'doneOn'))}
+      ondone={(isEnabled) => app.toasts.done(w(isEnabled ? 'doneOn' : 'doneOff'))}
       onclose={close}
     />
   {:else if open === 'newUser' || (open === 'edit' && subject?.kind === 'user')}
@@ -244,7 +250,7 @@ function saved(kind: Chosen['kind'], name: string): void {
       {model}
       table={tableAtOpen}
       user={open === 'edit' ? (subject?.name ?? null) : null}
-      ondone={(name) => saved('user', name)}
+      ondone={(name, isNew) => saved({ kind: 'user', name }, isNew ? 'doneUser' : 'doneRoles')}
       onclose={close}
     />
   {:else if open === 'newRole' || (open === 'edit' && subject?.kind === 'role')}
@@ -253,7 +259,7 @@ function saved(kind: Chosen['kind'], name: string): void {
         {model}
         table={tableAtOpen}
         role={open === 'edit' ? (subject?.name ?? null) : null}
-        ondone={(name) => saved('role', name)}
+        ondone={(name) => saved({ kind: 'role', name }, 'doneRole')}
         onreload={reload}
         onclose={close}
       />
@@ -261,7 +267,9 @@ function saved(kind: Chosen['kind'], name: string): void {
   {:else if open === 'logIn'}
     <Dialog open title={w('logIn')} intro={w('logInText')} testid="users-dialog" onclose={close}>
       <LoginForm
-        {model}
+        {client}
+        clusterId={cluster.id}
+        ondone={() => void model.read()}
         {others}
         user={others.find((name) => subject?.kind === 'user' && subject.name === name)}
         onclose={close}
@@ -274,10 +282,8 @@ function saved(kind: Chosen['kind'], name: string): void {
       intro={w(tableAtOpen.enabled ? 'passwordEffect' : 'passwordRecreates', { name })}
       action={w('save')}
       validate={() => isPassword(password)}
-      run={async () => {
-        await model.change('users.setPassword', { name, password });
-        app.toasts.done(w('donePassword', { name }));
-      }}
+      write={{ action: 'users.setPassword', clusterId: cluster.id, subject: name }}
+      run={() => setPassword(name)}
       onclose={close}
     >
       <div data-autofocus>
@@ -296,6 +302,7 @@ function saved(kind: Chosen['kind'], name: string): void {
           })}
       action={w('removeDo')}
       danger
+      write={{ action: removalOf(kind), clusterId: cluster.id, subject: name }}
       run={() => remove(one)}
       onclose={close}
     >

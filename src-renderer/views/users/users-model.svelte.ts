@@ -1,4 +1,5 @@
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractCallError, ContractClient } from '#api/client.ts';
 import type { CallInput } from '#contract/calls.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { UserTable } from '#contract/users/users.ts';
@@ -10,7 +11,6 @@ export const POLL_MS = 5_000;
 const POLL_MS_PER_ROW = 250;
 
 export type UserChange =
-  | 'users.logIn'
   | 'users.goOnAsRoot'
   | 'users.add'
   | 'users.setPassword'
@@ -36,24 +36,23 @@ export function canSwitchToRoot({ certificates, user, refusedUser }: ClusterSumm
 export class UsersModel {
   table = $state.raw<UserTable | null>(null);
   /** The error of the last read, if it failed. */
-  problem = $state.raw<unknown>(null);
+  problem = $state.raw<ContractCallError | null>(null);
   isStopped = $state(false);
   /** Authentication is enabled, and the app's credentials are missing, no longer valid, or lack permission. */
   readonly needsLogin = $derived(
-    this.problem !== null &&
-      ['Unauthenticated', 'PermissionDenied'].includes(asCallError(this.problem).code),
+    this.problem?.code === 'Unauthenticated' || this.problem?.code === 'PermissionDenied',
   );
+  readonly clusterId: string;
   readonly #client: ContractClient;
-  readonly #clusterId: string;
+  readonly #reading = new Call();
   /** A fingerprint of the cluster state at the last read. */
   #state = '';
-  #newest = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isDisposed = false;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
-    this.#clusterId = clusterId;
+    this.clusterId = clusterId;
   }
 
   /** Reloads if the cluster's health or the app's credentials have changed. Returns whether a reload started. */
@@ -63,20 +62,19 @@ export class UsersModel {
     this.#state = state;
     this.isStopped = health === 'stopped';
     // A stopped cluster is not queried, because another process may be using its ports.
-    if (this.isStopped) this.#show(++this.#newest, null, null);
-    else void this.read();
+    if (this.isStopped) {
+      this.#reading.reset();
+      this.#show(null, null);
+    } else void this.read();
     return !this.isStopped;
   }
 
   async read(): Promise<void> {
-    const reading = ++this.#newest;
     clearTimeout(this.#timer);
-    try {
-      const table = await this.#client.call('users.table', { clusterId: this.#clusterId });
-      this.#show(reading, table, null);
-    } catch (error) {
-      this.#show(reading, null, error);
-    }
+    const { clusterId } = this;
+    const result = await this.#reading.read(() => this.#client.call('users.table', { clusterId }));
+    if (result.ok) this.#show(result.value, null);
+    else if (result.error !== null) this.#show(null, result.error);
   }
 
   /** Reads again, unless the cluster is stopped or has refused the login. */
@@ -89,15 +87,15 @@ export class UsersModel {
     clearTimeout(this.#timer);
   }
 
-  /** Ignores a response that arrives after a newer read has started. */
-  #show(reading: number, table: UserTable | null, problem: unknown): void {
-    if (reading !== this.#newest) return;
+  #show(table: UserTable | null, problem: ContractCallError | null): void {
     this.table = table;
     this.problem = problem;
     const rows = table === null ? 0 : table.users.length + table.roles.length;
-    const poll = () => whenVisible().then(() => reading === this.#newest && this.refresh());
+    const isDue = () => timer === this.#timer && !this.#reading.isRunning;
+    const poll = () => whenVisible().then(() => isDue() && this.refresh());
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(poll, Math.max(POLL_MS, rows * POLL_MS_PER_ROW));
+    const timer = setTimeout(poll, Math.max(POLL_MS, rows * POLL_MS_PER_ROW));
+    this.#timer = timer;
   }
 
   /** Applies a change and reloads even if it fails, because it may be partly applied. The caller displays any error. */
@@ -106,7 +104,7 @@ export class UsersModel {
     input: Omit<CallInput<N>, 'clusterId'>,
   ): Promise<void> {
     try {
-      await this.#client.call(name, { clusterId: this.#clusterId, ...input } as CallInput<N>);
+      await this.#client.call(name, { clusterId: this.clusterId, ...input } as CallInput<N>);
     } finally {
       await this.read();
     }

@@ -5,6 +5,8 @@ export const clustersMessage = defineMessages('clusters', {
   // Clusters and their protection
   noCluster: { en: 'there is no cluster {id}', zh: '集群 {id} 不存在' },
   noRemoteCluster: { en: 'there is no remote cluster {id}', zh: '远程集群 {id} 不存在' },
+  nameTaken: { en: 'there is already a cluster {name}', zh: '集群 {name} 已存在' },
+  nameTakenHint: { en: 'Choose another name.', zh: '请使用其他名称。' },
   tooManyRemotes: {
     en: 'cannot add more than {max} remote clusters',
     zh: '最多只能添加 {max} 个远程集群',

@@ -3,7 +3,7 @@
  * folder, with many clusters in clusters/, from the folder of `raftdeck up`, which is itself one cluster.
  */
 
-import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
@@ -60,24 +60,17 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
 }
 
 /** Node's recursive mkdir never returns if a parent folder rejects new entries, as /proc does. */
-async function makeFolders(dir: string): Promise<void> {
+async function makeFolders(dir: string, hasParent = false): Promise<void> {
   try {
     await mkdir(dir, { mode: 0o700 });
   } catch (error) {
     const code = systemErrorCode(error);
     if (code === 'EEXIST') return;
     const parent = dirname(dir);
-    if (code !== 'ENOENT' || parent === dir || (await isFolder(parent))) throw error;
+    if (code !== 'ENOENT' || parent === dir || hasParent) throw error;
+    // Another command may be creating the same folders.
     await makeFolders(parent);
-    await mkdir(dir, { mode: 0o700 });
-  }
-}
-
-async function isFolder(path: string): Promise<boolean> {
-  try {
-    return (await stat(path)).isDirectory();
-  } catch {
-    return false;
+    await makeFolders(dir, true);
   }
 }
 

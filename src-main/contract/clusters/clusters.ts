@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, nodeName, none } from '../fields.ts';
-import { clusterName } from './local.ts';
+import { clusterName, requiresFreeName } from './local.ts';
 import type { ClusterSummary, ProtectedCluster } from './summary.ts';
 
 export const CLUSTER_CALLS = {
@@ -14,7 +14,7 @@ export const CLUSTER_CALLS = {
     effect: 'app',
   },
   'clusters.rename': {
-    input: inCluster({ name: clusterName }),
+    input: inCluster({ name: clusterName, requiresFreeName }),
     output: gives<ClusterSummary>(),
     effect: 'app',
     needs: 'live',

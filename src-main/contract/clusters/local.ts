@@ -8,6 +8,9 @@ import type { ClusterSummary } from './summary.ts';
 
 export const clusterName = z.string().trim().min(1).max(64);
 
+/** Rejects the name of a connection with AlreadyExists if it is the name or id of another cluster. */
+export const requiresFreeName = z.boolean().optional();
+
 const databaseUrl = z.string().trim().min(1).max(4_096);
 
 /** What the nodes run: the bundled node, an installed etcd binary, or the bundled node on a SQL database. */

@@ -3,7 +3,7 @@ import { type Calls, gives } from '../define.ts';
 import { clusterId, inCluster, none } from '../fields.ts';
 import { isEndpoint, readAddress } from './address.ts';
 import { secretFile, viaKubernetes } from './kubernetes.ts';
-import { clusterName } from './local.ts';
+import { clusterName, requiresFreeName } from './local.ts';
 import { productOf, readStoreAddress } from './store-address.ts';
 import type { ClusterSummary, TlsFacts } from './summary.ts';
 
@@ -127,9 +127,12 @@ const access = {
   metricsEndpoints: metricsEndpoints.optional(),
 };
 
+const profile = z.object({ name: clusterName, ...access }).strict();
+const profileField = profile.omit({ etcdClusterId: true }).keyof();
+
 export const PROFILE_CALLS = {
   'clusters.addRemote': {
-    input: z.object({ name: clusterName, ...access }).strict(),
+    input: profile.extend({ requiresFreeName }),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
@@ -151,11 +154,16 @@ export const PROFILE_CALLS = {
     effect: 'app',
   },
   /**
-   * Replaces the entire profile. Stored secrets that it no longer uses are deleted. Without `metricsEndpoints`, the
+   * Replaces the profile. Stored secrets that it no longer uses are deleted. Without `metricsEndpoints`, the
    * saved ones stay as long as the connection leads to the same members.
    */
   'profiles.edit': {
-    input: inCluster({ name: clusterName, ...access }),
+    input: inCluster({
+      ...profile.shape,
+      /** Changes only these fields, so that a concurrent edit of the others is kept. */
+      only: z.array(profileField).max(profileField.options.length).optional(),
+      requiresFreeName,
+    }),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
@@ -173,7 +181,8 @@ export const PROFILE_CALLS = {
   },
 } as const satisfies Calls;
 
-export type ProfileInput = z.infer<(typeof PROFILE_CALLS)['clusters.addRemote']['input']>;
+export type ProfileInput = z.infer<typeof profile>;
+export type ProfileField = z.infer<typeof profileField>;
 export type AccessInput = Omit<ProfileInput, 'name'>;
 export type PemInput = z.infer<typeof pemInput>;
 export type Via = z.infer<typeof via>;

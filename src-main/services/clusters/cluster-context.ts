@@ -27,7 +27,10 @@ export interface ClusterContext extends ClusterEnvironment {
   preferences: ClusterPreferences;
   profiles: RemoteProfiles;
   logins: ClusterLogins;
-  /** Deleting a cluster's folder frees its id. This keeps a new cluster from taking the id before the cleanup ends. */
+  /**
+   * Sequences the changes of the cluster list, so that a name is still free when it is saved, and a new cluster cannot
+   * take the id of a removed one before the cleanup ends.
+   */
   idLock: Sequencer;
 }
 

@@ -67,8 +67,9 @@ export class ClusterPreferences {
     this.#clusters.notify();
   }
 
-  /** Resets the settings of a removed cluster. It was not read-only, or it could not have been removed. */
+  /** Resets the settings of a removed cluster. */
   async forget(id: string): Promise<void> {
+    await this.#marks.readOnly.set(id, false);
     await this.#marks.guarded.set(id, false);
     await this.#marks.distinct.set(id, false);
     await this.#appearances.set(id, { color: null, group: null });

@@ -153,12 +153,14 @@ export class ClustersService {
     return this.local.stop(id);
   }
 
-  async rename(id: string, name: string): Promise<ClusterSummary> {
+  async rename(id: string, name: string, requiresFreeName = false): Promise<ClusterSummary> {
     const cluster = this.connection(id);
-    if (cluster instanceof StoreConnection) return this.remote.rename(cluster, name);
+    if (cluster instanceof StoreConnection || cluster.kind === 'remote') {
+      return this.remote.rename(cluster, name, requiresFreeName);
+    }
     if (cluster.kind === 'snapshot') throw unsupported(cluster.name, 'live');
     if (cluster.kind === 'test') throw ownedByTest(cluster);
-    return this[cluster.kind].rename(cluster, name);
+    return this.local.rename(cluster, name);
   }
 
   async remove(id: string, deleteData: boolean): Promise<Removal> {

@@ -42,7 +42,8 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'clusters.unsecure': ({ clusterId }) => local.setSecure(clusterId, false),
       'clusters.setDatabase': ({ clusterId, url }) => local.setDatabase(clusterId, url),
       'clusters.programs': (input) => connectedClients(nodes(input)),
-      'clusters.rename': (input) => clusters.rename(input.clusterId, input.name),
+      'clusters.rename': (input) =>
+        clusters.rename(input.clusterId, input.name, input.requiresFreeName),
       'clusters.setReadOnly': (input) =>
         preferences.mark(input.clusterId, 'readOnly', input.readOnly),
       'clusters.setLook': ({ clusterId, ...appearance }) =>

@@ -177,7 +177,7 @@ export class LocalClusters {
     await this.#stopNodes(cluster.id);
     await removeCluster(this.#context, cluster, async () => {
       await registry.delete(cluster.id, { deleteData });
-      await profiles.secrets.forget(cluster.id);
+      await profiles.remove(cluster.id);
     });
     await this.#clearCopies();
     // The logs are closed only now, and Windows cannot delete open files.

@@ -2,6 +2,7 @@ import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import type { EndpointTest, ImportedProfiles, ProfileView } from '#contract/clusters/profiles.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
 import type { ClientSettings, ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
+import { clustersMessage } from '#messages/clusters.ts';
 import { storesMessage } from '#messages/stores.ts';
 import { Access } from '#remote/access.ts';
 import { failure } from '../shared/errors.ts';
@@ -38,11 +39,14 @@ export class RemoteClusters {
 
   /** Throws InvalidArgument if the addresses belong to different clusters. */
   async add(input: CallParsed<'clusters.addRemote'>): Promise<ClusterSummary> {
-    const { profiles } = this.#context;
+    const { profiles, idLock } = this.#context;
     const etcdId = await clusterIdToSave(input, profiles.settingsOf(input, undefined));
-    const profile = await profiles.add(input);
-    this.#clusterIds.set(profile.id, etcdId);
-    return this.#open(profile).monitor.summary();
+    return idLock.take(async () => {
+      if (input.requiresFreeName) this.#requireFreeName(input.name);
+      const profile = await profiles.add(input);
+      this.#clusterIds.set(profile.id, etcdId);
+      return this.#open(profile).monitor.summary();
+    });
   }
 
   /** Throws NotFound, also for a local cluster. */
@@ -52,31 +56,40 @@ export class RemoteClusters {
 
   /** Replaces the connection settings and reconnects. Open streams continue. Throws NotFound. */
   async edit(input: CallParsed<'profiles.edit'>): Promise<ClusterSummary> {
-    const { clusters, profiles } = this.#context;
-    const { clusterId, ...profile } = input;
+    const { clusters, profiles, idLock } = this.#context;
+    const { clusterId, only, requiresFreeName, ...profile } = input;
     const cluster = clusters.connection(clusterId);
-    const before = profiles.get(clusterId);
+    // This throws for a local cluster, before any address is contacted.
+    profiles.get(clusterId);
     if (productOf(input.endpoints[0] ?? '') !== cluster.description.product) {
       const hint = storesMessage('otherProductHint');
       throw failure('InvalidArgument', storesMessage('otherProduct'), hint);
     }
     const etcdId = await clusterIdToSave(input, profiles.settingsOf(input, clusterId));
-    const { endpoints } = await profiles.edit(clusterId, profile);
-    if (!isSameTarget(before, profile) || input.etcdClusterId !== undefined) {
-      this.#clusterIds.set(clusterId, etcdId);
-    }
-    cluster.replaceConnection(
-      endpoints,
-      profiles.settings(clusterId),
-      this.#clusterIds.get(clusterId),
-    );
-    clusters.notify();
-    return cluster.monitor.summary();
+    return idLock.take(async () => {
+      if (requiresFreeName) this.#requireFreeName(profile.name, clusterId);
+      const before = profiles.get(clusterId);
+      const after = await profiles.edit(clusterId, profile, only);
+      if (!isSameTarget(before, after) || input.etcdClusterId !== undefined) {
+        this.#clusterIds.set(clusterId, etcdId);
+      }
+      cluster.replaceConnection(
+        after.endpoints,
+        profiles.settings(clusterId),
+        this.#clusterIds.get(clusterId),
+      );
+      clusters.notify();
+      return cluster.monitor.summary();
+    });
   }
 
-  async rename(cluster: Connection, name: string): Promise<ClusterSummary> {
-    await this.#context.profiles.rename(cluster.id, name);
-    return this.#context.clusters.changed(cluster);
+  rename(cluster: Connection, name: string, requiresFreeName: boolean): Promise<ClusterSummary> {
+    const { clusters, profiles, idLock } = this.#context;
+    return idLock.take(async () => {
+      if (requiresFreeName) this.#requireFreeName(name, cluster.id);
+      await profiles.rename(cluster.id, name);
+      return clusters.changed(cluster);
+    });
   }
 
   dismissReplacement(id: string): ClusterSummary {
@@ -102,12 +115,18 @@ export class RemoteClusters {
   }
 
   /** Validates the entire file before it adds any connection. Throws InvalidArgument. */
-  async import(text: string): Promise<ImportedProfiles> {
+  import(text: string): Promise<ImportedProfiles> {
+    return this.#context.idLock.take(() => this.#import(text));
+  }
+
+  async #import(text: string): Promise<ImportedProfiles> {
     const names = new Set(this.#context.clusters.connections().map(({ name }) => name));
     const { profiles, incomplete } = profilesFromFile(text, names);
-    const { preferences } = this.#context;
+    const { preferences, profiles: saved } = this.#context;
+    saved.requireCapacity(profiles.length);
+    for (const profile of profiles) saved.settingsOf(profile, undefined);
     for (const { readOnly, guarded, ...profile } of profiles) {
-      const { id } = this.#open(await this.#context.profiles.add(profile));
+      const { id } = this.#open(await saved.add(profile));
       // Both marks take effect in the tick in which the connection appears.
       await Promise.all([
         readOnly && preferences.mark(id, 'readOnly', true),
@@ -122,6 +141,13 @@ export class RemoteClusters {
     const { clusterId, ...access } = input;
     const settings = profiles.settingsOf(access, clusterId);
     return testEndpoints(input.endpoints, settings, input.etcdClusterId, times.clock);
+  }
+
+  #requireFreeName(name: string, ownId?: string): void {
+    const others = this.#context.clusters.connections().filter(({ id }) => id !== ownId);
+    if (!others.some((one) => one.name === name || one.id === name)) return;
+    const hint = clustersMessage('nameTakenHint');
+    throw failure('AlreadyExists', clustersMessage('nameTaken', { name }), hint);
   }
 
   #open(profile: RemoteProfile): Connection {

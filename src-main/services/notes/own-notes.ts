@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Logger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { MAX_OWN_NOTE_CHARS, noteId, type OwnNote } from '#contract/notes/notes.ts';
 import { experimentsMessage } from '#messages/experiments.ts';
@@ -30,6 +31,8 @@ type File = z.infer<typeof schema>;
 export class OwnNotes {
   readonly #file: JsonFile<File>;
   readonly #wallClockMs: () => number;
+  /** Each change starts from the result of the previous one. */
+  readonly #queue = new Sequencer();
   #notes: OwnNote[];
 
   private constructor(file: JsonFile<File>, notes: OwnNote[], wallClockMs: () => number) {
@@ -52,7 +55,11 @@ export class OwnNotes {
   }
 
   /** Saves a note, or deletes it if the text is blank. Throws FailedPrecondition at the limit, or DataDir. */
-  async set({ topicId, rowId, text }: CallParsed<'notes.setOwn'>): Promise<OwnNote[]> {
+  set(note: CallParsed<'notes.setOwn'>): Promise<OwnNote[]> {
+    return this.#queue.take(() => this.#set(note));
+  }
+
+  async #set({ topicId, rowId, text }: CallParsed<'notes.setOwn'>): Promise<OwnNote[]> {
     const others = this.#notes.filter((note) => note.topicId !== topicId || note.rowId !== rowId);
     if (text.trim() === '') return this.#save(others);
     if (others.length >= MAX_OWN_NOTES) {
@@ -61,16 +68,9 @@ export class OwnNotes {
     return this.#save([...others, { topicId, rowId, text, updatedAtMs: this.#wallClockMs() }]);
   }
 
-  /** Updates the list before writing, so that two concurrent saves both reach the file. A failed write rolls back. */
   async #save(notes: OwnNote[]): Promise<OwnNote[]> {
-    const before = this.#notes;
+    await this.#file.write({ schemaVersion: 1, notes });
     this.#notes = notes;
-    try {
-      await this.#file.write({ schemaVersion: 1, notes });
-    } catch (error) {
-      if (this.#notes === notes) this.#notes = before;
-      throw error;
-    }
-    return this.#notes;
+    return notes;
   }
 }

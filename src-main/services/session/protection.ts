@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { systemErrorCode } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import { CALLS, type CallName } from '#contract/calls.ts';
 import { type Capability, type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import { PRODUCT_NAMES, type StoreProduct } from '#contract/clusters/store-address.ts';
@@ -30,6 +31,8 @@ const schema = z.object({ schemaVersion: z.literal(1), clusterIds: z.array(z.str
 export class ClusterMarks {
   readonly #file: JsonFile<z.infer<typeof schema>>;
   readonly #ids: Set<string>;
+  /** Each change starts from the result of the previous one. */
+  readonly #queue = new Sequencer();
   /** The file of a protection was damaged, so any cluster may have had the flag. */
   #isUnknown: boolean;
 
@@ -70,12 +73,16 @@ export class ClusterMarks {
   }
 
   /** Setting the flag takes effect immediately. Clearing it takes effect only once it is on disk. */
-  async set(clusterId: string, isMarked: boolean): Promise<void> {
-    if (!isMarked && !this.#ids.has(clusterId)) return;
+  set(clusterId: string, isMarked: boolean): Promise<void> {
     if (isMarked) this.#ids.add(clusterId);
-    const clusterIds = [...this.#ids].filter((id) => isMarked || id !== clusterId);
-    await this.#file.write({ schemaVersion: 1, clusterIds });
-    if (!isMarked) this.#ids.delete(clusterId);
+    return this.#queue.take(async () => {
+      if (!isMarked && !this.#ids.has(clusterId)) return;
+      // An earlier change in the queue may have cleared the flag again.
+      if (isMarked) this.#ids.add(clusterId);
+      const clusterIds = [...this.#ids].filter((id) => isMarked || id !== clusterId);
+      await this.#file.write({ schemaVersion: 1, clusterIds });
+      if (!isMarked) this.#ids.delete(clusterId);
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 /** Implements `raftdeck connections add` and `edit`. */
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '#base/errors.ts';
-import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
+import type { AccessInput, ProfileField, ProfileView } from '#contract/clusters/profiles.ts';
 import { readSecretFile } from '#contract/clusters/secret-file.ts';
 import type { SecretsState } from '#contract/clusters/secrets.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
@@ -34,7 +34,11 @@ export function add(name: string, flags: SaveFlags, output: Output): Promise<num
     const access = await settingsOf(client, { endpoints: [] }, flags, process.env, output);
     if (flags.test) await requireWorking(client, access, output);
     await prepareSecrets(client, access, output);
-    const added = await client.call('clusters.addRemote', { name, ...access });
+    const added = await client.call('clusters.addRemote', {
+      name,
+      ...access,
+      requiresFreeName: true,
+    });
     await protect(client, added, flags);
     if (flags.test) await learnClusterId(client, added);
     return print(client, added.id, flags, output);
@@ -49,17 +53,21 @@ export function edit(wanted: string, flags: SaveFlags, output: Output): Promise<
     const { cluster, profile } = await findSaved(client, wanted);
     const { id: clusterId } = cluster;
     const { name = cluster.name } = flags;
-    if (name !== cluster.name) await requireFreeName(client, name);
+    const isRenamed = name !== cluster.name;
+    if (isRenamed) await requireFreeName(client, name);
     const before = accessOf(profile);
     const given = withSavedUser(flags, profile, env);
     const access = await settingsOf(client, before, given, env, output);
-    const isChanged = !isDeepStrictEqual(withoutUndefined(access), withoutUndefined(before));
+    const changed = changedFields(before, access);
+    const isChanged = changed.length > 0;
     if (isChanged && flags.test) await requireWorking(client, { ...access, clusterId }, output);
     await unprotect(client, cluster, flags);
+    const naming = { clusterId, name, requiresFreeName: isRenamed };
     if (isChanged) {
       await prepareSecrets(client, access, output);
-      await client.call('profiles.edit', { clusterId, name, ...access });
-    } else if (name !== cluster.name) await client.call('clusters.rename', { clusterId, name });
+      const only: ProfileField[] = isRenamed ? [...changed, 'name'] : changed;
+      await client.call('profiles.edit', { ...naming, ...access, only });
+    } else if (isRenamed) await client.call('clusters.rename', naming);
     await protect(client, cluster, flags);
     return print(client, clusterId, flags, output);
   });
@@ -99,11 +107,14 @@ async function settingsOf(
   throw new UsageError('the connection has no address', 'add --endpoints HOST:PORT');
 }
 
-function withoutUndefined(access: AccessInput): unknown {
-  return JSON.parse(JSON.stringify(access));
+function changedFields(before: AccessInput, after: AccessInput): ProfileField[] {
+  // JSON drops the properties that are undefined.
+  const [one, other] = [before, after].map((access) => JSON.parse(JSON.stringify(access)));
+  const fields = Object.keys({ ...one, ...other }) as ProfileField[];
+  return fields.filter((field) => !isDeepStrictEqual(one[field], other[field]));
 }
 
-/** Commands select a cluster by its name, so a second one would make both ambiguous. */
+/** A second cluster with the name would make both ambiguous. This fails early, and the app checks again when it saves. */
 async function requireFreeName(client: ContractClient, name: string): Promise<void> {
   const clusters = await client.call('clusters.list', {});
   if (!clusters.some((one) => one.name === name.trim() || one.id === name.trim())) return;

@@ -16,7 +16,7 @@ const MAX_NAME_CHARS = 64;
 const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 
 const profile = PROFILE_CALLS['clusters.addRemote'].input
-  .omit({ user: true, etcdClusterId: true })
+  .omit({ user: true, etcdClusterId: true, requiresFreeName: true })
   .extend({
     user: z.string().min(1).max(256).optional(),
     /** The parts that were pasted. Their text is not exported. */

@@ -4,9 +4,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { expandHome } from '#base/fs/home.ts';
 import { type Logger, silentLogger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import { readSocket } from '#contract/clusters/address.ts';
 import { secretFile, viaKubernetes } from '#contract/clusters/kubernetes.ts';
-import type { AccessInput, ProfileInput, ProfileView } from '#contract/clusters/profiles.ts';
+import type {
+  AccessInput,
+  ProfileField,
+  ProfileInput,
+  ProfileView,
+} from '#contract/clusters/profiles.ts';
 import { readSecretFile } from '#contract/clusters/secret-file.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
 import { clustersMessage } from '#messages/clusters.ts';
@@ -103,9 +109,17 @@ function urlsOf(endpoints: readonly string[]): string[] {
 }
 
 /** With the same route and one of the same addresses, the user still means the same cluster. */
-export function isSameTarget(profile: RemoteProfile, { endpoints, via }: AccessInput): boolean {
+export function isSameTarget(
+  profile: RemoteProfile,
+  { endpoints, via }: Pick<AccessInput, 'endpoints' | 'via'>,
+): boolean {
   const isSameRoute = isDeepStrictEqual(via && withoutPassword(via).open, profile.via);
   return isSameRoute && urlsOf(endpoints).some((url) => profile.endpoints.includes(url));
+}
+
+/** Returns the input that saves a profile unchanged. It has no secrets, which keeps the stored ones. */
+function inputOf({ user, ...profile }: RemoteProfile): ProfileInput {
+  return { ...profile, ...(user === undefined ? {} : { user: { name: user } }) };
 }
 
 /** Stores the connection settings of remote clusters in the data folder, and their secrets separately. */
@@ -113,7 +127,9 @@ export class RemoteProfiles {
   readonly #files: ReadonlyMap<FileName, JsonFile<Remotes>>;
   readonly secrets: ProfileSecrets;
   readonly #ssh: Ssh;
-  #profiles = new Map<string, RemoteProfile>();
+  /** Each change of a profile or its secrets starts from the result of the previous one. */
+  readonly #queue = new Sequencer();
+  #profiles: ReadonlyMap<string, RemoteProfile> = new Map();
 
   private constructor(dataDir: string, logger: Logger, secrets: ProfileSecrets, ssh: Ssh) {
     this.#ssh = ssh;
@@ -129,9 +145,11 @@ export class RemoteProfiles {
   ): Promise<RemoteProfiles> {
     const secrets = await ProfileSecrets.open(dataDir, logger, options);
     const profiles = new RemoteProfiles(dataDir, logger, secrets, ssh);
+    const saved = new Map<string, RemoteProfile>();
     for (const file of profiles.#files.values()) {
-      for (const one of (await file.read())?.clusters ?? []) profiles.#profiles.set(one.id, one);
+      for (const one of (await file.read())?.clusters ?? []) saved.set(one.id, one);
     }
+    profiles.#profiles = saved;
     return profiles;
   }
 
@@ -147,38 +165,48 @@ export class RemoteProfiles {
     return profile;
   }
 
+  /** Throws FailedPrecondition unless this many more profiles can be added. */
+  requireCapacity(count: number): void {
+    if (this.#profiles.size + count <= MAX_REMOTES) return;
+    throw failure('FailedPrecondition', clustersMessage('tooManyRemotes', { max: MAX_REMOTES }));
+  }
+
   /** Throws FailedPrecondition, InvalidArgument, DataDir. */
-  async add(input: ProfileInput): Promise<RemoteProfile> {
-    if (this.#profiles.size >= MAX_REMOTES) {
-      throw failure('FailedPrecondition', clustersMessage('tooManyRemotes', { max: MAX_REMOTES }));
-    }
-    return this.#put(`r-${randomBytes(6).toString('hex')}`, input);
+  add(input: ProfileInput): Promise<RemoteProfile> {
+    return this.#queue.take(() => {
+      this.requireCapacity(1);
+      return this.#put(`r-${randomBytes(6).toString('hex')}`, input);
+    });
   }
 
-  /** Throws NotFound, InvalidArgument, DataDir. */
-  edit(id: string, input: ProfileInput): Promise<RemoteProfile> {
-    const before = this.get(id);
-    // Clients of earlier releases do not know the metrics addresses, and must not erase them.
-    const saved = isSameTarget(before, input) ? before.metricsEndpoints : undefined;
-    return this.#put(id, { ...input, metricsEndpoints: input.metricsEndpoints ?? saved });
+  /** With `only`, the other fields keep their current values. Throws NotFound, InvalidArgument, DataDir. */
+  edit(id: string, given: ProfileInput, only?: readonly ProfileField[]): Promise<RemoteProfile> {
+    return this.#queue.take(() => {
+      const before = this.get(id);
+      const changes = only && Object.fromEntries(only.map((field) => [field, given[field]]));
+      const input = changes === undefined ? given : { ...inputOf(before), ...changes };
+      // Clients of earlier releases do not know the metrics addresses, and must not erase them.
+      const saved = isSameTarget(before, input) ? before.metricsEndpoints : undefined;
+      return this.#put(id, { ...input, metricsEndpoints: input.metricsEndpoints ?? saved });
+    });
   }
 
-  async rename(id: string, name: string): Promise<void> {
-    const profiles = new Map(this.#profiles).set(id, { ...this.get(id), name });
-    await this.#save(profiles);
+  /** Throws NotFound, DataDir. */
+  rename(id: string, name: string): Promise<void> {
+    return this.#queue.take(() => this.#saveOne({ ...this.get(id), name }));
   }
 
-  async remove(id: string): Promise<void> {
-    const profiles = new Map(this.#profiles);
-    profiles.delete(id);
-    await this.#save(profiles);
-    await this.secrets.forget(id);
+  /** Deletes the secrets of a local or remote cluster, and its profile if it has one. */
+  remove(id: string): Promise<void> {
+    return this.#queue.take(async () => {
+      await this.#save(this.list().filter((profile) => profile.id !== id));
+      await this.secrets.forget(id);
+    });
   }
 
   /** Returns the settings with their secrets, for connecting only. A missing secret fails when it is used. */
   settings(id: string): AccessSettings {
-    const { user, ...profile } = this.get(id);
-    const input = { ...profile, ...(user === undefined ? {} : { user: { name: user } }) };
+    const input = inputOf(this.get(id));
     const isLocked = () => this.secrets.hasLocked(id);
     const onMissing = () => ({ kind: 'lost', isLocked }) as const;
     return accessSettings(input, this.#storedSecrets(id), this.#ssh, onMissing);
@@ -190,21 +218,25 @@ export class RemoteProfiles {
     return user === undefined ? {} : { user: { name: user, password } };
   }
 
-  /** Saves the login for a local or remote cluster. */
-  async logIn(id: string, { name, password }: { name: string; password: string }): Promise<void> {
-    const secrets = { ...this.secrets.of(id), password };
-    const profile = this.#profiles.get(id);
-    if (profile === undefined) return this.secrets.replace(id, { ...secrets, user: name });
-    await this.secrets.replace(id, secrets);
-    const { passwordIn: _, ...rest } = profile;
-    await this.#save(new Map(this.#profiles).set(id, { ...rest, user: name }));
+  /** Saves the login for a local or remote cluster. Throws NotFound if the profile is removed meanwhile. */
+  logIn(id: string, { name, password }: { name: string; password: string }): Promise<void> {
+    const isRemote = this.#profiles.has(id);
+    return this.#queue.take(async () => {
+      const secrets = { ...this.secrets.of(id), password };
+      if (!isRemote) return this.secrets.replace(id, { ...secrets, user: name });
+      const { passwordIn: _, ...rest } = this.get(id);
+      await this.secrets.replace(id, secrets);
+      await this.#saveOne({ ...rest, user: name });
+    });
   }
 
   /** Deletes the saved login of a local cluster. */
-  async forgetLogin(id: string): Promise<void> {
-    const { databasePassword } = this.secrets.of(id);
-    if (databasePassword === undefined) await this.secrets.forget(id);
-    else await this.secrets.replace(id, { databasePassword });
+  forgetLogin(id: string): Promise<void> {
+    return this.#queue.take(() => {
+      const { databasePassword } = this.secrets.of(id);
+      if (databasePassword === undefined) return this.secrets.forget(id);
+      return this.secrets.replace(id, { databasePassword });
+    });
   }
 
   /** Throws FailedPrecondition while the secrets are locked. */
@@ -218,10 +250,12 @@ export class RemoteProfiles {
     );
   }
 
-  async keepDatabasePassword(id: string, password: string | undefined): Promise<void> {
-    const { databasePassword: _, ...others } = this.secrets.of(id);
-    const own = password === undefined ? {} : { databasePassword: password };
-    await this.secrets.replace(id, { ...others, ...own });
+  keepDatabasePassword(id: string, password: string | undefined): Promise<void> {
+    return this.#queue.take(() => {
+      const { databasePassword: _, ...others } = this.secrets.of(id);
+      const own = password === undefined ? {} : { databasePassword: password };
+      return this.secrets.replace(id, { ...others, ...own });
+    });
   }
 
   /** Completes the user's input with the stored secrets of connection `keptOf`. Throws InvalidArgument. */
@@ -304,14 +338,19 @@ export class RemoteProfiles {
     }
     // The secrets are saved first, so that a profile never refers to a missing secret.
     await this.secrets.replace(id, secrets);
-    await this.#save(new Map(this.#profiles).set(id, profile));
+    await this.#saveOne(profile);
     return profile;
   }
 
-  async #save(profiles: Map<string, RemoteProfile>): Promise<void> {
+  #saveOne(profile: RemoteProfile): Promise<void> {
+    return this.#save([...new Map(this.#profiles).set(profile.id, profile).values()]);
+  }
+
+  /** Call it only from an action of the queue. */
+  async #save(profiles: readonly RemoteProfile[]): Promise<void> {
     const changes = [...this.#files].flatMap(([name, file]) => {
       const isOwn = (profile: RemoteProfile) => fileNameOf(profile) === name;
-      const [clusters, before] = [[...profiles.values()].filter(isOwn), this.list().filter(isOwn)];
+      const [clusters, before] = [profiles.filter(isOwn), this.list().filter(isOwn)];
       const growth = clusters.length - before.length;
       return isDeepStrictEqual(clusters, before) ? [] : { file, clusters, growth };
     });
@@ -319,6 +358,6 @@ export class RemoteProfiles {
     for (const { file, clusters } of changes.sort((a, b) => b.growth - a.growth)) {
       await file.write({ schemaVersion: 1, clusters });
     }
-    this.#profiles = profiles;
+    this.#profiles = new Map(profiles.map((profile) => [profile.id, profile]));
   }
 }

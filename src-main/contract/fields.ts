@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { clustersMessage } from '#messages/clusters.ts';
+import { parseLeaseId } from './leases/lease-id.ts';
 
 /** Schemas that the inputs of calls and streams share. */
 
@@ -19,6 +20,11 @@ export const revision = z.number().int().nonnegative().max(Number.MAX_SAFE_INTEG
 export const hexId = z
   .string()
   .regex(/^[0-9a-f]{1,16}$/, 'expected a hex ID, as etcdctl prints it');
+/** Accepts every spelling of a lease ID that etcdctl prints, and yields the canonical one. */
+export const leaseId = z
+  .string()
+  .overwrite((text) => parseLeaseId(text) ?? text)
+  .regex(/^[0-9a-f]{1,16}$/, 'expected a lease ID, as etcdctl prints it');
 export const clusterId = z.string().regex(/^[A-Za-z0-9_-]{1,64}$/);
 export const inCluster = <T extends z.ZodRawShape>(shape: T) =>
   z.object({ clusterId, ...shape }).strict();

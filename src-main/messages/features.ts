@@ -3,6 +3,14 @@ import { defineMessages } from '#base/message.ts';
 
 export const featuresMessage = defineMessages('features', {
   // services/leases
+  leaseOverdue: {
+    en: 'lease {id} is overdue by {seconds} s, and the server will revoke it as soon as it can',
+    zh: '租约 {id} 已逾期 {seconds} 秒，服务器会尽快撤销它',
+  },
+  leaseOverdueHint: {
+    en: 'Grant a new lease. If this lease stays overdue, check the cluster for alarms.',
+    zh: '请新建一个租约。如果此租约一直逾期，请检查集群是否有告警。',
+  },
   leaseGone: { en: 'lease {id} has expired or was revoked', zh: '租约 {id} 已过期或已撤销' },
 
   // services/members

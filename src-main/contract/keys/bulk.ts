@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { hexId, inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
+import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 
 /** The maximum number of individually listed keys. Larger sets are given by prefix. */
 export const MAX_BULK_KEYS = 1_000;
@@ -47,7 +47,7 @@ const action = z.discriminatedUnion('kind', [
   /** Each key keeps its lease. */
   z.object({ kind: z.literal('move'), ...renaming }).strict(),
   /** null detaches the keys from their leases. */
-  z.object({ kind: z.literal('lease'), lease: hexId.nullable() }).strict(),
+  z.object({ kind: z.literal('lease'), lease: leaseId.nullable() }).strict(),
 ]);
 
 export type BulkScope = z.output<typeof bulkScope>;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { bytes, hexId, inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
+import { bytes, inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import type { KeyDetail, KeyHistoryPage, KeyPage } from './rows.ts';
 import { MAX_PUT_BYTES } from './size.ts';
 
@@ -64,7 +64,7 @@ export const KEY_CALLS = {
       key: nonEmptyKey,
       value: bytes(MAX_PUT_BYTES),
       /** null detaches the lease. If absent, the key keeps its lease. */
-      lease: hexId.nullable().optional(),
+      lease: leaseId.nullable().optional(),
       /** Compare-and-swap on this revision; 0 requires that the key does not exist. If absent, the put overwrites. */
       expectModRevision: revision.optional(),
       /**

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import type { ContractError } from '../errors.ts';
-import { bytes, hexId, inCluster, nonEmptyKey, revision } from '../fields.ts';
+import { bytes, inCluster, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { MAX_PUT_BYTES } from './size.ts';
 import { MAX_TXN_ITEMS } from './txn.ts';
 
@@ -10,7 +10,7 @@ const put = z.strictObject({
   key: nonEmptyKey,
   value: bytes(MAX_PUT_BYTES),
   /** If absent, the key keeps its lease. */
-  lease: hexId.optional(),
+  lease: leaseId.optional(),
   /** 0 requires that the key does not exist. */
   expectModRevision: revision,
   /** The value at that revision. After a restore, another value can have the same revision. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { bytes, hexId, inCluster, nonEmptyKey, revision } from '../fields.ts';
+import { bytes, inCluster, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { MAX_PUT_BYTES } from './size.ts';
 
 /** The server enforces its own limit, --max-txn-ops, which is 128 by default. */
@@ -31,7 +31,7 @@ const operation = z.discriminatedUnion('kind', [
       kind: z.literal('put'),
       key,
       value: bytes(MAX_PUT_BYTES),
-      lease: hexId.optional(),
+      lease: leaseId.optional(),
       /** Keeps the key's current lease. The key must exist. */
       ignoreLease: z.boolean().optional(),
     })

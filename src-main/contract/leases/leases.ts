@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { hexId, inCluster } from '../fields.ts';
+import { inCluster, leaseId } from '../fields.ts';
 import type { LockList } from './locks.ts';
 
 /** The maximum number of leases in one `leases.look`. It exceeds what any window can show. */
@@ -12,43 +12,43 @@ export const LEASE_CALLS = {
   'leases.grant': {
     input: inCluster({
       ttl: z.number().int().min(1).max(9_000_000_000),
-      id: hexId.optional(),
+      id: leaseId.optional(),
     }),
     output: gives<{ id: string; ttl: number }>(),
     effect: 'write',
     needs: 'leases',
   },
   'leases.revoke': {
-    input: inCluster({ ids: z.array(hexId).min(1).max(1_000) }),
+    input: inCluster({ ids: z.array(leaseId).min(1).max(1_000) }),
     output: gives<{ revoked: number }>(),
     effect: 'destroy',
     needs: 'leases',
   },
   /** Renews a lease once. */
   'leases.renew': {
-    input: inCluster({ id: hexId }),
+    input: inCluster({ id: leaseId }),
     output: gives<{ ttl: number }>(),
     effect: 'write',
     needs: 'leases',
   },
   /** Keeps a lease alive until that is disabled or the app quits. */
   'leases.keepAlive': {
-    input: inCluster({ id: hexId, on: z.boolean() }),
+    input: inCluster({ id: leaseId, on: z.boolean() }),
     output: gives<{ on: boolean }>(),
     effect: 'write',
     needs: 'leases',
   },
   'leases.keys': {
-    input: inCluster({ id: hexId }),
-    output: gives<{ ttl: number; grantedTtl: number; keys: Uint8Array[] }>(),
+    input: inCluster({ id: leaseId }),
+    output: gives<LeaseTime & { keys: Uint8Array[] }>(),
     effect: 'read',
     needs: 'leases',
   },
   /** Returns the remaining TTL, without the keys. */
   'leases.ttl': {
-    input: inCluster({ id: hexId }),
-    /** In seconds; null if the lease has expired or was revoked. */
-    output: gives<{ ttl: number; grantedTtl: number } | null>(),
+    input: inCluster({ id: leaseId }),
+    /** null if the lease no longer exists. */
+    output: gives<LeaseTime | null>(),
     effect: 'read',
     needs: 'leases',
   },
@@ -63,7 +63,7 @@ export const LEASE_CALLS = {
 
   /** Reads these leases again, including their keys. The changes arrive through `leases.follow`. */
   'leases.look': {
-    input: inCluster({ ids: z.array(hexId).min(1).max(MAX_REFRESHED_LEASES) }),
+    input: inCluster({ ids: z.array(leaseId).min(1).max(MAX_REFRESHED_LEASES) }),
     /** The number of leases read. The others are not listed, or were read very recently. */
     output: gives<{ read: number }>(),
     effect: 'read',
@@ -105,11 +105,19 @@ export const LEASE_STREAMS = {
   },
 } as const satisfies Calls;
 
-export interface LeaseRow {
+/** The times of an existing lease, in seconds. */
+export interface LeaseTime {
+  /** The time left; 0 if the lease is overdue. */
+  ttl: number;
+  grantedTtl: number;
+  /** Present if the lease expired this long ago, but the server has not yet revoked it and deleted its keys. */
+  overdueSeconds?: number;
+}
+
+export interface LeaseRow extends LeaseTime {
   id: string;
   /** The remaining seconds, with fractions, when this row was sent; -1 once the lease is gone. */
   ttl: number;
-  grantedTtl: number;
   /** null if the keys were not read. */
   keyCount: number | null;
   firstKey: Uint8Array | null;
@@ -117,10 +125,8 @@ export interface LeaseRow {
   keepAlive: boolean;
 }
 
-export interface LeaseChoice {
+export interface LeaseChoice extends LeaseTime {
   id: string;
-  /** Seconds left. */
-  ttl: number;
   /** null if the user has no permission to read the keys. */
   keyCount: number | null;
   /** The first few keys. */

@@ -1,5 +1,7 @@
 // Recognises the keys of locks and elections. It has no schemas, so that the renderer can use it.
 
+import { formatLeaseId, hexToLease } from './lease-id.ts';
+
 const SLASH = 0x2f;
 /** The length of a 64-bit number in decimal, with its sign. */
 const MAX_ID_CHARS = 20;
@@ -12,8 +14,8 @@ export function isLockKey(key: Uint8Array, lease: string | null): boolean {
   const at = key.lastIndexOf(SLASH);
   if (lease === null || at < 0 || key.length - at - 1 > MAX_ID_CHARS) return false;
   const written = String.fromCharCode(...key.subarray(at + 1));
-  const id = BigInt.asIntN(64, BigInt(`0x${lease}`));
-  return [id.toString(16), id.toString(16).padStart(16, '0'), id.toString()].includes(written);
+  const id = hexToLease(lease);
+  return [id.toString(16), formatLeaseId(lease), id.toString()].includes(written);
 }
 
 /** Returns the name that clients pass to lock or campaign: the key without its last slash and the lease ID. */

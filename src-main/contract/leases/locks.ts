@@ -1,5 +1,7 @@
 /** The locks and elections of a cluster, as etcd's clients write them. */
+
 import type { ValuePreview } from '../values/preview.ts';
+import type { LeaseTime } from './leases.ts';
 
 export interface LockList {
   /** Sorted by name. */
@@ -24,7 +26,7 @@ export interface Lock {
   waiters: Contender[];
   waiting: number;
   /** The holder's lease, in seconds; null if its key has none. */
-  lease: { ttl: number; grantedTtl: number } | null;
+  lease: LeaseTime | null;
   /** For how long the holder has held it; null if it took over before the stream was opened. */
   heldMs: number | null;
 }

@@ -44,7 +44,7 @@ export const FAULT_CALLS = {
       failure: z.enum(FAILURES),
       /** Limits `lost-response` to writes to these keys, and `lease-expires` to their leases. */
       prefix: z.string().max(MAX_KEY_BYTES).optional(),
-      /** Limits `lease-expires` to one lease, in hexadecimal. */
+      /** Limits `lease-expires` to one lease, in any spelling that etcdctl prints. */
       lease: z.string().max(64).optional(),
     }),
     output: gives<FailureResult>(),

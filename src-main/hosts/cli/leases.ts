@@ -1,6 +1,9 @@
 /** Implements `raftdeck leases`. */
+
 import { startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
+import type { LeaseTime } from '#contract/leases/leases.ts';
 import type { Lock, LockList } from '#contract/leases/locks.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { inParallel } from '#services/shared/parallel.ts';
@@ -11,16 +14,16 @@ import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 import { table } from './output/table.ts';
 
 const CONCURRENCY = 16;
+const OVERDUE_NOTE =
+  'An overdue lease keeps its keys and locks until the server revokes it. If it stays overdue, check the cluster for alarms.\n';
 
 export interface LeasesFlags extends ClusterFlags, EscapeOptions {
   prefix?: string;
   json?: true;
 }
 
-interface Lease {
+interface Lease extends LeaseTime {
   id: string;
-  ttl: number;
-  grantedTtl: number;
   /** null if the user may not read them. */
   keys: Uint8Array[] | null;
 }
@@ -53,6 +56,7 @@ export function listLeases(flags: LeasesFlags, output: Output): Promise<number> 
         table([['LEASE', 'TTL', 'GRANTED', 'KEYS', 'FIRST KEY', 'LOCKS'], ...rows]),
       );
     }
+    if (leases.some(({ overdueSeconds }) => overdueSeconds !== undefined)) output.err(OVERDUE_NOTE);
     if (ids.length < total) output.err(`Only ${ids.length} of ${total} leases are listed.\n`);
     if (isPartial) {
       output.err('Some keys and locks are missing, because of permissions or their number.\n');
@@ -84,7 +88,8 @@ async function readLeases({ client, clusterId }: Target, ids: string[]): Promise
       if (left !== null) leases.push({ id, ...left, keys: null });
     }
   });
-  return leases.sort((a, b) => a.ttl - b.ttl || a.id.localeCompare(b.id));
+  const left = ({ ttl, overdueSeconds = 0 }: Lease) => ttl - overdueSeconds;
+  return leases.sort((a, b) => left(a) - left(b) || a.id.localeCompare(b.id));
 }
 
 async function readLocks({
@@ -110,7 +115,8 @@ function claimsByLease(locks: readonly Lock[]): Map<string | null, Claim[]> {
   return claims;
 }
 
-function toJson({ id, ttl, grantedTtl, keys }: Lease, claims: readonly Claim[]): string {
+function toJson(lease: Lease, claims: readonly Claim[]): string {
+  const { id, ttl, grantedTtl, overdueSeconds, keys } = lease;
   const locks = claims.map(({ lock, position }) => ({
     ...asText('name', lock.name),
     kind: lock.kind,
@@ -122,13 +128,14 @@ function toJson({ id, ttl, grantedTtl, keys }: Lease, claims: readonly Claim[]):
     id,
     ttl,
     grantedTtl,
+    overdueSeconds,
     keys: keys?.map((key) => asText('key', key)) ?? null,
     locks,
   });
 }
 
 function toRow(lease: Lease, claims: readonly Claim[], escaping: EscapeOptions): string[] {
-  const { id, ttl, grantedTtl, keys } = lease;
+  const { id, ttl, grantedTtl, overdueSeconds, keys } = lease;
   const locks = claims.map(({ lock, position }) => {
     const name = formatBytes(lock.name, escaping);
     if (position > 0) return `waits for ${name} (position ${position})`;
@@ -136,5 +143,7 @@ function toRow(lease: Lease, claims: readonly Claim[], escaping: EscapeOptions):
     return `${lock.kind === 'lock' ? 'holds' : 'leads'} ${name}${waiting}`;
   });
   const first = keys?.[0] === undefined ? '-' : formatBytes(keys[0], escaping);
-  return [id, `${ttl} s`, `${grantedTtl} s`, String(keys?.length ?? '?'), first, locks.join(', ')];
+  const left = overdueSeconds === undefined ? `${ttl} s` : `overdue by ${overdueSeconds} s`;
+  const count = String(keys?.length ?? '?');
+  return [formatLeaseId(id), left, `${grantedTtl} s`, count, first, locks.join(', ')];
 }

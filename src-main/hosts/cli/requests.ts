@@ -1,9 +1,11 @@
 /** Implements `raftdeck requests`. */
+
 import { settlesWithin } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import type { RecordingState, RequestRow } from '#contract/clients/rows.ts';
 import { clientText, reasonText, resultText, spanText } from '#contract/clients/wording.ts';
 import { displayText } from '#contract/escapes.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { formatSize } from '#contract/sizes.ts';
 import { HTTP_ROUTES } from '#proto/etcd/http.ts';
 import { requestJsonLine } from '#services/clients/json-lines.ts';
@@ -141,7 +143,7 @@ function textLine(row: RequestRow): string {
     row.client === null ? '-' : clientText(row.client),
     row.method,
     span === null ? '' : spanText(span),
-    lease === null ? '' : `lease ${lease}`,
+    lease === null ? '' : `lease ${formatLeaseId(lease)}`,
     String(resultText(result)),
     revision === null ? '' : `rev ${revision}`,
     row.requestBytes + row.responseBytes === 0

@@ -58,12 +58,14 @@ export class Leases {
   async timeToLive(id: bigint): Promise<TimeToLive | undefined> {
     // Matches the sweeper: after an outage, every lease gets its full TTL again.
     const text =
-      "SELECT ceil(extract(epoch FROM greatest(expires, since + ttl * interval '1 second') - now())), ttl " +
-      'FROM lease, sweep WHERE id = $1 AND NOT ending';
+      "SELECT ceil(extract(epoch FROM greatest(expires, since + ttl * interval '1 second') - now())), " +
+      'ttl, ending::int::int8 FROM lease, sweep WHERE id = $1';
     const statement = { name: 'lease', text, values: [id] };
     const [row] = await this.#connections.runWithRetry(statement, this.#clock);
-    // An expired lease exists until the sweeper revokes it.
-    return row && { ttl: Math.max(0, numberOf(row[0])), grantedTtl: numberOf(row[1]) };
+    if (row === undefined) return undefined;
+    // As in etcd, an expired lease exists until it is revoked, and its TTL becomes negative.
+    const left = numberOf(row[0]);
+    return { ttl: numberOf(row[2]) === 1 ? Math.min(0, left) : left, grantedTtl: numberOf(row[1]) };
   }
 
   #enqueue(renewal: Renewal): void {

@@ -103,6 +103,11 @@ describe('an expired lease', () => {
     await leases.whenSettled(1n);
   });
 
+  it('has a negative TTL until it is revoked', () => {
+    seconds(13);
+    expect(leases.timeToLive(1n)).toEqual({ ttl: -3, grantedTtl: 10 });
+  });
+
   it('stays expired once reported, even if a pending renewal is then applied', () => {
     leases.promote([lease(1n, 10, 4)], 0);
     seconds(4);

@@ -173,13 +173,14 @@ export class LeaseClock implements LeaseEvents {
     return lease.ttl;
   }
 
-  /** Returns the remaining TTL, rounded down (0 if expired), or undefined for an unknown lease. */
+  /** Returns the remaining whole seconds, or undefined for an unknown lease. As in etcd, they are negative if overdue. */
   timeToLive(id: bigint): { ttl: number; grantedTtl: number } | undefined {
     const lease = this.#leases.get(id);
     if (lease === undefined) return undefined;
     this.#extendForPause(lease);
-    const leftMs = this.#isOver(lease) ? 0 : lease.expiresMs - this.#clock.nowMs();
-    return { ttl: Math.floor(leftMs / 1_000), grantedTtl: lease.ttl };
+    const leftMs = lease.expiresMs - this.#clock.nowMs();
+    if (!this.#isOver(lease)) return { ttl: Math.floor(leftMs / 1_000), grantedTtl: lease.ttl };
+    return { ttl: leftMs <= -1_000 ? Math.ceil(leftMs / 1_000) : 0, grantedTtl: lease.ttl };
   }
 
   /** Returns up to `limit` expired leases, oldest first. A lease is returned again if it is not revoked soon. */

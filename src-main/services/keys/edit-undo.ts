@@ -1,10 +1,12 @@
 /** Decides whether an edit can be undone. */
+
 import { CodedError } from '#base/errors.ts';
 import { isLockKey } from '#contract/leases/lock-keys.ts';
 import { editsMessage } from '#messages/edits.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
 import { leaseToHex } from '../shared/ids.ts';
+import { leaseTimeOf } from '../shared/lease-time.ts';
 
 export interface RecordedEdit {
   key: Buffer;
@@ -44,7 +46,9 @@ export async function planUndo(
       throw failure('Conflict', editsMessage('changedLater'), hint);
     }
   }
-  if (formerLease === 0n || (await etcd.leaseTimeToLive(formerLease, false)).TTL >= 0) return plan;
+  if (formerLease === 0n) return plan;
+  // An overdue lease is restored too, or else the key would outlive the other keys of that lease.
+  if (leaseTimeOf(await etcd.leaseTimeToLive(formerLease, false)) !== null) return plan;
   // Without its lease, a lock would never be released.
   if (isLockKey(key, leaseToHex(formerLease))) {
     throw failure('FailedPrecondition', editsMessage('lockExpired'));

@@ -18,6 +18,7 @@ import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
+import { leaseTimeOf } from '../shared/lease-time.ts';
 import type { PageEnds } from './page-ends.ts';
 
 /** The default of etcd's --max-txn-ops. A server with a lower limit rejects the transaction, which is then split. */
@@ -72,13 +73,14 @@ export async function getKey(
   const response = await etcd.range({ key, revision: input.revision ?? 0 }, options);
   const kv = response.kvs[0];
   if (kv === undefined) return null;
-  const ttl = kv.lease === 0n ? null : (await etcd.leaseTimeToLive(kv.lease, false, options)).TTL;
+  const time =
+    kv.lease === 0n ? null : leaseTimeOf(await etcd.leaseTimeToLive(kv.lease, false, options));
   return {
     ...toRow(kv, kv.value.length),
     valueBytes: kv.value.length,
     value: kv.value,
     // An old revision may refer to a lease that has since expired.
-    leaseTtl: ttl !== null && ttl < 0 ? null : ttl,
+    leaseTtl: time?.ttl ?? null,
     revision: response.header?.revision ?? 0,
   };
 }

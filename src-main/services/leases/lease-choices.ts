@@ -2,6 +2,7 @@ import type { CallOutput } from '#contract/calls.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseToHex } from '../shared/ids.ts';
+import { leaseTimeOf } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import type { LeaseReader } from './lease-reader.ts';
 
@@ -21,10 +22,11 @@ export async function leaseChoices(
   const found = new Map<bigint, LeaseChoice>();
   await inParallel(newest, CONCURRENCY, async (id) => {
     const { response, hasKeys } = await reader.read(id, true);
-    if (response.TTL < 0) return;
+    const time = leaseTimeOf(response);
+    if (time === null) return;
     found.set(id, {
       id: leaseToHex(id) ?? '0',
-      ttl: response.TTL,
+      ...time,
       keyCount: hasKeys ? response.keys.length : null,
       keys: response.keys.slice(0, SHOWN_KEYS),
     });

@@ -32,7 +32,7 @@ it('LeaseRegister re-reports a lease that is about to expire, and removes an exp
     leases: async () => ({ leases: [OWN, FOREIGN].map((ID) => ({ ID })) }),
     leaseTimeToLive: async (id: bigint) => ({
       TTL: id === OWN ? ttl : 60,
-      grantedTTL: 60,
+      grantedTTL: id === OWN && ttl === -1 ? 0 : 60,
       keys: [],
     }),
   } as unknown as EtcdConnection;

@@ -2,6 +2,12 @@ import type { Clock } from '#base/clock.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseToHex } from '../shared/ids.ts';
+import {
+  type LeaseReading,
+  leaseReadingOf,
+  leaseTimeAt,
+  leaseTimeOf,
+} from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { LeaseReader } from './lease-reader.ts';
 
@@ -31,10 +37,8 @@ export interface LeaseKeys {
 /** `never` acts as `due` while there are few leases. */
 export type WithKeys = 'always' | 'due' | 'never';
 
-interface CachedLease {
-  /** The clock time of expiry. A reading that differs only by rounding does not change it. */
-  expiresAtMs: number;
-  grantedTtl: number;
+/** A reading that differs only by rounding does not change `expiresAtMs`. */
+interface CachedLease extends LeaseReading {
   keyCount: number | null;
   firstKey: Uint8Array | null;
   readAtMs: number;
@@ -45,6 +49,7 @@ interface CachedLease {
 const UNREAD: CachedLease = {
   expiresAtMs: Number.POSITIVE_INFINITY,
   grantedTtl: 0,
+  isOverdue: false,
   keyCount: null,
   firstKey: null,
   readAtMs: Number.NEGATIVE_INFINITY,
@@ -102,7 +107,7 @@ export class LeaseRegister {
     return this.#known.has(id);
   }
 
-  /** Returns whether the lease is unknown, revoked or expired. */
+  /** Returns whether the lease is unknown or no longer exists. An overdue lease exists. */
   isGone(id: bigint): boolean {
     return this.#known.get(id)?.isGone ?? true;
   }
@@ -134,7 +139,7 @@ export class LeaseRegister {
     const living = new Set(all);
     for (const id of this.#known.keys()) if (!living.has(id)) this.remove(id);
     this.total = all.length;
-    // The server may list an expired lease for a moment longer.
+    // The server may list a revoked lease for a moment longer.
     for (const { isGone } of this.#known.values()) if (isGone) this.total -= 1;
     for (const id of all.slice(0, MAX_LEASES)) this.#list(id);
     return all;
@@ -226,11 +231,10 @@ export class LeaseRegister {
   row(id: bigint): LeaseRow | null {
     const known = this.#known.get(id);
     if (known === undefined || this.#unread.has(id)) return null;
-    const leftMs = Math.max(0, known.expiresAtMs - this.#clock.nowMs());
     return {
       id: leaseToHex(id) ?? '0',
-      ttl: known.isGone ? -1 : leftMs / 1_000,
-      grantedTtl: known.grantedTtl,
+      ...leaseTimeAt(known, this.#clock.nowMs()),
+      ...(known.isGone && { ttl: -1 }),
       keyCount: known.keyCount,
       firstKey: known.firstKey,
       keepAlive: this.#isKept(id),
@@ -261,14 +265,14 @@ export class LeaseRegister {
     const known = this.#known.get(id);
     if (known === undefined) return;
     const now = this.#clock.nowMs();
-    const endMs = now + response.TTL * 1_000;
-    const isSame = Math.abs(known.expiresAtMs - endMs) <= READING_ERROR_MS;
+    const reading = leaseReadingOf(response, now);
+    const isSame = Math.abs(known.expiresAtMs - reading.expiresAtMs) <= READING_ERROR_MS;
     const after: CachedLease = {
       ...known,
-      expiresAtMs: isSame ? known.expiresAtMs : endMs,
-      grantedTtl: response.grantedTTL,
+      ...reading,
+      ...(isSame && { expiresAtMs: known.expiresAtMs }),
       readAtMs: now,
-      isGone: response.TTL < 0,
+      isGone: leaseTimeOf(response) === null,
     };
     if (wantsKeys) after.keysReadAtMs = now;
     if (hasKeys) {

@@ -9,7 +9,7 @@ import { leaseChoices } from './lease-choices.ts';
 import { LeaseReader } from './lease-reader.ts';
 import { LeaseInspector } from './leases.ts';
 
-it('leaseChoices lists the newest live leases, each with at most two keys', async () => {
+it('leaseChoices lists the newest existing leases, each with at most two keys', async () => {
   const keys = ['/a', '/b', '/c'].map((key) => Buffer.from(key));
   const etcd = {
     leases: async () => ({ leases: [1n, 3n, 2n, 4n].map((ID) => ({ ID })) }),
@@ -18,14 +18,15 @@ it('leaseChoices lists the newest live leases, each with at most two keys', asyn
         const rule = { outcome: 'refused', elsewhere: false, endpoint: 'a:1' } as const;
         throw new RemoteError({ code: 'PermissionDenied', ...rule }, 'permission denied');
       }
-      return { TTL: id === 4n ? -1 : 60, grantedTTL: 60, keys: id === 3n ? keys : [] };
+      if (id === 4n) return { TTL: -1, grantedTTL: 0, keys: [] };
+      return { TTL: id === 1n ? -1 : 60, grantedTTL: 60, keys: id === 3n ? keys : [] };
     },
   } as unknown as EtcdConnection;
   expect(await leaseChoices(etcd, new LeaseReader(etcd, systemClock))).toEqual({
     leases: [
-      { id: '3', ttl: 60, keyCount: 3, keys: keys.slice(0, 2) },
-      { id: '2', ttl: 60, keyCount: null, keys: [] },
-      { id: '1', ttl: 60, keyCount: 0, keys: [] },
+      { id: '3', ttl: 60, grantedTtl: 60, keyCount: 3, keys: keys.slice(0, 2) },
+      { id: '2', ttl: 60, grantedTtl: 60, keyCount: null, keys: [] },
+      { id: '1', ttl: 0, grantedTtl: 60, overdueSeconds: 1, keyCount: 0, keys: [] },
     ],
     total: 4,
   });

@@ -1,6 +1,7 @@
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { LeaseChange, OrphanCheck } from '#contract/leases/leases.ts';
 import type { LockList } from '#contract/leases/locks.ts';
 import { featuresMessage } from '#messages/features.ts';
@@ -10,6 +11,7 @@ import { LeaseKeeper, renewOnce } from '#remote/lease-keeper.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
+import { leaseTimeOf, rejectOverdue } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
 import { leaseChoices } from './lease-choices.ts';
@@ -127,7 +129,7 @@ export class LeaseInspector implements Disposable {
   }
 
   async renew(input: CallParsed<'leases.renew'>): Promise<CallOutput<'leases.renew'>> {
-    const ttl = await renewOnce(this.#etcd, hexToLease(input.id));
+    const ttl = await this.#renewOnce(input);
     await this.#readAgain(hexToLease(input.id));
     return { ttl };
   }
@@ -136,7 +138,7 @@ export class LeaseInspector implements Disposable {
     const id = hexToLease(input.id);
     if (input.on) {
       // Renew once first, so that a missing lease fails this call instead of the background renewal.
-      await renewOnce(this.#etcd, id);
+      await this.#renewOnce(input);
       this.#keeper.add(id);
     } else {
       this.#keeper.remove(id);
@@ -149,9 +151,11 @@ export class LeaseInspector implements Disposable {
   async keys(input: CallParsed<'leases.keys'>): Promise<CallOutput<'leases.keys'>> {
     const limits = { timeoutMs: ALL_KEYS_TIMEOUT_MS };
     const lease = await this.#etcd.leaseTimeToLive(hexToLease(input.id), true, limits);
-    const { TTL, grantedTTL, keys } = inOrder(lease);
-    if (TTL < 0) throw failure('NotFound', featuresMessage('leaseGone', { id: input.id }));
-    return { ttl: TTL, grantedTtl: grantedTTL, keys };
+    const time = leaseTimeOf(lease);
+    if (time === null) {
+      throw failure('NotFound', featuresMessage('leaseGone', { id: formatLeaseId(input.id) }));
+    }
+    return { ...time, keys: inOrder(lease).keys };
   }
 
   choices(): Promise<CallOutput<'leases.choices'>> {
@@ -159,13 +163,18 @@ export class LeaseInspector implements Disposable {
   }
 
   async ttl(input: CallParsed<'leases.ttl'>): Promise<CallOutput<'leases.ttl'>> {
-    const { TTL, grantedTTL } = await this.#etcd.leaseTimeToLive(hexToLease(input.id), false);
-    return TTL < 0 ? null : { ttl: TTL, grantedTtl: grantedTTL };
+    return leaseTimeOf(await this.#etcd.leaseTimeToLive(hexToLease(input.id), false));
   }
 
   dispose(): void {
     this.#poller.dispose();
     this.#keeper.dispose();
+  }
+
+  /** etcd does not respond to the renewal of an overdue lease until it has revoked it, so that case is checked first. */
+  async #renewOnce(input: CallParsed<'leases.renew'>): Promise<number> {
+    rejectOverdue(input.id, await this.ttl(input));
+    return renewOnce(this.#etcd, hexToLease(input.id));
   }
 
   /**

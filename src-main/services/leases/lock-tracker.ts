@@ -2,6 +2,7 @@
  * Finds and follows locks and elections. etcd has no list of them, but every contender's key is attached to a lease, so
  * the keys of the leases reveal their names without a scan of the key space. Each round has a budget of requests.
  */
+
 import { compareBytes } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import { isLockKey, lockNameOf } from '#contract/leases/lock-keys.ts';
@@ -9,6 +10,7 @@ import type { Lock, LockList } from '#contract/leases/locks.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
+import { type LeaseReading, leaseReadingOf, leaseTimeAt } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
 import { LeaseReader } from './lease-reader.ts';
@@ -33,7 +35,7 @@ interface Tracked {
   name: Uint8Array;
   queue: LockQueue | null;
   readAtRevision: number;
-  lease: { expiresAtMs: number; grantedTtl: number } | null;
+  lease: LeaseReading | null;
   heldSinceMs: number | null;
 }
 
@@ -178,8 +180,8 @@ export class LockTracker {
 
   async #readTtl(lease: string | null): Promise<Tracked['lease']> {
     if (lease === null) return null;
-    const { TTL, grantedTTL } = await this.#etcd.leaseTimeToLive(hexToLease(lease), false);
-    return { expiresAtMs: this.#clock.nowMs() + TTL * 1_000, grantedTtl: grantedTTL };
+    const response = await this.#etcd.leaseTimeToLive(hexToLease(lease), false);
+    return leaseReadingOf(response, this.#clock.nowMs());
   }
 
   #describe({ name, queue, lease, heldSinceMs }: Tracked): Lock | null {
@@ -193,14 +195,13 @@ export class LockTracker {
     const hasValues = contenders.some(
       ({ value, isForeign }) => !isForeign && value.kind !== 'empty',
     );
-    const ttl = Math.max(0, ((lease?.expiresAtMs ?? 0) - nowMs) / 1_000);
     return {
       name,
       holder,
       waiters,
       waiting: queue.total - 1,
       kind: hasValues ? 'election' : 'lock',
-      lease: lease === null ? null : { ttl, grantedTtl: lease.grantedTtl },
+      lease: lease === null ? null : leaseTimeAt(lease, nowMs),
       heldMs: heldSinceMs === null ? null : nowMs - heldSinceMs,
     };
   }

@@ -2,9 +2,11 @@
  * Triggers the failures that clients meet in production. The app and temporary clusters share this code, and differ
  * only in how they reach a node.
  */
+
 import { type Clock, settlesWithin, sleep } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import { newLossLease } from '#base/loss-lease.ts';
+import { hexToLease, parseLeaseId } from '#contract/leases/lease-id.ts';
 import { FAILURES, type Failure, type FailureResult } from '#contract/raft/failures.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import { FailureStep, type StepRequest, type StepResponse } from '#proto/raftdeck/inspect.ts';
@@ -125,8 +127,8 @@ function nothingAffected(id: 'noLease' | 'noWatch'): Error {
 /** Returns 0, which selects every lease, only if no lease is given. */
 function leaseId(lease: string | bigint | undefined): bigint {
   if (lease === undefined) return 0n;
-  const isHex = typeof lease === 'string' && /^[\da-f]{1,16}$/i.test(lease);
-  const id = isHex ? BigInt(`0x${lease}`) : lease;
+  const hex = typeof lease === 'string' ? parseLeaseId(lease) : null;
+  const id = hex === null ? lease : hexToLease(hex);
   if (typeof id === 'bigint' && id !== 0n) return BigInt.asIntN(64, id);
   throw new CodedError('InvalidArgument', failuresMessage('badLease', { id: String(lease) }));
 }

@@ -1,9 +1,11 @@
 /** Implements `raftdeck keys history` and `restore`. */
+
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { MAX_HISTORY_PAGE } from '#contract/keys/keys.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { wholeCharacters } from '#contract/values/preview.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { decodedEntry } from '#services/keys/files/write-decoded.ts';
@@ -129,7 +131,7 @@ function eventRow(flags: EscapeOptions): (event: Event) => string[] {
     // Truncating the bytes, not the text, keeps every escape intact.
     const start = formatBytes(wholeCharacters(was.value, SHOWN_BYTES), flags);
     const value = was.value.length > SHOWN_BYTES ? `${start}…` : start;
-    return [String(revision), was.lease ?? '-', value];
+    return [String(revision), was.lease === null ? '-' : formatLeaseId(was.lease), value];
   };
 }
 

@@ -1,6 +1,8 @@
 /** Defines the subcommands and flags of `raftdeck keys`. */
+
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXPORT_FORMATS, IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '#contract/storage/usage.ts';
 import { addConnection, ESCAPES_HELP, integer, nonEmpty, severalNonEmpty } from '../options.ts';
 import { type Output, UsageError } from '../output/output.ts';
@@ -365,6 +367,7 @@ function ranged(command: Command): Command {
 
 function lease(value: string): string | null {
   if (value === 'none') return null;
-  if (/^[0-9a-f]{1,16}$/.test(value)) return value;
+  const id = parseLeaseId(value);
+  if (id !== null) return id;
   throw new InvalidArgumentError('It must be a hexadecimal id, as etcdctl prints it, or "none".');
 }

@@ -1,6 +1,8 @@
 /** Implements `raftdeck keys put`. */
+
 import { buffer } from 'node:stream/consumers';
 import { CodedError } from '#base/errors.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
@@ -52,7 +54,8 @@ export async function putKey(
       throw error;
     });
     const leased = granted === null ? {} : { lease: granted.id, ttl: granted.ttl };
-    const expiry = granted === null ? '' : `; lease ${granted.id} expires in ${granted.ttl} s`;
+    const expiry =
+      granted === null ? '' : `; lease ${formatLeaseId(granted.id)} expires in ${granted.ttl} s`;
     const text = `Written at revision ${revision}${expiry}\n`;
     output.out(flags.json === true ? jsonLine({ revision, ...leased }) : text);
     return EXIT_OK;

@@ -8,11 +8,13 @@ import {
   type BulkScope,
   MAX_BULK_SAMPLE,
 } from '#contract/keys/bulk.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
 import { hexToLease } from '../../shared/ids.ts';
+import { leaseTimeOf, rejectOverdue } from '../../shared/lease-time.ts';
 import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import { KEYS_WITH_LEASES, withLeases } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
@@ -191,10 +193,16 @@ function changesOf(
   return [copy, { key, expectModRevision, put: action.kind === 'move' ? null : 'stays', old }];
 }
 
-/** Fails early on a missing lease, because the runner would otherwise skip every key one by one. */
+/**
+ * Fails early on a missing lease, because the runner would otherwise skip every key one by one, and on an overdue
+ * lease, because its revocation would delete the keys at any moment.
+ */
 async function checkLease(etcd: PlanEtcd, hex: string): Promise<void> {
-  const { TTL } = await etcd.leaseTimeToLive(hexToLease(hex), false);
-  if (TTL <= 0) throw failure('NotFound', keysMessage('leaseMissing', { id: hex }));
+  const time = leaseTimeOf(await etcd.leaseTimeToLive(hexToLease(hex), false));
+  if (time === null) {
+    throw failure('NotFound', keysMessage('leaseMissing', { id: formatLeaseId(hex) }));
+  }
+  rejectOverdue(hex, time);
 }
 
 /** Returns the part of a scope that follows a key, in the order of scopeRows. */

@@ -3,6 +3,7 @@
  * and reported, and the rest continues. Each transaction is journaled before it is sent and after its response, so the
  * operation can be resumed and undone.
  */
+
 import { errorMessage } from '#base/errors.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { LeftKey } from '#contract/keys/operations.ts';
@@ -11,6 +12,7 @@ import type { TxnResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { clusterReplaced, isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
+import { leaseTimeOf } from '../../shared/lease-time.ts';
 import {
   type BulkChange,
   type BulkStep,
@@ -272,7 +274,7 @@ class BulkRun {
     const ended = new Set<bigint>();
     for (const lease of leases) {
       const readTtl = () => this.#etcd.leaseTimeToLive(lease, false);
-      if ((await withRetries(readTtl, this.#options)).TTL <= 0) ended.add(lease);
+      if (leaseTimeOf(await withRetries(readTtl, this.#options)) === null) ended.add(lease);
     }
     const hit = steps.filter(({ changes }) => changes.flatMap(leaseOf).some((l) => ended.has(l)));
     if (hit.length === 0) throw failure('NotFound', keysMessage('leaseNotFound'));

@@ -1,12 +1,14 @@
 /** Counts the keys that an undo restores, deletes and skips. */
+
 import { MAX_BULK_SAMPLE, type UndoCheck } from '#contract/keys/bulk.ts';
+import { leaseTimeOf } from '../../shared/lease-time.ts';
 import { type BulkChange, type BulkStep, StepBatcher } from '../bulk-change.ts';
 import { blockedBy } from '../edit-undo.ts';
 import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { OperationFile } from './operation-file.ts';
 
-/** Checks whether leases have expired, with one request for each lease. */
+/** Checks whether leases are gone, with one request for each lease. An overdue lease still accepts keys. */
 export class LeaseCheck {
   readonly #etcd: PlanEtcd;
   readonly #expired = new Map<bigint, boolean>([[0n, false]]);
@@ -17,7 +19,8 @@ export class LeaseCheck {
 
   async isExpired(lease: bigint): Promise<boolean> {
     const isExpired =
-      this.#expired.get(lease) ?? (await this.#etcd.leaseTimeToLive(lease, false)).TTL < 0;
+      this.#expired.get(lease) ??
+      leaseTimeOf(await this.#etcd.leaseTimeToLive(lease, false)) === null;
     this.#expired.set(lease, isExpired);
     return isExpired;
   }

@@ -1,4 +1,5 @@
 import type { KeyOperation } from '#contract/keys/operations.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { OutcomeVerb } from './bulk-messages.ts';
@@ -47,7 +48,7 @@ export function operationTitle(
   if (action.kind === 'delete') return w('delete', { what });
   return action.lease === null
     ? w('leaseOff', { what })
-    : w('lease', { what, lease: action.lease });
+    : w('lease', { what, lease: formatLeaseId(action.lease) });
 }
 
 /** Shortens a key at its start, because its end distinguishes it. The cut is at a slash where possible. */

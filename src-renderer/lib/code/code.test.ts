@@ -17,7 +17,7 @@ describe('toEtcdctl', () => {
       `${HEAD} get --rev=5 /config/a`,
     );
     expect(inBash({ kind: 'put', key, value: utf8Encode("it's"), lease: '1f' }, ENDPOINTS)).toBe(
-      `${HEAD} put --lease=1f /config/a 'it'\\''s'`,
+      `${HEAD} put --lease=000000000000001f /config/a 'it'\\''s'`,
     );
     expect(inBash({ kind: 'delete', key: utf8Encode('-x'), prefix: true }, ENDPOINTS)).toBe(
       `${HEAD} del --prefix -- -x`,

@@ -1,4 +1,5 @@
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { type Command, commandFor } from '#contract/shell/command.ts';
 import type { Comparison, KeyAction, Transaction } from './actions.ts';
 import { inShell, type ShellText } from './command.ts';
@@ -19,6 +20,15 @@ interface TxnInput {
 /** Returns an etcdctl command with text arguments, such as `lease grant 60`. */
 export function etcdctl(reach: ClientSettings, ...words: readonly string[]): ShellText {
   return inShell({ words: [...program(reach), ...words] });
+}
+
+/** Returns an etcdctl command on one lease. A negative ID follows `--`, because it would be read as a flag. */
+export function leaseCommand(
+  reach: ClientSettings,
+  id: string,
+  ...words: readonly string[]
+): ShellText {
+  return etcdctl(reach, 'lease', ...words, ...operands(formatLeaseId(id)));
 }
 
 /** Returns the program and its connection flags. http:// is omitted because it is the default. */
@@ -144,7 +154,7 @@ function wordsOf(action: Exclude<KeyAction, Transaction>): string[] {
       return words;
     }
     case 'put': {
-      const words = ['put', ...(action.lease ? [`--lease=${action.lease}`] : [])];
+      const words = ['put', ...(action.lease ? [`--lease=${formatLeaseId(action.lease)}`] : [])];
       return action.ignoreLease ? [...words, '--ignore-lease'] : words;
     }
     case 'delete':

@@ -1,4 +1,5 @@
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { hexToLease } from '#contract/leases/lease-id.ts';
 import { toBase64, utf8Decode } from '../bytes.ts';
 import type { Comparison, KeyAction, KeyOperation, Transaction } from './actions.ts';
 import { pemFiles } from './pem-files.ts';
@@ -111,7 +112,7 @@ function condition({ key, target, operator, value }: Comparison): string {
 function operation(action: KeyOperation): string {
   const key = literal(action.key);
   if (action.kind === 'put') {
-    const lease = action.lease ? `.lease(${quoted(BigInt(`0x${action.lease}`).toString())})` : '';
+    const lease = action.lease ? `.lease(${quoted(hexToLease(action.lease).toString())})` : '';
     const keep = action.ignoreLease ? '.ignoreLease()' : '';
     return `client.put(${key}).value(${literal(action.value)})${lease}${keep}`;
   }

@@ -5,6 +5,7 @@ import ExactText from '#components/ExactText.svelte';
 import FactStrip from '#components/FactStrip.svelte';
 import type { ClientLease, ClientView, ClientWatch } from '#contract/clients/rows.ts';
 import { spanText } from '#contract/clients/wording.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatDuration } from '#lib/format.ts';
@@ -79,7 +80,7 @@ function leaseText({ ttl, sinceMs, isRenewed, keys: [first], keyCount }: ClientL
       {#each leases as lease (lease.id)}
         <li data-testid="client-lease">
           <span class="faint">{w('lease')}</span>
-          {@render link(lease.id, { id: lease.id })}
+          {@render link(formatLeaseId(lease.id), { id: lease.id })}
           <span class="ell dim" title={leaseText(lease)}>{leaseText(lease)}</span>
         </li>
       {/each}

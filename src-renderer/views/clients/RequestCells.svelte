@@ -2,6 +2,7 @@
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { RequestRow } from '#contract/clients/rows.ts';
 import { clientText, resultText, spanText } from '#contract/clients/wording.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger, formatLatency } from '#lib/format.ts';
@@ -27,7 +28,7 @@ const result = $derived(inLanguage(resultText(row.result), app.i18n.language));
     {#if key !== null}
       <TruncatedKey shown={key} />
     {:else if row.lease !== null}
-      <span class="mono faint">{w('leaseId', { id: row.lease })}</span>
+      <span class="mono faint">{w('leaseId', { id: formatLeaseId(row.lease) })}</span>
     {/if}
   </span>
   <span role="gridcell" class={['ell', row.isFailure ? 't-danger' : 'dim']} title={result}>{result}</span>

@@ -12,6 +12,7 @@ import { hasSecret } from '#contract/clients/fields.ts';
 import type { RequestRow } from '#contract/clients/rows.ts';
 import { clientText, reasonText, resultText, spanText } from '#contract/clients/wording.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger, formatLatency } from '#lib/format.ts';
@@ -53,7 +54,7 @@ const facts = $derived([
     label: w('size'),
     text: isCall ? `${formatBytes(row.requestBytes)} → ${formatBytes(row.responseBytes)}` : null,
   },
-  { label: w('lease'), text: row.lease, isCode: true },
+  { label: w('lease'), text: row.lease && formatLeaseId(row.lease), isCode: true },
   { label: w('node'), text: displayText(row.node) },
   { label: w('protocol'), text: isCall ? (row.isHttp ? 'HTTP' : 'gRPC') : null },
 ]);

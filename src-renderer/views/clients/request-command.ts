@@ -1,8 +1,10 @@
 /** Converts a recorded request to the etcdctl command that repeats it. */
+
 import { bytesIn, fieldsIn, isFields, listIn, numberIn } from '#contract/clients/fields.ts';
 import type { Fields } from '#contract/clients/rows.ts';
 import { isPrefix } from '#contract/clients/wording.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { equalBytes, utf8Encode } from '#lib/bytes.ts';
 import type { Comparison } from '#lib/code/actions.ts';
 import type { ShellText } from '#lib/code/command.ts';
@@ -131,7 +133,8 @@ function flagsOf(
     if (ignored.includes(name)) continue;
     const flag = known[name];
     if (flag === undefined) return null;
-    flags.push(value === true ? flag : `${flag}=${value === 'MOD' ? 'MODIFY' : value}`);
+    const text = name === 'lease' ? formatLeaseId(String(value)) : value;
+    flags.push(value === true ? flag : `${flag}=${text === 'MOD' ? 'MODIFY' : text}`);
   }
   return flags;
 }
@@ -142,6 +145,8 @@ function otherInvocation(method: string, request: Fields): Invocation | null {
   const switches = ['physical', 'keys'].filter((name) => request[name] === true);
   const args = fields.map((name) => {
     const value = request[name] ?? '';
+    if (name === 'ID' && method.startsWith('Lease'))
+      return utf8Encode(formatLeaseId(String(value || 0)));
     return value instanceof Uint8Array ? value : utf8Encode(String(value));
   });
   return { words: [...subcommand.split(' '), ...switches.map((name) => `--${name}`)], args };

@@ -2,6 +2,7 @@ import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { clientError } from '#api/errors.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
+import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { equalBytes, typedBytes, utf8Encode } from '#lib/bytes.ts';
 import { MAX_KEY_BYTES } from '#lib/limits.ts';
@@ -51,7 +52,7 @@ export class CreateForm {
 
   readonly keyBytes = $derived(typedBytes(this.key));
   readonly valueBytes = $derived(utf8Encode(this.value));
-  readonly leaseHex = $derived(this.lease.trim().toLowerCase().replace(/^0x/, ''));
+  readonly leaseHex = $derived(parseLeaseId(this.lease) ?? '');
   readonly problems = $derived.by(() => this.#problems());
 
   /** The key that the form names, if submitting found that it already exists. */
@@ -149,7 +150,7 @@ export class CreateForm {
       const sizes = { bytes: valueLength, maxBytes: MAX_PUT_BYTES };
       list.push({ field: 'value', kind: 'tooLarge', ...sizes });
     }
-    if (this.leaseHex !== '' && !/^[0-9a-f]{1,16}$/.test(this.leaseHex)) {
+    if (this.lease.trim() !== '' && this.leaseHex === '') {
       list.push({ field: 'lease', kind: 'notHex' });
     }
     return list;

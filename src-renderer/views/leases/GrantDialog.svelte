@@ -1,30 +1,33 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
+import { whileMounted } from '#lib/while-mounted.ts';
 import { GrantForm } from './grant-form.svelte.ts';
 import { leasesMessages } from './messages.ts';
 
 interface Props {
+  clusterId: string;
   reach: ClientSettings;
   grant: (ttl: number, id: string) => Promise<{ id: string; ttl: number }>;
   ondone: (id: string, ttl: number) => void;
   onclose: () => void;
 }
 
-const { reach, grant, ondone, onclose }: Props = $props();
+const { clusterId, reach, grant, ondone, onclose }: Props = $props();
 const w = useMessages(leasesMessages);
 const form = new GrantForm();
 let element: HTMLFormElement | undefined = $state();
-let running = $state(false);
-let problem = $state('');
+const call = new Call();
+const close = whileMounted(() => onclose());
 
 const ttlError = $derived(
   form.ttlProblem === null
@@ -32,24 +35,18 @@ const ttlError = $derived(
     : { empty: w('ttlEmpty'), notWhole: w('ttlNotWhole'), range: w('ttlRange') }[form.ttlProblem],
 );
 const idError = $derived(
-  form.idProblem === null
-    ? null
-    : { notHex: w('idNotHex'), zero: w('idZero'), tooLarge: w('idTooLarge') }[form.idProblem],
+  form.idProblem === null ? null : { notHex: w('idNotHex'), zero: w('idZero') }[form.idProblem],
 );
 
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
-  if (!form.isValid || running) return;
-  running = true;
-  problem = '';
-  try {
-    const granted = await grant(form.ttlSeconds, form.idHex);
-    ondone(granted.id, granted.ttl);
-  } catch (error) {
-    problem = w('grantFailed', { error: errorText(error) });
-  } finally {
-    running = false;
-  }
+  if (!form.isValid) return;
+  const subject = form.idHex === '' ? undefined : formatLeaseId(form.idHex);
+  const write = { action: 'leases.grant', clusterId, subject } as const;
+  const result = await call.write(write, () => grant(form.ttlSeconds, form.idHex));
+  if (!result.ok) return;
+  close();
+  ondone(result.value.id, result.value.ttl);
 }
 </script>
 
@@ -57,7 +54,7 @@ async function submit(event: SubmitEvent): Promise<void> {
   open
   title={w('grantTitle')}
   intro={w('grantText')}
-  locked={running}
+  locked={call.isRunning}
   testid="grant-dialog"
   {onclose}
 >
@@ -78,18 +75,18 @@ async function submit(event: SubmitEvent): Promise<void> {
       width="280px"
       testid="grant-id"
     />
-    {#if problem !== ''}<Notice tone="danger" testid="grant-error">{problem}</Notice>{/if}
+    <CallError {call} testid="grant-error" text={(error) => w('grantFailed', { error })} />
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>
   {#snippet footer()}
     {#if form.isValid && form.idHex === ''}
       <div class="grow"><CommandButton command={etcdctl(reach, 'lease', 'grant', String(form.ttlSeconds))} /></div>
     {/if}
-    <CancelButton {running} {onclose} />
+    <CancelButton running={call.isRunning} {onclose} />
     <Button
       variant="primary"
       disabled={!form.isValid}
-      busy={running}
+      busy={call.isRunning}
       busyLabel={w('granting')}
       testid="grant-submit"
       onclick={() => element?.requestSubmit()}

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -9,9 +10,10 @@ import Notice from '#components/Notice.svelte';
 import Drawer from '#components/overlays/Drawer.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
-import { etcdctl } from '#lib/code/etcdctl.ts';
+import { leaseCommand } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatClock, formatInteger, formatTtl } from '#lib/format.ts';
 import { EXPIRING_MS, remainingShare, wholeSeconds } from './countdown.ts';
@@ -46,13 +48,20 @@ const access = useAccess();
 const language = $derived(app.i18n.language);
 const isGone = $derived(item === null || item.goneAtMs !== null);
 const leftMs = $derived(item === null ? 0 : model.table.leftMs(item));
+const shownId = $derived(formatLeaseId(id));
+const overdueSeconds = $derived(item === null ? null : model.table.overdueSeconds(item));
 const isRead = $derived(item?.isRead ?? false);
 const isExpiring = $derived(leftMs < EXPIRING_MS);
 const { isFrozen } = $derived(model.table);
 const left = $derived(isRead && !isFrozen ? formatTtl(wholeSeconds(leftMs), language) : '…');
 const ttl = $derived(isRead ? formatTtl(item?.row.grantedTtl ?? 0, language) : '…');
 const isKept = $derived(item?.row.keepAlive ?? false);
-const isBusy = $derived(model.busy.has(id));
+/** Each lease has its own call, so that a failure is never displayed under another lease. */
+const call = $derived.by(() => {
+  void id;
+  return new Call();
+});
+const isBusy = $derived(call.isRunning);
 const firstKey = $derived(item?.row.firstKey ? displayBytes(item.row.firstKey) : null);
 const keys = $derived(model.keys.kind === 'ready' ? model.keys.keys : []);
 
@@ -60,35 +69,29 @@ const keys = $derived(model.keys.kind === 'ready' ? model.keys.keys : []);
 const canChange = $derived(isWritable && keys.every((key) => access.canWrite(key)));
 const renewal = $derived.by(() => {
   if (isFrozen) return w('frozenText');
+  if (overdueSeconds !== null) return w('overdueText');
   if (isKept) return w('keepAliveSay');
   const atMs = item?.renewal?.atMs ?? null;
   return atMs === null ? w('keepAliveNot') : w('renewedAt', { time: formatClock(atMs) });
 });
 
-let problem = $state('');
+let failedText = $state<'renewFailed' | 'keepFailed'>('renewFailed');
 
-async function attempt(run: () => Promise<string | null>, failed: 'renewFailed' | 'keepFailed') {
-  problem = '';
-  try {
-    const text = await run();
-    if (text !== null) app.toasts.done(text);
-  } catch (error) {
-    problem = w(failed, { error: errorText(error) });
-  }
+async function renew(): Promise<void> {
+  failedText = 'renewFailed';
+  const write = { action: 'leases.renew', clusterId: model.clusterId, subject: shownId } as const;
+  const result = await call.write(write, () => model.renew(id));
+  if (result.ok) app.toasts.done(w('renewed', { ttl: formatTtl(result.value, app.i18n.language) }));
 }
 
-function renew(): Promise<void> {
-  return attempt(
-    async () => w('renewed', { ttl: formatTtl(await model.renew(id), language) }),
-    'renewFailed',
-  );
-}
-
-function keepAlive(): Promise<void> {
-  return attempt(async () => {
-    await model.keepAlive(id, !isKept);
-    return null;
-  }, 'keepFailed');
+async function keepAlive(): Promise<void> {
+  failedText = 'keepFailed';
+  const write = {
+    action: 'leases.keepAlive',
+    clusterId: model.clusterId,
+    subject: shownId,
+  } as const;
+  await call.write(write, () => model.keepAlive(id, !isKept));
 }
 
 function keyAt(index: number): string | undefined {
@@ -104,16 +107,16 @@ function openKey(index: number): void {
 }
 </script>
 
-<Drawer label={w('drawerLabel', { id })} testid="lease-drawer" width="100%" {onclose}>
+<Drawer label={w('drawerLabel', { id: shownId })} testid="lease-drawer" width="100%" {onclose}>
   {#snippet header()}
     <div class="who">
       {#if firstKey !== null}
         <span class="name" title={firstKey}><TruncatedKey shown={firstKey} /></span>
       {/if}
-      <span class={['mono ell', firstKey === null ? 'name' : 'xs dim']} title={id}>{id}</span>
+      <span class={['mono ell', firstKey === null ? 'name' : 'xs dim']} title={shownId}>{shownId}</span>
     </div>
-    <CopyButton text={id} label={w('copyId')} />
-    {#if !isFrozen}<CommandButton command={etcdctl(reach, 'lease', 'timetolive', '--keys', id)} />{/if}
+    <CopyButton text={shownId} label={w('copyId')} />
+    {#if !isFrozen}<CommandButton command={leaseCommand(reach, id, 'timetolive', '--keys')} />{/if}
   {/snippet}
   <div class="content">
     {#if isGone}
@@ -121,8 +124,13 @@ function openKey(index: number): void {
     {:else}
       <div class="part">
         <p class="big">
-          <b class={isExpiring ? 't-danger' : ''} data-testid="lease-left">{isFrozen ? ttl : left}</b>
-          <span class="dim">{isFrozen ? w('granted') : w('leftOf', { ttl })}</span>
+          {#if overdueSeconds === null}
+            <b class={isExpiring ? 't-danger' : ''} data-testid="lease-left">{isFrozen ? ttl : left}</b>
+            <span class="dim">{isFrozen ? w('granted') : w('leftOf', { ttl })}</span>
+          {:else}
+            <b class="t-danger" data-testid="lease-left">{w('overdueBy', { time: formatTtl(overdueSeconds, language) })}</b>
+            <span class="dim">{w('colTtl')} {ttl}</span>
+          {/if}
         </p>
         <Meter
           value={!isRead ? 0 : remainingShare(leftMs, item?.row.grantedTtl ?? 0)}
@@ -139,9 +147,9 @@ function openKey(index: number): void {
           </p>
         {/if}
         <div class="acts" hidden={!canChange && !isKept}>
-          <Button disabled={isBusy} onclick={() => void renew()}>{w('renewOnce')}</Button>
+          <Button disabled={isBusy || overdueSeconds !== null} testid="lease-renew" onclick={() => void renew()}>{w('renewOnce')}</Button>
           <Button
-            disabled={isBusy}
+            disabled={isBusy || (overdueSeconds !== null && !isKept)}
             pressed={isKept}
             testid="lease-keepalive"
             onclick={() => void keepAlive()}
@@ -150,7 +158,9 @@ function openKey(index: number): void {
           </Button>
           <Button variant="danger" onclick={onrevoke}>{w('revoke')}</Button>
         </div>
-        {#if problem !== ''}<p class="sm t-danger" role="alert">{problem}</p>{/if}
+        {#if call.errorText !== ''}
+          <p class="sm t-danger" role="alert" {@attach call.shown}>{w(failedText, { error: call.errorText })}</p>
+        {/if}
       </div>
       <div class="section-head keys-head">
         <h2>{w('attached')}</h2>
@@ -213,8 +223,9 @@ function openKey(index: number): void {
   }
   .big {
     display: flex;
+    flex-wrap: wrap;
     align-items: baseline;
-    gap: var(--s-2);
+    column-gap: var(--s-2);
     margin-bottom: var(--s-1);
   }
   .big b {

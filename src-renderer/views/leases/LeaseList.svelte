@@ -121,6 +121,7 @@ function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
         below={keyAt(index + 1)}
         role={roles.get(item.row.id)}
         leftMs={table.leftMs(item)}
+        overdueSeconds={table.overdueSeconds(item)}
         marked={table.marked.has(item.row.id)}
         onmark={() => mark(index)}
       />
@@ -130,7 +131,7 @@ function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
 
 <style>
   :global(.lease-columns) {
-    grid-template-columns: 14px minmax(0, 1.8fr) minmax(150px, 1fr) 76px 130px 96px;
+    grid-template-columns: 14px minmax(0, 1.8fr) minmax(150px, 1fr) 76px 134px 96px;
     column-gap: var(--s-3);
     padding: 0 var(--gutter);
   }
@@ -143,7 +144,7 @@ function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
   }
   @media (max-width: 1360px) {
     :global(.lease-columns) {
-      grid-template-columns: 14px minmax(0, 1.8fr) minmax(130px, 1fr) 76px 124px;
+      grid-template-columns: 14px minmax(0, 1.8fr) minmax(130px, 1fr) 76px 134px;
     }
   }
   /* Hide columns next to the open drawer, which shows the lease's ID and granted TTL. */

@@ -4,6 +4,7 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
 import Meter from '#components/Meter.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatTtl } from '#lib/format.ts';
@@ -23,11 +24,12 @@ interface Props {
   role: LockRole | undefined;
   /** Infinite in a snapshot. */
   leftMs: number;
+  overdueSeconds: number | null;
   marked: boolean;
   onmark: () => void;
 }
 
-const { item, found, above, below, role, leftMs, marked, onmark }: Props = $props();
+const { item, found, above, below, role, leftMs, overdueSeconds, marked, onmark }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 
@@ -43,6 +45,7 @@ const UNKNOWN = '…';
 const left = $derived.by(() => {
   if (isGone) return w('expired');
   if (isFrozen) return w('frozen');
+  if (overdueSeconds !== null) return w('overdueBy', { time: formatTtl(overdueSeconds, language) });
   return isKnown ? formatTtl(wholeSeconds(leftMs), language) : UNKNOWN;
 });
 const ttl = $derived.by(() => {
@@ -50,6 +53,7 @@ const ttl = $derived.by(() => {
   if (isGone) return '';
   return item.isRead ? formatTtl(item.row.grantedTtl, language) : UNKNOWN;
 });
+const shownId = $derived(formatLeaseId(item.row.id));
 const keyCount = $derived(item.row.keyCount);
 const first = $derived(found ?? item.row.firstKey);
 const firstKey = $derived(first === null ? null : displayBytes(first));
@@ -62,7 +66,7 @@ const isKept = $derived(item.row.keepAlive && !isGone);
       checked={marked}
       disabled={isGone}
       tabindex={-1}
-      label={w('select', { id: item.row.id })}
+      label={w('select', { id: shownId })}
       onchange={onmark}
     />
   </span>
@@ -85,17 +89,19 @@ const isKept = $derived(item.row.keepAlive && !isGone);
       <span class="faint">{keyCount === null ? UNKNOWN : w('keyNone')}</span>
     {/if}
   </span>
-  <span role="gridcell" class="left">
-    <Meter
-      value={isGone || !isKnown ? 0 : remainingShare(leftMs, item.row.grantedTtl)}
-      tone={isExpiring ? 'danger' : 'plain'}
-      label={w('colLeft')}
-      valueText={w('meterLabel', { left, ttl })}
-    />
+  <span role="gridcell" class:left={overdueSeconds === null} class:ell={overdueSeconds !== null}>
+    {#if overdueSeconds === null}
+      <Meter
+        value={isGone || !isKnown ? 0 : remainingShare(leftMs, item.row.grantedTtl)}
+        tone={isExpiring ? 'danger' : 'plain'}
+        label={w('colLeft')}
+        valueText={w('meterLabel', { left, ttl })}
+      />
+    {/if}
     <span class={['ell', isExpiring ? 't-danger med' : '']}>{left}</span>
   </span>
   <span role="gridcell" class="num faint">{ttl}</span>
-  <span role="gridcell" class="mono ell dim">{item.row.id}</span>
+  <span role="gridcell" class="mono ell dim">{shownId}</span>
   <span role="gridcell" class="wide" class:faint={!isKept}>
     <span class="keep">
       {#if isKept}<Icon name="refresh" size={12} />{w('kept')}{:else if !isFrozen}{w(item.renewal?.atMs ? 'seenRenewed' : 'notKept')}{/if}

@@ -108,7 +108,7 @@ function problemText(problem: unknown): string {
         label={w('filterLabel')}
         options={[
           { value: 'all' as Filter, label: counted(w('filterAll'), table.livingCount, true) },
-          { value: 'expiring' as Filter, label: counted(w('filterExpiring'), table.expiringCount, !table.isPart) },
+          { value: 'expiring' as Filter, label: counted(w('filterExpiring'), table.expiringCount + table.overdueCount, !table.isPart) },
           { value: 'noKeys' as Filter, label: noKeysLabel },
         ]}
         onchange={(filter) => (table.filter = filter)}

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -14,6 +14,7 @@ interface Props {
 const { model, onrevoke }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
+const call = new Call();
 
 const table = $derived(model.table);
 const markedKeys = $derived(
@@ -24,12 +25,9 @@ const keysText = $derived(markedKeys === 0 ? w('keyNone') : w('keyCount', { n: m
 
 async function renewMarked(): Promise<void> {
   const ids = [...table.marked];
-  try {
-    await model.renewAll(ids);
-    app.toasts.done(w('actionRenewMany', { count: ids.length }));
-  } catch (error) {
-    app.toasts.failed(w('renewFailed', { error: errorText(error) }));
-  }
+  const write = { action: 'leases.renew', clusterId: model.clusterId } as const;
+  const result = await call.write(write, () => model.renewAll(ids));
+  if (result.ok) app.toasts.done(w('actionRenewMany', { count: ids.length }));
 }
 </script>
 
@@ -38,7 +36,7 @@ async function renewMarked(): Promise<void> {
   <span class="faint grow">
     {areRead ? w('markedKeys', { count: keysText }) : ''}
   </span>
-  <Button variant="quiet" size="sm" onclick={() => void renewMarked()}>
+  <Button variant="quiet" size="sm" busy={call.isRunning} onclick={() => void renewMarked()}>
     {w('renewOnce')}
   </Button>
   <Button variant="danger" size="sm" onclick={() => onrevoke([...table.marked])}>

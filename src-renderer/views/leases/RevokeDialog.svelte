@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
@@ -10,10 +10,12 @@ import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { linesOf } from '#lib/code/command.ts';
-import { etcdctl } from '#lib/code/etcdctl.ts';
+import { leaseCommand } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
+import { whileMounted } from '#lib/while-mounted.ts';
 import { leasesMessages } from './messages.ts';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
 
@@ -26,16 +28,17 @@ interface Props {
 
 const { plan, reach, ondone, onclose }: Props = $props();
 const w = useMessages(leasesMessages);
+const close = whileMounted(() => onclose());
 
 /** The maximum number of equivalent commands shown. */
 const MAX_COMMANDS = 20;
 
 const n = $derived(plan.ids.length);
-const title = $derived(w('revokeTitle', { n, id: plan.ids[0] ?? '' }));
+const title = $derived(w('revokeTitle', { n, id: formatLeaseId(plan.ids[0] ?? '0') }));
 const keys = $derived(plan.keyCount === 0 ? w('keyNone') : w('keyCount', { n: plan.keyCount }));
-const isChecked = $derived(plan.phase === 'ready' || plan.phase === 'running' || plan.ranOnce);
+const isChecked = $derived(plan.phase === 'ready' || plan.isRevoking);
 const commands = $derived(
-  linesOf(plan.ids.slice(0, MAX_COMMANDS).map((id) => etcdctl(reach, 'lease', 'revoke', id))),
+  linesOf(plan.ids.slice(0, MAX_COMMANDS).map((id) => leaseCommand(reach, id, 'revoke'))),
 );
 
 const names = $derived(plan.sample.map(({ key }) => displayBytes(key)));
@@ -45,13 +48,16 @@ async function run(): Promise<void> {
     await plan.check();
     return;
   }
-  const keyCount = plan.keyCount;
-  if (await plan.run()) ondone(plan.ids.length, keyCount);
+  // The prop is null after the dialog has closed.
+  const running = plan;
+  if (!(await running.run())) return;
+  close();
+  ondone(running.ids.length, running.keyCount);
 }
 
 const columns: Columns<RevokePlan['sample'][number]> = $derived([
   { label: w('revokeKey'), width: grow(0), cell: keyCell, title: ({ key }) => displayBytes(key) },
-  { label: w('revokeLease'), class: 'mono faint', value: ({ lease }) => lease },
+  { label: w('revokeLease'), class: 'mono faint', value: ({ lease }) => formatLeaseId(lease) },
 ]);
 </script>
 
@@ -68,7 +74,9 @@ const columns: Columns<RevokePlan['sample'][number]> = $derived([
   testid="revoke-dialog"
   {onclose}
 >
-  {#if plan.hasNewKeys}<Notice tone="warn">{w('revokeNewKeys')}</Notice>{/if}
+  {#if plan.hasNewKeys}
+    <div {@attach plan.call.shown}><Notice tone="warn">{w('revokeNewKeys')}</Notice></div>
+  {/if}
   {#if plan.phase === 'checking'}
     <Skeleton rows={4} columns={['60%', '20%']} label={w('revokeChecking')} />
   {:else if isChecked}
@@ -96,11 +104,11 @@ const columns: Columns<RevokePlan['sample'][number]> = $derived([
     {/if}
   {/if}
   {#if plan.phase === 'failed'}
-    <Notice tone="danger" testid="revoke-error">
-      {plan.ranOnce
-        ? w('revokeFailed', { error: errorText(plan.error) })
-        : w('attachedFailed', { error: errorText(plan.error) })}
-    </Notice>
+    <CallError
+      call={plan.call}
+      testid="revoke-error"
+      text={(error) => w(plan.isRevoking ? 'revokeFailed' : 'attachedFailed', { error })}
+    />
   {/if}
   {#snippet footer()}
     {#if plan.phase !== 'checking' && n > 0}<div class="grow"><CommandButton command={commands} /></div>{/if}

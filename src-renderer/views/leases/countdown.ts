@@ -1,3 +1,5 @@
+import type { LeaseTime } from '#contract/leases/leases.ts';
+
 /** Below this remaining time a lease counts as expiring, and its meter turns red. */
 export const EXPIRING_MS = 5_000;
 /**
@@ -22,6 +24,16 @@ export function estimateEnd(
   const readEndMs = nowMs + ttlSeconds * 1_000;
   if (previousEndMs === null) return readEndMs;
   return Math.abs(previousEndMs - readEndMs) <= READING_ERROR_MS ? previousEndMs : readEndMs;
+}
+
+/** Returns the time left in seconds, which is negative for an overdue lease. */
+export function signedSeconds({ ttl, overdueSeconds = 0 }: LeaseTime): number {
+  return ttl - overdueSeconds;
+}
+
+/** Returns the whole seconds since the expiry of a lease that the server has reported as overdue. */
+export function secondsOverdue(endMs: number, nowMs: number): number {
+  return Math.max(1, Math.floor((nowMs - endMs) / 1_000));
 }
 
 /** Returns the remaining time, which is never negative. */

@@ -1,10 +1,11 @@
+import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { parseInteger } from '#lib/text/whole-number.ts';
 
 /** The largest TTL that the contract accepts. */
 export const MAX_TTL_SECONDS = 9_000_000_000;
 
 export type TtlProblem = 'empty' | 'notWhole' | 'range';
-export type IdProblem = 'notHex' | 'zero' | 'tooLarge';
+export type IdProblem = 'notHex' | 'zero';
 
 /** The form that grants a lease. */
 export class GrantForm {
@@ -19,12 +20,9 @@ export class GrantForm {
   });
 
   readonly idProblem = $derived.by((): IdProblem | null => {
-    const text = this.idHex;
-    if (text === '') return null;
-    if (!/^[0-9a-f]{1,16}$/.test(text)) return 'notHex';
-    if (/^0+$/.test(text)) return 'zero';
-    // Lease IDs are signed 64-bit integers, and etcd's tools accept only positive ones.
-    return text.padStart(16, '0') > '7fffffffffffffff' ? 'tooLarge' : null;
+    if (this.id.trim() === '') return null;
+    if (this.idHex === '') return 'notHex';
+    return this.idHex === '0' ? 'zero' : null;
   });
 
   readonly isValid = $derived(this.ttlProblem === null && this.idProblem === null);
@@ -33,8 +31,8 @@ export class GrantForm {
     return parseInteger(this.ttl);
   }
 
-  /** The ID in lower case without 0x. If it is empty, the cluster chooses one. */
+  /** The canonical ID. If it is empty, the cluster chooses one. */
   get idHex(): string {
-    return this.id.trim().toLowerCase().replace(/^0x/, '');
+    return parseLeaseId(this.id) ?? '';
   }
 }

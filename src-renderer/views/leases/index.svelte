@@ -249,10 +249,10 @@ function keysText(count: number): string {
 
 {#if granting}
   <GrantDialog
+    clusterId={cluster.id}
     reach={cluster}
     grant={(ttl, id) => model.grant(ttl, id)}
     ondone={(id, ttl) => {
-      granting = false;
       // Open the new lease, so that the user can copy its ID.
       model.open(id);
       app.toasts.done(w('granted1', { id: formatLeaseId(id), ttl: formatTtl(ttl, app.i18n.language) }));
@@ -264,7 +264,6 @@ function keysText(count: number): string {
     plan={revoking}
     reach={cluster}
     ondone={(leases, keys) => {
-      revoking = null;
       table.clearMarks();
       app.toasts.done(w('revoked', { n: leases, keys: keysText(keys) }));
     }}

@@ -1,7 +1,16 @@
+import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { LeaseChange, LeaseRow } from '#contract/leases/leases.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { MANY_LEASES } from '#lib/limits.ts';
-import { EXPIRING_MS, estimateEnd, NEAR_END_MS, RECENT_MS, remainingMs } from './countdown.ts';
+import {
+  EXPIRING_MS,
+  estimateEnd,
+  NEAR_END_MS,
+  RECENT_MS,
+  remainingMs,
+  secondsOverdue,
+  signedSeconds,
+} from './countdown.ts';
 
 export type SortColumn = 'ttl' | 'granted' | 'id' | 'keys';
 export type Filter = 'all' | 'expiring' | 'noKeys';
@@ -62,7 +71,7 @@ export class LeaseTable {
 
   /** The number of leases that a substring search on the first key misses, because their keys have not been read. */
   readonly unsearchedCount = $derived.by(() =>
-    /^(0x)?[0-9a-f]*$/i.test(this.query.trim()) ? 0 : this.livingCount - this.keysReadCount,
+    /^-?(0x)?[0-9a-f]*$/i.test(this.query.trim()) ? 0 : this.livingCount - this.keysReadCount,
   );
 
   readonly #counts = $derived(countAll(this.items));
@@ -75,6 +84,7 @@ export class LeaseTable {
   /** Counts expiring leases. Stale leases are counted separately because they may have been renewed. */
   readonly #ending = $derived(this.#countEnding());
   readonly expiringCount = $derived(this.#ending.expiring);
+  readonly overdueCount = $derived(this.#counts.overdue);
   readonly staleCount = $derived(this.#ending.stale);
   readonly visible = $derived.by(() => this.#visible());
   readonly open = $derived(this.#find(this.openId));
@@ -118,6 +128,10 @@ export class LeaseTable {
     if (this.#age(nowMs) || hasFaded) this.#publish();
   }
 
+  has(id: string): boolean {
+    return this.#byId.has(id);
+  }
+
   keyCountOf(id: string): number | null {
     return this.#byId.get(id)?.row.keyCount ?? null;
   }
@@ -130,6 +144,11 @@ export class LeaseTable {
     if (item.goneAtMs !== null) return 0;
     const leftMs = remainingMs(item.endMs, this.nowMs);
     return leftMs < FINE_MS ? leftMs : Math.ceil(leftMs / 1_000) * 1_000;
+  }
+
+  /** Returns for how many whole seconds a lease has been overdue, or null if it is not. */
+  overdueSeconds(item: LeaseItem): number | null {
+    return isOverdue(item) ? secondsOverdue(item.endMs, this.nowMs) : null;
   }
 
   sortBy(column: SortColumn): void {
@@ -169,6 +188,8 @@ export class LeaseTable {
     let hasAged = false;
     for (const item of this.items) {
       if (item.endMs - nowMs >= EXPIRING_MS || item.isStale || item.goneAtMs !== null) continue;
+      // An overdue lease cannot have been renewed.
+      if (isOverdue(item)) continue;
       const { readAtMs, endMs } = item;
       if (nowMs - readAtMs <= RECENT_MS && endMs - readAtMs <= NEAR_END_MS) continue;
       this.#set({ ...item, isStale: true });
@@ -187,7 +208,7 @@ export class LeaseTable {
     for (const item of this.items) {
       if (item.endMs - nowMs >= EXPIRING_MS || item.goneAtMs !== null) continue;
       if (item.isStale) ending.stale += 1;
-      else ending.expiring += 1;
+      else if (!isOverdue(item)) ending.expiring += 1;
     }
     return ending;
   }
@@ -233,7 +254,9 @@ export class LeaseTable {
       return true;
     }
     const before = known.isRead ? known.endMs : null;
-    const endMs = this.isFrozen ? Number.POSITIVE_INFINITY : estimateEnd(before, row.ttl, nowMs);
+    const endMs = this.isFrozen
+      ? Number.POSITIVE_INFINITY
+      : estimateEnd(before, signedSeconds(row), nowMs);
     const last = known.renewal ?? { atMs: null, endMs };
     const renewal = endMs - last.endMs > RENEWAL_MS ? { atMs: nowMs, endMs } : last;
     this.#gone.delete(row.id);
@@ -285,7 +308,7 @@ export class LeaseTable {
   #visible(): readonly LeaseItem[] {
     const sorted = this.#sort();
     const typed = this.query.trim();
-    const id = typed.toLowerCase().replace(/^0x/, '');
+    const matchesId = leaseIdMatcher(typed);
     const { filter } = this;
     if (typed === '' && filter === 'all') return sorted;
     const found = this.#found();
@@ -293,7 +316,7 @@ export class LeaseTable {
       if (filter === 'noKeys' && item.row.keyCount !== 0) return false;
       if (filter === 'expiring' && item.goneAtMs === null && !this.#isExpiring(item)) return false;
       const { firstKey } = item.row;
-      if (typed === '' || item.row.id.includes(id) || found.has(item.row.id)) return true;
+      if (typed === '' || matchesId(item.row.id) || found.has(item.row.id)) return true;
       return firstKey !== null && displayBytes(firstKey).includes(typed);
     });
   }
@@ -332,6 +355,10 @@ export class LeaseTable {
   }
 }
 
+function isOverdue({ row, goneAtMs }: LeaseItem): boolean {
+  return goneAtMs === null && row.overdueSeconds !== undefined;
+}
+
 function merge<T>(a: readonly T[], b: readonly T[], inOrder: (a: T, b: T) => number): T[] {
   const merged: T[] = [];
   let next = 0;
@@ -358,11 +385,12 @@ function unread(id: string): LeaseItem {
 }
 
 function countAll(items: readonly LeaseItem[]) {
-  const counts = { living: 0, read: 0, keysRead: 0, keys: 0, noKeys: 0 };
+  const counts = { living: 0, read: 0, keysRead: 0, keys: 0, noKeys: 0, overdue: 0 };
   for (const { row, isRead, goneAtMs } of items) {
     if (goneAtMs !== null) continue;
     counts.living += 1;
     if (isRead) counts.read += 1;
+    if (row.overdueSeconds !== undefined) counts.overdue += 1;
     if (row.keyCount === null) continue;
     counts.keysRead += 1;
     counts.keys += row.keyCount;

@@ -198,7 +198,8 @@ describe('the grant form', () => {
       ['0x1F', null],
       ['xyz', 'notHex'],
       ['0', 'zero'],
-      ['8000000000000000', 'tooLarge'],
+      ['-000000000000005', null],
+      ['9223372036854775808', 'notHex'],
       ['7fffffffffffffff', null],
     ];
     for (const [text, problem] of ids) {

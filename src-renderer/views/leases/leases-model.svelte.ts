@@ -1,5 +1,7 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
+import { leaseIdReadings } from '#contract/leases/lease-id.ts';
 import { MAX_REFRESHED_LEASES } from '#lib/limits.ts';
 import { whenVisible } from '#lib/visibility.ts';
 import { KeyLookup } from './key-lookup.svelte.ts';
@@ -29,23 +31,23 @@ export class LeasesModel {
   problem = $state.raw<unknown>(null);
   /** The keys attached to the open lease. */
   keys = $state.raw<KeysState>({ kind: 'loading' });
-  /** The IDs of the leases with an action in progress. */
-  busy = $state.raw<ReadonlySet<string>>(new Set());
 
   readonly #client: ContractClient;
-  readonly #clusterId: string;
+  readonly clusterId: string;
   readonly #nowMs: () => number;
   #task = new Task();
   #pollTimer: ReturnType<typeof setTimeout> | undefined;
   #shown = { from: 0, to: 0 };
   #disposed = false;
-  #keysAbort: AbortController | null = null;
+  /** The text passed to `openNamed`, until the list has loaded and shows which lease it means. */
+  #namedBeforeLoad: string | null = null;
+  readonly #keysCall = new Call();
   /** The lease and key count that `keys` was read for. */
   #keysOf: { id: string; count: number } | null = null;
 
   constructor(client: ContractClient, clusterId: string, nowMs: () => number = Date.now) {
     this.#client = client;
-    this.#clusterId = clusterId;
+    this.clusterId = clusterId;
     this.#nowMs = nowMs;
     this.lookup = new KeyLookup(client, clusterId);
     this.check = new OrphanSearch(client, clusterId, nowMs);
@@ -55,12 +57,13 @@ export class LeasesModel {
   follow(): void {
     const before = this.#task;
     this.#task = new Task();
-    const input = { clusterId: this.#clusterId, read: this.table.read };
+    const input = { clusterId: this.clusterId, read: this.table.read };
     this.#task.follow(this.#client, 'leases.follow', input, {
       onItems: (changes) => {
         this.readAtMs = this.#nowMs();
         this.problem = null;
         this.table.takeAll(changes, this.readAtMs);
+        if (this.#namedBeforeLoad !== null) this.openNamed(this.#namedBeforeLoad);
         this.#refreshKeys();
       },
       onEnd: () => {
@@ -90,15 +93,29 @@ export class LeasesModel {
     void this.#readKeys(id);
   }
 
+  /** Opens the lease that a link names in any spelling. A short number is hex, unless only its decimal reading exists. */
+  openNamed(text: string): void {
+    const readings = leaseIdReadings(text);
+    const id = readings.find((one) => this.table.has(one)) ?? readings[0];
+    if (id === undefined) {
+      this.close();
+      this.table.query = text;
+      return;
+    }
+    this.open(id);
+    this.#namedBeforeLoad = this.table.loaded ? null : text;
+  }
+
   close(): void {
+    this.#namedBeforeLoad = null;
     this.table.openId = null;
-    this.#keysAbort?.abort();
+    this.#keysCall.reset();
     this.#keysOf = null;
   }
 
   async grant(ttl: number, id: string): Promise<{ id: string; ttl: number }> {
     return this.#client.call('leases.grant', {
-      clusterId: this.#clusterId,
+      clusterId: this.clusterId,
       ttl,
       ...(id === '' ? {} : { id }),
     });
@@ -106,40 +123,29 @@ export class LeasesModel {
 
   /** Renews a lease once and returns its TTL in seconds. */
   async renew(id: string): Promise<number> {
-    return this.#while([id], async () => {
-      const { ttl } = await this.#client.call('leases.renew', { clusterId: this.#clusterId, id });
-      return ttl;
-    });
+    return (await this.#client.call('leases.renew', { clusterId: this.clusterId, id })).ttl;
   }
 
   /** Renews several leases once. Tries all of them, then throws the first error. */
   async renewAll(ids: readonly string[]): Promise<void> {
-    await this.#while(ids, async () => {
-      const waiting = [...ids];
-      let failure: unknown = null;
-      const worker = async () => {
-        for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) {
-          try {
-            await this.#client.call('leases.renew', { clusterId: this.#clusterId, id });
-          } catch (error) {
-            failure ??= error;
-          }
-        }
-      };
-      await Promise.all(Array.from({ length: CONCURRENT_RENEWALS }, worker));
-      if (failure !== null) throw failure;
-    });
+    const waiting = [...ids];
+    const failures: unknown[] = [];
+    const worker = async () => {
+      for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) {
+        await this.renew(id).catch((error: unknown) => failures.push(error));
+      }
+    };
+    await Promise.all(Array.from({ length: CONCURRENT_RENEWALS }, worker));
+    if (failures.length > 0) throw failures[0];
   }
 
   async keepAlive(id: string, on: boolean): Promise<void> {
-    await this.#while([id], () =>
-      this.#client.call('leases.keepAlive', { clusterId: this.#clusterId, id, on }),
-    );
+    await this.#client.call('leases.keepAlive', { clusterId: this.clusterId, id, on });
   }
 
   planRevoke(ids: readonly string[]): RevokePlan {
-    const clusterId = this.#clusterId;
-    return new RevokePlan(ids, {
+    const { clusterId } = this;
+    return new RevokePlan(clusterId, ids, {
       keys: (id) => this.#client.call('leases.keys', { clusterId, id }),
       revoke: (list) => this.#client.call('leases.revoke', { clusterId, ids: list }),
     });
@@ -150,7 +156,7 @@ export class LeasesModel {
     clearTimeout(this.#pollTimer);
     this.#task.cancel();
     this.check.cancel();
-    this.#keysAbort?.abort();
+    this.#keysCall.reset();
   }
 
   /** Asks the main process to read the visible leases, then schedules the next poll. */
@@ -162,7 +168,7 @@ export class LeasesModel {
     const ids = [...new Set(living.map((item) => item.row.id))].slice(0, MAX_REFRESHED_LEASES);
     try {
       if (ids.length > 0 && this.problem === null) {
-        await this.#client.call('leases.look', { clusterId: this.#clusterId, ids });
+        await this.#client.call('leases.look', { clusterId: this.clusterId, ids });
       }
     } catch {
       // The stream reports cluster errors, and the countdown continues without new readings.
@@ -171,15 +177,6 @@ export class LeasesModel {
     if (this.#disposed) return;
     clearTimeout(this.#pollTimer);
     this.#pollTimer = setTimeout(() => void this.#poll(), POLL_INTERVAL_MS);
-  }
-
-  async #while<T>(ids: readonly string[], run: () => Promise<T>): Promise<T> {
-    this.busy = new Set([...this.busy, ...ids]);
-    try {
-      return await run();
-    } finally {
-      this.busy = new Set([...this.busy].filter((id) => !ids.includes(id)));
-    }
   }
 
   /** Reloads the keys in the drawer if the lease's key count has changed. */
@@ -192,19 +189,16 @@ export class LeasesModel {
   }
 
   async #readKeys(id: string): Promise<void> {
-    this.#keysAbort?.abort();
-    const abort = new AbortController();
-    this.#keysAbort = abort;
     const count = this.table.keyCountOf(id) ?? -1;
     this.#keysOf = { id, count };
-    try {
-      const input = { clusterId: this.#clusterId, id };
-      const { keys } = await this.#client.call('leases.keys', input, { signal: abort.signal });
-      if (abort.signal.aborted) return;
+    const input = { clusterId: this.clusterId, id };
+    const result = await this.#keysCall.read((signal) =>
+      this.#client.call('leases.keys', input, { signal }),
+    );
+    if (result.ok) {
+      const { keys } = result.value;
       this.#keysOf = { id, count: keys.length };
       this.keys = { kind: 'ready', keys };
-    } catch (error) {
-      if (!abort.signal.aborted) this.keys = { kind: 'failed', error };
-    }
+    } else if (result.error !== null) this.keys = { kind: 'failed', error: result.error };
   }
 }

@@ -9,6 +9,7 @@ const en = {
   keyNone: 'no keys',
   statusExpiring: { one: '1 expires within 5 s.', other: '{n} expire within 5 s.' },
   statusExpiringOf: 'Of {read} recently polled, {count} expire within 5 s.',
+  statusOverdue: { one: '1 is overdue.', other: '{n} are overdue.' },
   statusNone: 'No leases',
   statusLoading: 'Loading leases',
   statusLeases: '{leases}.',
@@ -56,6 +57,9 @@ const en = {
   frozen: 'frozen',
   frozenText: 'Leases do not expire in a snapshot.',
   expired: 'expired',
+  overdueBy: 'overdue by {time}',
+  overdueText:
+    'This lease has expired and cannot be renewed, but it keeps its keys until the server revokes it. If it stays overdue, check Storage for alarms.',
   meterLabel: '{left} left of {ttl}',
   marked: { one: '1 lease selected', other: '{n} leases selected' },
   markedKeys: '{count} attached',
@@ -85,7 +89,7 @@ const en = {
   emptyTitle: 'No leases',
   emptyText: 'A lease deletes its keys when it expires, unless a client keeps it alive.',
   noMatchTitle: 'No matching leases',
-  noMatchText: 'Enter a key prefix, or a lease ID in hex as etcdctl prints it.',
+  noMatchText: 'Enter a key prefix, or a lease ID as etcdctl prints it.',
   clearSearch: 'Show all leases',
   failedTitle: 'Cannot read the leases.',
   failedDenied:
@@ -138,9 +142,8 @@ const en = {
   ttlEmpty: 'Enter a TTL.',
   ttlNotWhole: 'The TTL must be a whole number of seconds.',
   ttlRange: 'The TTL must be between 1 and 9,000,000,000 seconds.',
-  idNotHex: 'The ID must be 1 to 16 hex digits.',
+  idNotHex: 'Enter up to 16 hex digits, or an ID as etcdctl prints it.',
   idZero: 'The ID cannot be 0. Leave it empty to let the cluster choose.',
-  idTooLarge: 'The ID cannot exceed 7fffffffffffffff.',
 } as const satisfies Catalogue;
 
 const zh: Translation<typeof en> = {
@@ -151,6 +154,7 @@ const zh: Translation<typeof en> = {
   keyNone: ' 0 个键',
   statusExpiring: '{n} 个将在 5 秒内到期。',
   statusExpiringOf: '最近读取的 {read} 个中，{count} 个将在 5 秒内到期。',
+  statusOverdue: '{n} 个已逾期。',
   statusNone: '没有租约',
   statusLoading: '正在读取租约',
   statusLeases: '{leases}。',
@@ -189,6 +193,9 @@ const zh: Translation<typeof en> = {
   frozen: '已冻结',
   frozenText: '快照中的租约不会过期。',
   expired: '已到期',
+  overdueBy: '已逾期 {time}',
+  overdueText:
+    '此租约已到期且无法续约，但在服务器撤销它之前，绑定的键仍然存在。如果一直逾期，请在“存储”中检查告警。',
   meterLabel: '剩余 {left}，共 {ttl}',
   marked: '已选中 {n} 个租约',
   markedKeys: '绑定{count}',
@@ -218,7 +225,7 @@ const zh: Translation<typeof en> = {
   emptyTitle: '没有租约',
   emptyText: '租约到期时会删除绑定的键，除非有客户端为它续约。',
   noMatchTitle: '没有匹配的租约',
-  noMatchText: '请输入键前缀，或十六进制的租约 ID（与 etcdctl 的输出相同）。',
+  noMatchText: '请输入键前缀，或租约 ID（与 etcdctl 的输出相同）。',
   clearSearch: '显示全部租约',
   failedTitle: '无法读取租约。',
   failedDenied:
@@ -266,9 +273,8 @@ const zh: Translation<typeof en> = {
   ttlEmpty: '请输入 TTL。',
   ttlNotWhole: 'TTL 必须是整数秒。',
   ttlRange: 'TTL 必须在 1 到 9,000,000,000 秒之间。',
-  idNotHex: 'ID 必须是 1 到 16 位十六进制数。',
+  idNotHex: '请输入最多 16 位十六进制数，或 etcdctl 输出的 ID。',
   idZero: 'ID 不能为 0。留空则由集群选择。',
-  idTooLarge: 'ID 不能超过 7fffffffffffffff。',
 };
 
 export const leasesMessages: Messages<typeof en> = { en, zh };

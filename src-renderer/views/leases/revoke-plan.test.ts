@@ -28,7 +28,7 @@ class Leases implements RevokePort {
 test('counts all keys that a revoke would delete, and skips expired leases', async () => {
   const leases = new Leases();
   leases.living.set('a', 3).set('b', 20);
-  const plan = new RevokePlan(['a', 'b', 'c'], leases);
+  const plan = new RevokePlan('c', ['a', 'b', 'c'], leases);
   expect(await plan.run()).toBe(false);
   await plan.check();
   expect([plan.phase, plan.keyCount, plan.goneCount]).toEqual(['ready', 23, 1]);
@@ -41,7 +41,7 @@ test('counts all keys that a revoke would delete, and skips expired leases', asy
 test('the other leases are still revoked if one expires after the check', async () => {
   const leases = new Leases();
   leases.living.set('a', 1).set('b', 1);
-  const plan = new RevokePlan(['a', 'b'], leases);
+  const plan = new RevokePlan('c', ['a', 'b'], leases);
   await plan.check();
   leases.living.delete('a');
   expect(await plan.run()).toBe(true);
@@ -51,19 +51,19 @@ test('the other leases are still revoked if one expires after the check', async 
 test('a failed check can be retried, and a failed revoke is reported', async () => {
   const leases = new Leases();
   leases.living.set('a', 1);
-  const plan = new RevokePlan(['a'], leases);
+  const plan = new RevokePlan('c', ['a'], leases);
   leases.failure = new Error('no leader');
   await plan.check();
-  expect([plan.phase, plan.ranOnce]).toEqual(['failed', false]);
+  expect([plan.phase, plan.isRevoking]).toEqual(['failed', false]);
   leases.failure = null;
   await plan.check();
   leases.revoke = () => Promise.reject(new Error('no leader'));
   expect(await plan.run()).toBe(false);
-  expect([plan.phase, plan.ranOnce]).toEqual(['failed', true]);
+  expect([plan.phase, plan.isRevoking]).toEqual(['failed', true]);
 });
 
 test('revokes nothing if every lease has expired', async () => {
-  const plan = new RevokePlan(['a'], new Leases());
+  const plan = new RevokePlan('c', ['a'], new Leases());
   await plan.check();
   expect([plan.ids.length, plan.goneCount]).toEqual([0, 1]);
   expect(await plan.run()).toBe(false);
@@ -72,7 +72,7 @@ test('revokes nothing if every lease has expired', async () => {
 test('revokes nothing if a key was attached after the preview, or the keys cannot be read again', async () => {
   const leases = new Leases();
   leases.living.set('a', 0);
-  const plan = new RevokePlan(['a'], leases);
+  const plan = new RevokePlan('c', ['a'], leases);
   await plan.check();
   leases.living.set('a', 1);
   expect(await plan.run()).toBe(false);
@@ -85,7 +85,7 @@ test('revokes nothing if a key was attached after the preview, or the keys canno
 test('lists a key that was attached after the preview first', async () => {
   const leases = new Leases();
   leases.living.set('a', SAMPLE_KEYS);
-  const plan = new RevokePlan(['a'], leases);
+  const plan = new RevokePlan('c', ['a'], leases);
   await plan.check();
   const previewed = plan.sample;
   leases.living.set('a', SAMPLE_KEYS + 1);

@@ -131,9 +131,7 @@ const planBasis = $derived.by(() => {
 });
 $effect(() => {
   if (planBasis === null) return;
-  const controller = new AbortController();
-  void usage.readPlan(controller.signal);
-  return () => controller.abort();
+  void usage.readPlan();
 });
 
 /** Only a local cluster's flags can be changed from here. */
@@ -248,6 +246,7 @@ async function disarm(): Promise<void> {
   {/if}
   {#if view?.autoCompaction && view.autoCompaction.waiting.length > 0}
     <RestartNotice
+      clusterId={cluster.id}
       now={view.autoCompaction}
       nodes={cluster.nodeCount}
       {disabledReason}
@@ -331,31 +330,28 @@ async function disarm(): Promise<void> {
 
 {#if dialog === 'compact' && view !== null}
   <CompactDialog
+    clusterId={cluster.id}
     isRecovery={noSpace.length > 0}
     {view}
     {reach}
     compact={(revision, physical) => model.compact(revision, physical)}
     timeline={model.timeline}
     countEffect={(revision, signal) => model.compactionEffect(revision, signal)}
-    ondone={(revision) => {
-      dialog = null;
-      app.toasts.done(w('compacted', { revision }));
-    }}
+    ondone={(revision) => app.toasts.done(w('compacted', { revision }))}
     onclose={() => (dialog = null)}
   />
 {:else if dialog === 'auto' && view?.autoCompaction}
   <AutoCompactionDialog
+    clusterId={cluster.id}
     now={view.autoCompaction}
     nodes={cluster.nodeCount}
     set={(setting) => model.setAutoCompaction(setting)}
-    ondone={() => {
-      dialog = null;
-      app.toasts.done(tools('autoDone'));
-    }}
+    ondone={() => app.toasts.done(tools('autoDone'))}
     onclose={() => (dialog = null)}
   />
 {:else if dialog === 'quota' && view?.quotaBytes}
   <QuotaDialog
+    clusterId={cluster.id}
     quotaBytes={view.quotaBytes}
     nodes={cluster.nodeCount}
     raise={(quotaBytes) => model.raiseQuota(quotaBytes)}
@@ -365,9 +361,9 @@ async function disarm(): Promise<void> {
   <RestoreDialog
     {client}
     clusterName={cluster.name}
-    ondone={(made) => {
-      dialog = null;
-      app.goTo(made.id, 'storage');
+    ondone={(made, wasOpen) => {
+      if (wasOpen) app.goTo(made.id, 'storage');
+      else app.toasts.done(tools('restored', { name: made.name }));
     }}
     onclose={() => (dialog = null)}
   />

@@ -37,7 +37,7 @@ const text = $derived.by(() => {
   <p>
     <Button
       size="sm"
-      busy={hashes.running}
+      busy={hashes.call.isRunning}
       busyLabel={w('corruptComparing')}
       disabled={disabledReason !== ''}
       title={disabledReason}

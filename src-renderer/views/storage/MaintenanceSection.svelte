@@ -173,7 +173,7 @@ const columns: Columns<MemberHash> = $derived([
         <Button
           size="sm"
           testid="hashes-start"
-          busy={hashes.running}
+          busy={hashes.call.isRunning}
           busyLabel={w('hashesRunning')}
           disabled={disabledReason !== ''}
           title={disabledReason}
@@ -185,9 +185,9 @@ const columns: Columns<MemberHash> = $derived([
       </span>
     </div>
     <p class="result sm dim">{w('hashesCost')}</p>
-    {#if hashes.error !== null}
+    {#if hashes.call.error !== null}
       <p class="result sm t-danger" role="alert" {@attach reveal}>
-        {w('hashesFailed', { error: errorText(hashes.error) })}
+        {w('hashesFailed', { error: hashes.call.errorText })}
       </p>
     {:else if result !== null}
       <p

@@ -1,5 +1,6 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import type { AutoCompactionView } from '#contract/storage/auto-compaction.ts';
@@ -9,36 +10,24 @@ import { storageToolMessages } from './tool-messages.ts';
 
 /** Reports nodes that still run with a previous quota or auto-compaction setting, and offers to restart them. */
 interface Props {
+  clusterId: string;
   now: AutoCompactionView;
   nodes: number;
   disabledReason: string;
   set: (setting: AutoCompaction | null) => Promise<unknown>;
 }
 
-const { now, nodes, disabledReason, set }: Props = $props();
+const { clusterId, now, nodes, disabledReason, set }: Props = $props();
 const w = useMessages(storageToolMessages);
-let running = $state(false);
-let error = $state.raw<unknown>(null);
+const call = new Call();
 
 async function restart(): Promise<void> {
-  running = true;
-  error = null;
-  try {
-    await set(now.setting);
-  } catch (thrown) {
-    error = thrown;
-  } finally {
-    running = false;
-  }
+  await call.write({ action: 'nodes.restart', clusterId }, () => set(now.setting));
 }
 </script>
 
-{#if error !== null}
-  <Notice tone="danger" testid="auto-restart-failed">
-    {w('autoFailed', { error: errorText(error) })}
-  </Notice>
-{/if}
-{#if now.isCut && !running}
+<CallError {call} testid="auto-restart-failed" text={(error) => w('autoFailed', { error })} />
+{#if now.isCut && !call.isRunning}
   <Notice tone="warn" testid="auto-cut">
     {w('autoCut', { n: now.waiting.length, names: now.waiting.join(', ') })}
     {#snippet action()}

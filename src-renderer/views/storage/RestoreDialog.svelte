@@ -15,6 +15,7 @@ import { displayText } from '#lib/bytes.ts';
 import { inShell } from '#lib/code/command.ts';
 import { operands } from '#lib/code/etcdctl.ts';
 import { useMessages, useT } from '#lib/context.ts';
+import { whileMounted } from '#lib/while-mounted.ts';
 import { storageMessages } from './messages.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
@@ -22,7 +23,8 @@ import { storageToolMessages } from './tool-messages.ts';
 interface Props {
   client: ContractClient;
   clusterName: string;
-  ondone: (cluster: ClusterSummary) => void;
+  /** `wasOpen` is false if the user closed the dialog during the restore. */
+  ondone: (cluster: ClusterSummary, wasOpen: boolean) => void;
   onclose: () => void;
 }
 
@@ -31,6 +33,7 @@ const t = useT();
 const w = useMessages(storageToolMessages);
 const common = useMessages(storageMessages);
 const form = untrack(() => new RestoreForm(client, clusterName));
+const close = whileMounted(() => onclose());
 const file = $derived(form.entry ?? (form.file.trim() || 'snapshot.db'));
 const node = $derived(
   inShell({ words: ['raftdeck', 'node', '--name=n1', `--experimental-restore-from=${file}`] }),
@@ -43,7 +46,7 @@ const etcd = $derived.by(() => {
 
 async function submit(): Promise<void> {
   const cluster = await form.submit();
-  if (cluster !== null) ondone(cluster);
+  if (cluster !== null) ondone(cluster, close());
 }
 </script>
 
@@ -51,7 +54,7 @@ async function submit(): Promise<void> {
   open
   title={w('restoreTitle')}
   intro={w('restoreText')}
-  locked={form.running}
+  locked={form.call.isRunning}
   testid="restore-dialog"
   {onclose}
 >
@@ -79,8 +82,10 @@ async function submit(): Promise<void> {
       ]}
     />
   </div>
-  {#if form.error !== null}
-    <SnapshotProblem error={form.error} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
+  {#if form.call.error !== null && !form.needsConsent}
+    <div class="problem" {@attach form.call.shown}>
+      <SnapshotProblem error={form.call.error} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
+    </div>
   {/if}
   <dl class="kv">
     <dt>{w('restoreComes')}</dt>
@@ -94,16 +99,18 @@ async function submit(): Promise<void> {
     <CommandButton command={etcd} text={w('restoreEtcd')} />
   </div>
   {#if form.isUnchecked}
-    <Notice tone="warn" testid="restore-unchecked">{w('restoreUnchecked')}</Notice>
+    <div {@attach form.call.shown}>
+      <Notice tone="warn" testid="restore-unchecked">{w('restoreUnchecked')}</Notice>
+    </div>
     <Checkbox bind:checked={form.consent} testid="restore-consent">{w('restoreConsent')}</Checkbox>
   {/if}
   {#snippet footer()}
-    <CancelButton running={form.running} {onclose} />
+    <CancelButton running={form.call.isRunning} {onclose} />
     <Button
       variant="primary"
       disabled={form.problem !== null}
       title={form.problem === null ? '' : w(form.problem)}
-      busy={form.running}
+      busy={form.call.isRunning}
       busyLabel={w('restoring')}
       testid="restore-submit"
       onclick={() => void submit()}
@@ -114,6 +121,9 @@ async function submit(): Promise<void> {
 </Dialog>
 
 <style>
+  .problem {
+    display: contents;
+  }
   .row {
     display: flex;
     align-items: end;

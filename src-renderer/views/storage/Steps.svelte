@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
@@ -143,16 +143,14 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
             {:else if step.id === 'disarm'}
               <Button
                 variant={tightShare === null ? 'primary' : 'default'}
-                busy={model.disarming}
+                busy={model.disarming.isRunning}
                 busyLabel={w('disarming')}
                 onclick={ondisarm}
               >{w('stepDisarmDo')}</Button>
             {/if}
           </div>
-          {#if step.id === 'disarm' && model.disarmError !== null}
-            <Notice tone="danger">
-              {w('disarmFailed', { error: errorText(model.disarmError) })}
-            </Notice>
+          {#if step.id === 'disarm'}
+            <CallError call={model.disarming} testid="disarm-error" text={(error) => w('disarmFailed', { error })} />
           {/if}
         {/if}
       </li>

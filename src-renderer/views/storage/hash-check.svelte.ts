@@ -1,11 +1,11 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { HashComparison } from '#contract/storage/storage.ts';
 
 /** Runs one HashKV comparison of the members at a time and keeps the last result. */
 export class HashCheck {
-  running = $state(false);
+  readonly call = new Call();
   result = $state.raw<HashComparison | null>(null);
-  error = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
 
@@ -15,16 +15,9 @@ export class HashCheck {
   }
 
   async run(): Promise<void> {
-    if (this.running) return;
-    this.running = true;
-    this.error = null;
-    try {
-      this.result = await this.#client.call('storage.hashes', { clusterId: this.#clusterId });
-    } catch (error) {
-      this.result = null;
-      this.error = error;
-    } finally {
-      this.running = false;
-    }
+    if (this.call.isRunning) return;
+    const input = { clusterId: this.#clusterId };
+    const result = await this.call.read(() => this.#client.call('storage.hashes', input));
+    this.result = result.ok ? result.value : null;
   }
 }

@@ -1,4 +1,5 @@
-import { ContractCallError, type ContractClient } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
 
@@ -13,8 +14,7 @@ export class RestoreForm {
   name = $state('');
   file = $state('');
   nodes = $state<'1' | '3' | '5'>('3');
-  running = $state(false);
-  error = $state.raw<unknown>(null);
+  readonly call = new Call();
   /** The user has agreed to restore a file that cannot be verified. */
   consent = $state(false);
   /** The path of a file that was found to have no checksum. */
@@ -43,36 +43,36 @@ export class RestoreForm {
     return this.isUnchecked && !this.consent ? 'restoreNoConsent' : null;
   });
 
-  choose(entry: string): void {
-    this.#chosen = { file: this.file.trim(), entry };
-    this.error = null;
+  /** The restore was rejected because the file has no checksum. */
+  get needsConsent(): boolean {
+    return this.call.error?.code === 'Conflict';
   }
 
-  /** Returns the new cluster, or null if the restore failed (see `error`) or needs the user's consent. */
+  choose(entry: string): void {
+    this.#chosen = { file: this.file.trim(), entry };
+    this.call.reset();
+  }
+
+  /** Returns the new cluster, or null if the restore failed (see `call`) or needs the user's consent. */
   async submit(): Promise<ClusterSummary | null> {
-    if (this.running || this.problem !== null) return null;
-    this.running = true;
-    this.error = null;
+    if (this.problem !== null) return null;
     const file = this.file.trim();
-    try {
-      return await this.#client.call('clusters.createLocal', {
-        name: this.name.trim(),
-        nodes: Number(this.nodes) as 1 | 3 | 5,
-        restoreFrom: file,
-        ...(this.entry !== null && { restoreEntry: this.entry }),
-        checkedOnly: !(this.isUnchecked && this.consent),
-      });
-    } catch (error) {
-      if (error instanceof ContractCallError && error.code === 'Conflict') {
-        this.#unchecked = file;
-        this.consent = false;
-      } else {
-        this.error = error;
-        this.#chosen = null;
-      }
-      return null;
-    } finally {
-      this.running = false;
-    }
+    const input = {
+      name: this.name.trim(),
+      nodes: Number(this.nodes) as 1 | 3 | 5,
+      restoreFrom: file,
+      ...(this.entry !== null && { restoreEntry: this.entry }),
+      checkedOnly: !(this.isUnchecked && this.consent),
+    };
+    const write = { action: 'snapshots.restore', clusterId: null, subject: input.name } as const;
+    const result = await this.call.write(write, () =>
+      this.#client.call('clusters.createLocal', input),
+    );
+    if (result.ok) return result.value;
+    if (this.needsConsent) {
+      this.#unchecked = file;
+      this.consent = false;
+    } else if (result.error !== null) this.#chosen = null;
+    return null;
   }
 }

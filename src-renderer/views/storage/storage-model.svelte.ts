@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { AutoCompaction, CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
@@ -24,8 +25,8 @@ export class StorageModel {
   readonly problem = $derived(this.#task.error);
   #recorded = $state.raw<readonly RevisionAt[]>([]);
   facts = $state.raw<RecoveryFacts>(NOTHING_DONE);
-  disarming = $state(false);
-  disarmError = $state.raw<unknown>(null);
+  readonly disarming = new Call();
+  readonly #timelineCall = new Call();
   defragRun = $state.raw<DefragRun | null>(null);
   readonly usage: UsageModel;
   /** When this view first saw the current NOSPACE alarm; infinite without one. */
@@ -108,18 +109,19 @@ export class StorageModel {
 
   /** Reloads the revision timeline, and keeps the previous one on failure. */
   async readTimeline(): Promise<void> {
-    try {
-      const input = { clusterId: this.#clusterId };
-      this.#recorded = await this.#client.call('storage.timeline', input);
-    } catch {
-      // The compaction dialog reports a time that the timeline does not cover.
-    }
+    const input = { clusterId: this.#clusterId };
+    const result = await this.#timelineCall.read(() =>
+      this.#client.call('storage.timeline', input),
+    );
+    // The compaction dialog reports a time that the timeline does not cover.
+    if (result.ok) this.#recorded = result.value;
   }
 
   /** Prepares the defragmentation of all members. Call `startDefrag` after the user confirms. */
   prepareDefrag(): DefragRun {
     const clusterId = this.#clusterId;
     const run = new DefragRun(
+      clusterId,
       this.view?.members ?? [],
       (node, insist) => this.#client.call('storage.defragment', { clusterId, node, insist }),
       async () =>
@@ -149,20 +151,15 @@ export class StorageModel {
 
   /** Disarms all NOSPACE alarms. Returns whether all of them were disarmed. */
   async disarm(): Promise<boolean> {
-    if (this.view === null || this.disarming) return false;
-    this.disarming = true;
-    this.disarmError = null;
-    try {
-      for (const { memberId, type } of noSpaceAlarms(this.view)) {
-        await this.#client.call('storage.disarm', { clusterId: this.#clusterId, memberId, type });
+    if (this.view === null) return false;
+    const clusterId = this.#clusterId;
+    const alarms = noSpaceAlarms(this.view);
+    const result = await this.disarming.write({ action: 'storage.disarm', clusterId }, async () => {
+      for (const { memberId, type } of alarms) {
+        await this.#client.call('storage.disarm', { clusterId, memberId, type });
       }
-      return true;
-    } catch (error) {
-      this.disarmError = error;
-      return false;
-    } finally {
-      this.disarming = false;
-    }
+    });
+    return result.ok;
   }
 
   dispose(): void {

@@ -77,7 +77,7 @@ test('the NOSPACE recovery steps advance with compaction, defragmentation and di
   expect(states(model)).toEqual(['done', 'done', 'done', 'next']);
 
   const disarming = model.disarm();
-  expect(model.disarming).toBe(true);
+  expect(model.disarming.isRunning).toBe(true);
   for (const memberId of ['id-n1', 'id-n2']) {
     const call = fake.lastCall('storage.disarm');
     expect(call.input).toEqual({ clusterId: 'c1', memberId, type: 'NOSPACE' });
@@ -106,7 +106,7 @@ test('a failed disarm reports its error', async () => {
   const failure = new ContractCallError('NoLeader', 'no leader');
   fake.lastCall('storage.disarm').reject(failure);
   expect(await disarming).toBe(false);
-  expect([model.disarmError, model.disarming]).toEqual([failure, false]);
+  expect([model.disarming.error, model.disarming.isRunning]).toEqual([failure, false]);
 });
 
 test('keeps the last reading when the stream fails, and reopens the stream', () => {

@@ -184,7 +184,7 @@ describe('restoring', () => {
     const error = new ContractCallError('InvalidArgument', 'damaged');
     made.reject(error);
     expect(await first).toBeNull();
-    expect(form).toMatchObject({ running: false, error });
+    expect([form.call.isRunning, form.call.error]).toEqual([false, error]);
     form.name = ' ';
     expect(form.problem).toBe('restoreNoName');
   });
@@ -196,7 +196,11 @@ describe('restoring', () => {
     const first = form.submit();
     fake.lastCall('clusters.createLocal').reject(new ContractCallError('Conflict', 'no checksum'));
     expect(await first).toBeNull();
-    expect(form).toMatchObject({ isUnchecked: true, problem: 'restoreNoConsent', error: null });
+    expect([form.isUnchecked, form.problem, form.needsConsent]).toEqual([
+      true,
+      'restoreNoConsent',
+      true,
+    ]);
     form.consent = true;
     void form.submit();
     expect(fake.lastCall('clusters.createLocal').input).toMatchObject({ checkedOnly: false });

@@ -294,15 +294,15 @@ describe('the compaction form', () => {
     const form = new CompactForm(() => ({ revision: 100, compactRevision: 10 }));
     const sent: unknown[] = [];
     const failure = new Error('no leader');
-    const failed = form.submit(async () => {
+    const failed = form.submit('c', async () => {
       throw failure;
     });
-    expect(await form.submit(async () => {})).toBeNull();
+    expect(await form.submit('c', async () => {})).toBeNull();
     expect(await failed).toBeNull();
-    expect([form.error, form.running]).toEqual([failure, false]);
-    expect(await form.submit(async (...args) => void sent.push(args))).toBe(100);
+    expect([form.call.error?.message, form.call.isRunning]).toEqual([failure.message, false]);
+    expect(await form.submit('c', async (...args) => void sent.push(args))).toBe(100);
     expect(sent).toEqual([[100, true]]);
     form.revisionText = '5';
-    expect(await form.submit(async () => {})).toBeNull();
+    expect(await form.submit('c', async () => {})).toBeNull();
   });
 });

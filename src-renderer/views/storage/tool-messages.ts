@@ -73,6 +73,7 @@ const en = {
   snapshotFailed: 'The snapshot was not saved: {error}',
 
   restore: 'Restore…',
+  restored: 'Restored the snapshot as {name}.',
   restoreTitle: 'Restore a snapshot into a new local cluster',
   restoreText: 'Creates a new cluster from the snapshot. Existing clusters are not affected.',
   restoreFile: 'Snapshot',
@@ -196,6 +197,7 @@ const zh: Translation<typeof en> = {
   snapshotFailed: '快照未保存：{error}',
 
   restore: '恢复…',
+  restored: '已将快照恢复为 {name}。',
   restoreTitle: '将快照恢复到新的本地集群',
   restoreText: '从快照创建新集群，不影响现有集群。',
   restoreFile: '快照',

@@ -1,6 +1,7 @@
 import type { ContractClient, StreamHandlers } from '#api/client.ts';
 import { ChangeRun } from '#components/operations/change-run.svelte.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
+import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import type { KeyPlace } from '#contract/users/spans.ts';
 import { typedBytes } from '#lib/bytes.ts';
 
@@ -68,16 +69,17 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     if (this.kind === 'copy' || this.kind === 'move') {
       return this.from === this.to ? 'sameName' : null;
     }
-    const isHex = /^(0x)?[0-9a-f]{0,16}$/i.test(this.lease.trim());
-    return this.kind === 'lease' && !isHex ? 'leaseNotHex' : null;
+    const isValid = this.lease.trim() === '' || parseLeaseId(this.lease) !== null;
+    return this.kind === 'lease' && !isValid ? 'leaseNotHex' : null;
   });
 
   get action(): BulkAction {
     const { kind } = this;
     if (kind === 'delete') return { kind };
     if (kind === 'lease') {
-      const hex = this.lease.trim().toLowerCase().replace(/^0x/, '');
-      return { kind, lease: hex === '' ? null : hex };
+      // Invalid text is passed on for the contract to reject, because null would detach the keys.
+      const typed = this.lease.trim();
+      return { kind, lease: typed === '' ? null : (parseLeaseId(typed) ?? typed) };
     }
     const [from, to] = [typedBytes(this.from), typedBytes(this.to)];
     const renaming = { from, to, replace: this.replace };

@@ -11,7 +11,10 @@ export class LeaseClock {
   grantedTtl = $state<number | null>(null);
   /** The expiry time on the local clock, or null until it is known. */
   endsAtMs = $state<number | null>(null);
+  /** The lease no longer exists. */
   hasEnded = $state(false);
+  /** The lease has expired, but the server has not revoked it yet. */
+  isOverdue = $state(false);
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #now: () => number;
@@ -37,9 +40,10 @@ export class LeaseClock {
       const found = await this.#client.call('leases.ttl', input);
       if (this.#isClosed) return;
       this.hasEnded = found === null;
+      this.isOverdue = found?.overdueSeconds !== undefined;
       if (found === null) return;
       this.grantedTtl = found.grantedTtl;
-      const endsAtMs = this.#now() + found.ttl * 1_000;
+      const endsAtMs = this.#now() + (found.ttl - (found.overdueSeconds ?? 0)) * 1_000;
       const known = this.endsAtMs;
       if (known === null || Math.abs(known - endsAtMs) > READING_ERROR_MS) this.endsAtMs = endsAtMs;
     } catch {
@@ -51,6 +55,12 @@ export class LeaseClock {
   secondsLeft(nowMs: number): number | null {
     if (this.hasEnded || this.endsAtMs === null) return null;
     return Math.max(0, Math.ceil((this.endsAtMs - nowMs) / 1_000));
+  }
+
+  /** Returns for how many whole seconds the lease has been overdue, or null if it is not. */
+  secondsOverdue(nowMs: number): number | null {
+    if (!this.isOverdue || this.endsAtMs === null) return null;
+    return Math.max(1, Math.floor((nowMs - this.endsAtMs) / 1_000));
   }
 
   dispose(): void {

@@ -1,6 +1,7 @@
 <script lang="ts">
 import Icon from '#components/Icon.svelte';
 import type { KeyRow } from '#contract/keys/rows.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
@@ -23,7 +24,7 @@ const unsaved = $derived(editor.changeOf(row.key));
 {#if live.isDeleted(row)}
   <span class="xs t-danger" data-testid="row-deleted">{w('deleted')}</span>
 {:else if lease !== null}
-  {@const label = viewMessages('onLease', { lease })}
+  {@const label = viewMessages('onLease', { lease: formatLeaseId(lease) })}
   <span class="faint" title={label}><Icon name="clock" size={13} {label} /></span>
 {/if}
 {#if unsaved !== null}

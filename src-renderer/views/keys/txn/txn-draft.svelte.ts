@@ -1,4 +1,5 @@
 import type { KeyDetail } from '#contract/keys/rows.ts';
+import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { isSensitive } from '#contract/values/sensitive.ts';
 import { displayBytes, equalBytes, isPlainText, plainText, typedBytes } from '#lib/bytes.ts';
 import type { Comparison, KeyOperation, Transaction } from '#lib/code/actions.ts';
@@ -136,7 +137,7 @@ function compareProblem({ key, target, value }: CompareRow): RowProblem | null {
 function opProblem({ kind, key, lease }: OpRow): RowProblem | null {
   if (key === '') return 'noKey';
   if (kind !== 'put') return null;
-  return lease === '' || /^[0-9a-f]{1,16}$/.test(lease) ? null : 'notHex';
+  return lease === '' || parseLeaseId(lease) !== null ? null : 'notHex';
 }
 
 function toComparison({ key, target, operator, value }: CompareRow): Comparison {
@@ -147,5 +148,10 @@ function toComparison({ key, target, operator, value }: CompareRow): Comparison 
 function toOperation({ kind, key, value, lease, isPrefix }: OpRow): KeyOperation {
   const bytes = typedBytes(key);
   if (kind !== 'put') return { kind, key: bytes, ...(isPrefix ? { prefix: true } : {}) };
-  return { kind, key: bytes, value: typedBytes(value), ...(lease === '' ? {} : { lease }) };
+  return {
+    kind,
+    key: bytes,
+    value: typedBytes(value),
+    ...(lease === '' ? {} : { lease: parseLeaseId(lease) ?? lease }),
+  };
 }

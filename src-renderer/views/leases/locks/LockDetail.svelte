@@ -16,11 +16,13 @@ interface Props {
   lock: LockItem;
   /** The time left on the holder's lease; null without a lease and in a snapshot. */
   leftMs: number | null;
+  /** For how long the holder's lease has been overdue, or null. */
+  overdueSeconds: number | null;
   onrevoke: ((lease: string) => void) | null;
   onlease: (lease: string) => void;
 }
 
-const { lock, leftMs, onrevoke, onlease }: Props = $props();
+const { lock, leftMs, overdueSeconds, onrevoke, onlease }: Props = $props();
 const app = useApp();
 const access = useAccess();
 const w = useMessages(locksMessages);
@@ -47,6 +49,11 @@ const outcome = $derived(
   next === undefined ? w(`free_${kind}`) : w(`next_${kind}`, { name: contenderName(next, w).text }),
 );
 
+const heading = $derived.by(() => {
+  if (overdueSeconds !== null) return w('overdueBy', { time: formatTtl(overdueSeconds, language) });
+  return w(lease !== null && leftMs === null ? 'ifExpires' : 'ifStops');
+});
+
 function open({ key }: Contender): void {
   app.navigate('keys', { prefix: `${lock.id}/`, key: displayBytes(key) });
 }
@@ -61,15 +68,21 @@ function open({ key }: Contender): void {
     <h2 data-testid="lock-holder">{w(`head_${kind}`, { name: name.text })}</h2>
     <p class="sm dim">{about}</p>
 
-    <h3>{w(lease !== null && leftMs === null ? 'ifExpires' : 'ifStops')}</h3>
+    <h3>{heading}</h3>
     <div data-testid="lock-outcome">
       {#if lease === null}
         <p class="sm">{w('noLease')}</p>
+      {:else if overdueSeconds !== null}
+        <div class="phases sm">
+          <p><b>{w('untilRevoked')}</b> {w(`during_${kind}`)}</p>
+          <p><b>{w('afterwards')}</b> {outcome}</p>
+        </div>
+        <p class="sm t-warn">{w('overdueHint')}</p>
       {:else if leftMs === null}
         <p class="sm">{outcome}</p>
         <p class="sm dim">{w('frozen', { ttl: formatTtl(lease.grantedTtl, language) })}</p>
       {:else}
-        <div class="line" class:overdue={lock.isOverdue} aria-hidden="true">
+        <div class="line" class:stopped={lock.hasMissedRenewal} aria-hidden="true">
           <span style:width="{TTL_WIDTH * remainingShare(leftMs, lease.grantedTtl)}%"></span>
           <span class:free={next === undefined}></span>
         </div>
@@ -80,9 +93,9 @@ function open({ key }: Contender): void {
           </p>
           <p><b>{w('afterwards')}</b> {outcome}</p>
         </div>
-        {#if lock.isOverdue}
+        {#if lock.hasMissedRenewal}
           <p class="sm t-warn" data-testid="lock-overdue">
-            {w('overdueText', { time: formatDuration(lease.grantedTtl * 1_000 - leftMs, language) })}
+            {w('stoppedText', { time: formatDuration(lease.grantedTtl * 1_000 - leftMs, language) })}
           </p>
         {/if}
       {/if}
@@ -163,7 +176,7 @@ function open({ key }: Contender): void {
   .line > :first-child {
     background: var(--plot-2);
   }
-  .line.overdue > :first-child {
+  .line.stopped > :first-child {
     background: var(--warn);
   }
   .line > :last-child {

@@ -3,6 +3,7 @@ import Icon from '#components/Icon.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatTtl } from '#lib/format.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
@@ -31,12 +32,13 @@ function choose(index: number): void {
 
 /** The IDs that one member grants differ only at the end. */
 function shortLease({ holder }: LockItem): string {
-  const id = holder.lease ?? '';
-  return w('leaseName', { id: id.length > ID_CHARS ? `…${id.slice(-ID_CHARS)}` : id });
+  const id = formatLeaseId(holder.lease ?? '0');
+  return w('leaseName', { id: `…${id.slice(-ID_CHARS)}` });
 }
 
 function expiry(lock: LockItem): string {
   if (lock.lease === null) return w('never');
+  if (model.overdueSeconds(lock, nowMs) !== null) return w('overdue');
   const leftMs = model.leftMs(lock, nowMs);
   return leftMs === null ? '–' : formatTtl(wholeSeconds(leftMs), app.i18n.language);
 }
@@ -75,8 +77,8 @@ function expiry(lock: LockItem): string {
         <span role="gridcell" class="ell" class:dim={holder.source === 'lease'} title={holder.text}>
           <TruncatedKey shown={holder.source === 'lease' ? shortLease(lock) : holder.text} />
         </span>
-        <span role="gridcell" class={['num left', lock.isOverdue ? 't-warn med' : 'dim']}>
-          {#if lock.isOverdue}<Icon name="alert" size={12} />{/if}{expiry(lock)}
+        <span role="gridcell" class={['num left', lock.hasMissedRenewal ? 't-warn med' : 'dim']}>
+          {#if lock.hasMissedRenewal}<Icon name="alert" size={12} />{/if}{expiry(lock)}
         </span>
         <span role="gridcell" class="num" class:faint={lock.waiting === 0}>{formatInteger(lock.waiting)}</span>
       </div>

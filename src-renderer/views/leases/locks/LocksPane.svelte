@@ -79,7 +79,7 @@ const { list } = $derived(model);
     </div>
     {#if model.chosen !== null}
       {@const lock = model.chosen}
-      <LockDetail {lock} leftMs={model.leftMs(lock, nowMs)} {onrevoke} {onlease} />
+      <LockDetail {lock} overdueSeconds={model.overdueSeconds(lock, nowMs)} leftMs={model.leftMs(lock, nowMs)} {onrevoke} {onlease} />
     {:else}
       <p class="gone dim" role="status">{w('released', { name: model.chosenId ?? '' })}</p>
     {/if}

@@ -1,3 +1,4 @@
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { Contender } from '#contract/leases/locks.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
@@ -18,5 +19,5 @@ export function contenderName(
   if (value.kind === 'text') return { text: displayText(value.text), source: 'value' };
   const last = otherKey === null ? undefined : displayBytes(otherKey).split('/').findLast(Boolean);
   if (last !== undefined) return { text: last, source: 'otherKey' };
-  return { text: w('leaseName', { id: lease ?? '' }), source: 'lease' };
+  return { text: w('leaseName', { id: formatLeaseId(lease ?? '0') }), source: 'lease' };
 }

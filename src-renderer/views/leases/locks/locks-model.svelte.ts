@@ -1,8 +1,9 @@
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
+import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
 import { displayBytes } from '#lib/bytes.ts';
-import { estimateEnd, remainingMs } from '../countdown.ts';
+import { estimateEnd, remainingMs, secondsOverdue, signedSeconds } from '../countdown.ts';
 
 export interface LockItem extends Lock {
   /** The name as display text. */
@@ -10,7 +11,7 @@ export interface LockItem extends Lock {
   /** When the holder's lease expires, on the local clock; null without a lease and in a snapshot. */
   endMs: number | null;
   /** The holder has missed a renewal. Clients renew after a third of the TTL, and this is set after half of it. */
-  isOverdue: boolean;
+  hasMissedRenewal: boolean;
 }
 
 /** A lease's place in the queue of a lock; 0 for the holder. */
@@ -44,10 +45,14 @@ export class LocksModel {
   readonly visible: readonly LockItem[] = $derived.by(() => {
     const query = this.query.trim().toLowerCase();
     if (query === '') return this.items;
-    const textOf = ({ value, lease, otherKey }: Contender) =>
-      `${value.text} ${lease ?? ''} ${otherKey === null ? '' : displayBytes(otherKey)}`;
-    return this.items.filter(({ id, holder, waiters }) =>
-      [id, ...[holder, ...waiters].map(textOf)].some((text) => text.toLowerCase().includes(query)),
+    const matchesId = leaseIdMatcher(query);
+    const hasQuery = (text: string) => text.toLowerCase().includes(query);
+    const matches = ({ value, lease, otherKey }: Contender) =>
+      hasQuery(value.text) ||
+      (lease !== null && matchesId(lease)) ||
+      (otherKey !== null && hasQuery(displayBytes(otherKey)));
+    return this.items.filter(
+      ({ id, holder, waiters }) => hasQuery(id) || [holder, ...waiters].some(matches),
     );
   });
 
@@ -85,16 +90,26 @@ export class LocksModel {
     return endMs === null ? null : remainingMs(endMs, nowMs);
   }
 
+  /** Returns for how many whole seconds the holder's lease has been overdue, or null if it is not. */
+  overdueSeconds({ endMs, lease }: LockItem, nowMs: number): number | null {
+    return endMs === null || lease?.overdueSeconds === undefined
+      ? null
+      : secondsOverdue(endMs, nowMs);
+  }
+
   #take(list: LockList): void {
     const nowMs = this.#nowMs();
     const before = new Map(this.items.map((item) => [item.id, item.endMs]));
     this.items = list.locks.map((lock) => {
       const id = displayBytes(lock.name);
       const lease = this.#isLive ? lock.lease : null;
-      const endMs = lease === null ? null : estimateEnd(before.get(id) ?? null, lease.ttl, nowMs);
+      const endMs =
+        lease === null ? null : estimateEnd(before.get(id) ?? null, signedSeconds(lease), nowMs);
       // The server rounds the TTL down, and a reading is a little old when it arrives.
-      const isOverdue = lease !== null && lease.ttl + 2 < lease.grantedTtl / 2;
-      return { ...lock, id, endMs, isOverdue };
+      const hasMissedRenewal =
+        lease !== null &&
+        (lease.overdueSeconds !== undefined || lease.ttl + 2 < lease.grantedTtl / 2);
+      return { ...lock, id, endMs, hasMissedRenewal };
     });
     this.chosenId ??= this.items[0]?.id ?? null;
   }

@@ -35,10 +35,10 @@ function modelWith(isLive: boolean) {
 
 test('a holder is overdue after half of its TTL, but never in a snapshot', () => {
   expect(modelWith(true).model.items).toMatchObject([
-    { endMs: 40_000, isOverdue: false },
-    { endMs: 20_000, isOverdue: true },
+    { endMs: 40_000, hasMissedRenewal: false },
+    { endMs: 20_000, hasMissedRenewal: true },
   ]);
-  expect(modelWith(false).model.items[1]).toMatchObject({ endMs: null, isOverdue: false });
+  expect(modelWith(false).model.items[1]).toMatchObject({ endMs: null, hasMissedRenewal: false });
 });
 
 test('the selection does not move to another lock when the chosen one is released', () => {

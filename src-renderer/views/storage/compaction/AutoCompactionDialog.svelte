@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import CodeLine from '#components/commands/CodeLine.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
@@ -11,10 +11,12 @@ import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { AutoCompactionView } from '#contract/storage/auto-compaction.ts';
 import type { AutoCompaction } from '#contract/storage/storage.ts';
 import { useMessages } from '#lib/context.ts';
+import { whileMounted } from '#lib/while-mounted.ts';
 import { storageToolMessages } from '../tool-messages.ts';
 import { AutoCompactionForm, flagsOf } from './auto-compaction.svelte.ts';
 
 interface Props {
+  clusterId: string;
   now: AutoCompactionView;
   nodes: number;
   set: (setting: AutoCompaction | null) => Promise<unknown>;
@@ -22,15 +24,18 @@ interface Props {
   onclose: () => void;
 }
 
-const { now, nodes, set, ondone, onclose }: Props = $props();
+const { clusterId, now, nodes, set, ondone, onclose }: Props = $props();
 const w = useMessages(storageToolMessages);
 const form = untrack(() => new AutoCompactionForm(now.setting));
+const close = whileMounted(() => onclose());
 
 const setting = $derived(form.setting);
 const isSame = $derived(setting !== undefined && flagsOf(setting) === flagsOf(now.setting));
 
 async function submit(): Promise<void> {
-  if (await form.submit(set)) ondone();
+  if (!(await form.submit(clusterId, set))) return;
+  close();
+  ondone();
 }
 </script>
 
@@ -38,7 +43,7 @@ async function submit(): Promise<void> {
   open
   title={w('autoTitle')}
   intro={w('autoText')}
-  locked={form.running}
+  locked={form.call.isRunning}
   testid="auto-dialog"
   {onclose}
 >
@@ -46,7 +51,7 @@ async function submit(): Promise<void> {
     <Segments
       bind:value={form.mode}
       label={w('autoTitle')}
-      disabled={form.running}
+      disabled={form.call.isRunning}
       options={[
         { value: 'off', label: w('autoOff') },
         { value: 'periodic', label: w('autoPeriodic') },
@@ -59,7 +64,7 @@ async function submit(): Promise<void> {
         label={w('autoPeriodicLabel')}
         hideLabel
         width="100px"
-        disabled={form.running}
+        disabled={form.call.isRunning}
         testid="auto-retention"
       />
       <span class="sm dim">{w('autoPeriodicHint')}</span>
@@ -69,7 +74,7 @@ async function submit(): Promise<void> {
         label={w('autoRevisionLabel')}
         hideLabel
         width="120px"
-        disabled={form.running}
+        disabled={form.call.isRunning}
         testid="auto-retention"
       />
       <span class="sm dim">{w('autoRevisionHint')}</span>
@@ -102,18 +107,14 @@ async function submit(): Promise<void> {
       {w('autoProgress', { node: now.waiting[0] ?? '', at: nodes - now.waiting.length + 1, n: nodes })}
     </Notice>
   {/if}
-  {#if form.error !== null}
-    <Notice tone="danger" testid="auto-error">
-      {w('autoFailed', { error: errorText(form.error) })}
-    </Notice>
-  {/if}
+  <CallError call={form.call} testid="auto-error" text={(error) => w('autoFailed', { error })} />
   {#snippet footer()}
-    <span data-autofocus><CancelButton running={form.running} {onclose} /></span>
+    <span data-autofocus><CancelButton running={form.call.isRunning} {onclose} /></span>
     <Button
       variant="primary"
       disabled={setting === undefined || isSame}
       title={isSame ? w('autoSame') : undefined}
-      busy={form.running}
+      busy={form.call.isRunning}
       busyLabel={w('autoRunning')}
       testid="auto-submit"
       onclick={() => void submit()}

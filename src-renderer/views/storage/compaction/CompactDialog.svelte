@@ -1,13 +1,13 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
@@ -15,6 +15,7 @@ import type { StorageView } from '#contract/storage/view.ts';
 import { compactCommand } from '#lib/code/etcdctl.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
+import { whileMounted } from '#lib/while-mounted.ts';
 import { storageMessages } from '../messages.ts';
 import { storageToolMessages } from '../tool-messages.ts';
 import { CompactForm } from './compact-form.svelte.ts';
@@ -22,6 +23,7 @@ import { readableRevisions } from './compact-plan.ts';
 import { parseTime } from './compact-time.ts';
 
 interface Props {
+  clusterId: string;
   /** Starts at the current revision, as the recovery guide advises. */
   isRecovery: boolean;
   view: StorageView;
@@ -33,8 +35,17 @@ interface Props {
   onclose: () => void;
 }
 
-const { isRecovery, view, reach, timeline, countEffect, compact, ondone, onclose }: Props =
-  $props();
+const {
+  clusterId,
+  isRecovery,
+  view,
+  reach,
+  timeline,
+  countEffect,
+  compact,
+  ondone,
+  onclose,
+}: Props = $props();
 const common = useT();
 const w = useMessages(storageMessages);
 const t = useMessages(storageToolMessages);
@@ -51,30 +62,22 @@ if (untrack(() => isRecovery)) form.everything();
 /** The debounce delay before the effect is counted. */
 const COUNT_DELAY_MS = 300;
 let counted = $state.raw<CompactionEffect | null>(null);
-let countError = $state.raw<unknown>(null);
+const counting = new Call();
+const close = whileMounted(() => onclose());
 const target = $derived(form.plan.ok ? form.plan.revision : null);
 
 // Counting puts load on the cluster, so it waits for a pause in typing.
 $effect(() => {
   const revision = target;
   counted = null;
-  countError = null;
   if (revision === null) return;
-  const controller = new AbortController();
-  const { signal } = controller;
-  const timer = setTimeout(() => {
-    countEffect(revision, signal).then(
-      (found) => {
-        if (!signal.aborted) counted = found;
-      },
-      (error) => {
-        if (!signal.aborted) countError = error;
-      },
-    );
+  const timer = setTimeout(async () => {
+    const result = await counting.read((signal) => countEffect(revision, signal));
+    if (result.ok) counted = result.value;
   }, COUNT_DELAY_MS);
   return () => {
     clearTimeout(timer);
-    controller.abort();
+    counting.reset();
   };
 });
 
@@ -101,8 +104,10 @@ const problem = $derived.by(() => {
 });
 
 async function submit(): Promise<void> {
-  const done = await form.submit(compact);
-  if (done !== null) ondone(done);
+  const done = await form.submit(clusterId, compact);
+  if (done === null) return;
+  close();
+  ondone(done);
 }
 </script>
 
@@ -110,7 +115,7 @@ async function submit(): Promise<void> {
   open
   title={w('compactTitle')}
   intro={w('compactText')}
-  locked={form.running}
+  locked={form.call.isRunning}
   testid="compact-dialog"
   {onclose}
 >
@@ -178,8 +183,8 @@ async function submit(): Promise<void> {
       <dd data-testid="compact-effect">
         {#if !plan.ok}
           –
-        {:else if countError !== null}
-          {t('effectUnknown', { error: errorText(countError) })}
+        {:else if counting.error !== null}
+          {t('effectUnknown', { error: counting.errorText })}
         {:else if counted === null}
           {t('effectAsking')}
         {:else}
@@ -202,19 +207,15 @@ async function submit(): Promise<void> {
   {#if plan.ok}
     <div><CommandButton command={compactCommand(reach, plan.revision, form.physical)} text={common('common.sameAsCode')} /></div>
   {/if}
-  {#if form.error !== null}
-    <Notice tone="danger" testid="compact-error">
-      {w('compactFailed', { error: errorText(form.error) })}
-    </Notice>
-  {/if}
+  <CallError call={form.call} testid="compact-error" text={(error) => w('compactFailed', { error })} />
   {#snippet footer()}
     <span class="left"><Checkbox bind:checked={form.physical}>{w('compactPhysical')}</Checkbox></span>
-    <CancelButton running={form.running} {onclose} />
+    <CancelButton running={form.call.isRunning} {onclose} />
     <Button
       variant="dangerFill"
       disabled={!plan.ok}
       title={problem ?? ''}
-      busy={form.running}
+      busy={form.call.isRunning}
       busyLabel={w('compacting')}
       testid="compact-submit"
       onclick={submit}

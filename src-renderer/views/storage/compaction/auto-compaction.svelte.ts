@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { AutoCompaction } from '#contract/storage/storage.ts';
 
 export type AutoMode = 'off' | AutoCompaction['mode'];
@@ -10,8 +11,7 @@ export class AutoCompactionForm {
   /** Each mode has its own field, so that switching modes loses no input. */
   periodic = $state('12h');
   revision = $state('10000');
-  running = $state(false);
-  error = $state.raw<unknown>(null);
+  readonly call = new Call();
 
   constructor(now: AutoCompaction | null) {
     if (now === null) return;
@@ -27,19 +27,14 @@ export class AutoCompactionForm {
   });
 
   /** Applies the setting. Returns whether it succeeded. */
-  async submit(set: (setting: AutoCompaction | null) => Promise<unknown>): Promise<boolean> {
-    if (this.setting === undefined || this.running) return false;
-    this.running = true;
-    this.error = null;
-    try {
-      await set(this.setting);
-      return true;
-    } catch (error) {
-      this.error = error;
-      return false;
-    } finally {
-      this.running = false;
-    }
+  async submit(
+    clusterId: string,
+    set: (setting: AutoCompaction | null) => Promise<unknown>,
+  ): Promise<boolean> {
+    const { setting } = this;
+    if (setting === undefined) return false;
+    const write = { action: 'storage.setAutoCompaction', clusterId } as const;
+    return (await this.call.write(write, () => set(setting))).ok;
   }
 }
 

@@ -26,10 +26,10 @@ it('the form keeps the error of a failed update, and does not send an invalid se
     sent.push(setting);
     throw new Error('n3 does not answer');
   };
-  expect(await form.submit(refuse)).toBe(false);
-  expect([form.running, String(form.error)]).toEqual([false, 'Error: n3 does not answer']);
+  expect(await form.submit('c', refuse)).toBe(false);
+  expect([form.call.isRunning, form.call.error?.message]).toEqual([false, 'n3 does not answer']);
   form.mode = 'revision';
   form.revision = 'all';
-  expect(await form.submit(refuse)).toBe(false);
+  expect(await form.submit('c', refuse)).toBe(false);
   expect(sent).toEqual([null]);
 });

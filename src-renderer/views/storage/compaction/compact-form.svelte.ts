@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
 import { parseInteger } from '#lib/text/whole-number.ts';
 import { type CompactChoice, type CompactPlan, planCompaction } from './compact-plan.ts';
@@ -18,8 +19,7 @@ export class CompactForm {
   keepText = $state(String(DEFAULT_KEEP));
   timeText = $state('10');
   physical = $state(true);
-  running = $state(false);
-  error = $state.raw<unknown>(null);
+  readonly call = new Call();
   readonly #range: () => StoreRange;
   readonly #timeline: () => readonly RevisionAt[];
   readonly #nowMs: () => number;
@@ -52,21 +52,14 @@ export class CompactForm {
 
   /** Compacts and returns the target revision, or null on failure. */
   async submit(
+    clusterId: string,
     compact: (revision: number, physical: boolean) => Promise<void>,
   ): Promise<number | null> {
     const { plan } = this;
-    if (!plan.ok || this.running) return null;
-    this.running = true;
-    this.error = null;
-    try {
-      await compact(plan.revision, this.physical);
-      return plan.revision;
-    } catch (error) {
-      this.error = error;
-      return null;
-    } finally {
-      this.running = false;
-    }
+    if (!plan.ok) return null;
+    const write = { action: 'storage.compact', clusterId } as const;
+    const result = await this.call.write(write, () => compact(plan.revision, this.physical));
+    return result.ok ? plan.revision : null;
   }
 
   #choice(): CompactChoice {

@@ -1,5 +1,4 @@
 <script lang="ts">
-import { localize } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
@@ -44,6 +43,9 @@ const impact = $derived.by((): string => {
 });
 const title = $derived(w('defragTitle', { n: count, name: run.items[0]?.name ?? '' }));
 
+// The table displays a failure in the row of its member.
+$effect(() => run.call.shown());
+
 function stateText(item: DefragItem): string {
   switch (item.state) {
     case 'waiting':
@@ -55,7 +57,7 @@ function stateText(item: DefragItem): string {
     case 'skipped':
       return w('stateSkipped');
     case 'failed':
-      return w('stateFailed', { error: localize(item.error ?? '') });
+      return w('stateFailed', { error: item.error ?? '' });
   }
 }
 
@@ -131,7 +133,7 @@ const columns: Columns<DefragItem> = $derived([
       <Button
         variant={check.risk?.needsConsent ? 'dangerFill' : 'primary'}
         testid="defrag-start"
-        busy={check.isRunning}
+        busy={check.call.isRunning}
         busyLabel={w('defragChecking')}
         disabled={disabledReason !== ''}
         title={disabledReason}

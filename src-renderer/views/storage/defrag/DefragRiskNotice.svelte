@@ -1,5 +1,4 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Notice from '#components/Notice.svelte';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -22,9 +21,9 @@ function list(names: readonly string[], type: 'conjunction' | 'disjunction'): st
 }
 </script>
 
-{#if check.error !== null && !isComplete}
+{#if check.call.error !== null && !isComplete}
   <Notice tone="warn" testid="defrag-unchecked">
-    {w('defragUnchecked', { error: errorText(check.error) })}
+    {w('defragUnchecked', { error: check.call.errorText })}
   </Notice>
 {:else if risk?.needsConsent && !isComplete}
   <Notice tone="danger" testid="defrag-no-quorum">
@@ -35,7 +34,7 @@ function list(names: readonly string[], type: 'conjunction' | 'disjunction'): st
     </b>
     {w('defragNoQuorum', { names: list(risk.needed, 'disjunction') })}
     <div class="consent">
-      <Checkbox bind:checked={check.isOutageAccepted} disabled={run.running || check.isRunning} testid="defrag-insist">
+      <Checkbox bind:checked={check.isOutageAccepted} disabled={run.running || check.call.isRunning} testid="defrag-insist">
         {w('defragInsist')}
       </Checkbox>
     </div>

@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import { outageEffect, type Voter } from '#contract/members/quorum.ts';
 
 /** How the outages of the members to defragment would affect the quorum. */
@@ -28,10 +29,9 @@ export function defragRisk(nodes: readonly Voter[], names: readonly string[]): D
 
 /** Collects fresh evidence of which members make progress, and holds the user's consent to an outage. */
 export class DefragCheck {
-  isRunning = $state(false);
+  readonly call = new Call();
   /** Null until a check has succeeded, and after one has failed. */
   risk = $state.raw<DefragRisk | null>(null);
-  error = $state.raw<unknown>(null);
   /** Applies only to the current `risk`. */
   isOutageAccepted = $state(false);
   readonly #readNodes: () => Promise<readonly Voter[]>;
@@ -53,16 +53,9 @@ export class DefragCheck {
   }
 
   async run(): Promise<void> {
-    this.isRunning = true;
     this.isOutageAccepted = false;
-    try {
-      this.risk = defragRisk(await this.#readNodes(), this.#names());
-      this.error = null;
-    } catch (error) {
-      this.risk = null;
-      this.error = error;
-    } finally {
-      this.isRunning = false;
-    }
+    const result = await this.call.read(this.#readNodes);
+    if (result.ok) this.risk = defragRisk(result.value, this.#names());
+    else if (result.error !== null) this.risk = null;
   }
 }

@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { CallOutput } from '#contract/calls.ts';
 import type { Voter } from '#contract/members/quorum.ts';
 import { defragOrder } from '#contract/storage/defrag-order.ts';
@@ -24,16 +25,20 @@ export type Defragment = (
 /** Defragments one member at a time and stops at the first failure, so that at most one member is unavailable. */
 export class DefragRun {
   items = $state.raw<readonly DefragItem[]>([]);
+  /** Stays true between members, unlike `call`, which defragments one of them. */
   running = $state(false);
+  readonly call = new Call();
   finished = $state(false);
   /** The members whose progress was unknown while another one was defragmented. */
   unverified = $state.raw<readonly string[]>([]);
   readonly check: DefragCheck;
+  readonly #clusterId: string;
   readonly #defragment: Defragment;
   #isStopRequested = $state(false);
 
   /** `readNodes` probes the progress of all members. */
   constructor(
+    clusterId: string,
     members: readonly StorageMember[],
     defragment: Defragment,
     readNodes: () => Promise<readonly Voter[]>,
@@ -41,6 +46,7 @@ export class DefragRun {
     this.check = new DefragCheck(readNodes, () =>
       this.items.filter(({ state }) => state !== 'done').map(({ name }) => name),
     );
+    this.#clusterId = clusterId;
     this.#defragment = defragment;
     this.items = defragOrder(members).map((member) => ({
       name: member.name,
@@ -65,7 +71,7 @@ export class DefragRun {
 
   /** Defragments the remaining members and calls `onDone` after each one. */
   async start(onDone: (memberId: string) => void): Promise<void> {
-    if (this.running || this.check.isRunning || this.check.lacksConsent) return;
+    if (this.running || this.check.call.isRunning || this.check.lacksConsent) return;
     this.running = true;
     this.finished = false;
     this.#isStopRequested = false;
@@ -76,16 +82,22 @@ export class DefragRun {
         continue;
       }
       this.#set(memberId, { state: 'running' });
-      try {
-        const result = await this.#defragment(name, this.check.insistsOn(name));
-        const { beforeBytes, afterBytes, unverified = [] } = result;
-        this.unverified = [...new Set([...this.unverified, ...unverified])];
-        this.#set(memberId, { state: 'done', beforeBytes, afterBytes });
-        onDone(memberId);
-      } catch (error) {
-        const text = error instanceof Error ? error.message : String(error);
-        this.#set(memberId, { state: 'failed', error: text });
+      const write = {
+        action: 'storage.defragment',
+        clusterId: this.#clusterId,
+        subject: name,
+      } as const;
+      const result = await this.call.write(write, () =>
+        this.#defragment(name, this.check.insistsOn(name)),
+      );
+      if (!result.ok) {
+        this.#set(memberId, { state: 'failed', error: this.call.errorText });
+        continue;
       }
+      const { beforeBytes, afterBytes, unverified = [] } = result.value;
+      this.unverified = [...new Set([...this.unverified, ...unverified])];
+      this.#set(memberId, { state: 'done', beforeBytes, afterBytes });
+      onDone(memberId);
     }
     this.running = false;
     this.finished = true;

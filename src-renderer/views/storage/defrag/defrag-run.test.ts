@@ -28,6 +28,7 @@ test('defragments one member at a time, the leader last', async () => {
   let open = 0;
   const done: string[] = [];
   const run = new DefragRun(
+    'c',
     members,
     async (node) => {
       calls.push(node);
@@ -48,6 +49,7 @@ test('defragments one member at a time, the leader last', async () => {
 test('stops at a failure, and resumes when started again', async () => {
   let broken = true;
   const run = new DefragRun(
+    'c',
     members,
     async (node) => {
       if (node === 'n3' && broken) throw new Error('deadline exceeded');
@@ -57,7 +59,7 @@ test('stops at a failure, and resumes when started again', async () => {
   );
   await run.start(() => {});
   expect(states(run)).toEqual(['n2 done', 'n3 failed', 'n1 skipped']);
-  expect(run.failed?.error).toBe('deadline exceeded');
+  expect(run.failed?.error).toContain('deadline exceeded');
   broken = false;
   await run.start(() => {});
   expect(states(run)).toEqual(['n2 done', 'n3 done', 'n1 done']);
@@ -65,6 +67,7 @@ test('stops at a failure, and resumes when started again', async () => {
 
 test('stopping lets the running member finish and skips the others', async () => {
   const run: DefragRun = new DefragRun(
+    'c',
     members,
     async () => {
       run.stop();
@@ -87,7 +90,7 @@ function guardedRun(cluster: { nodes: Voter[] }): { run: DefragRun; calls: strin
     calls.push(insist ? `${node} insisted` : node);
     return { beforeBytes: 100, afterBytes: 40 };
   };
-  return { run: new DefragRun(members, defragment, async () => cluster.nodes), calls };
+  return { run: new DefragRun('c', members, defragment, async () => cluster.nodes), calls };
 }
 
 test('waits for consent if a member makes no progress, and forces only the members needed for quorum', async () => {
@@ -122,6 +125,7 @@ test('needs no consent with two voters, without a quorum, or with unverified mem
 test('reports a failed check instead of the previous result', async () => {
   let readNodes = allWorking;
   const run = new DefragRun(
+    'c',
     members,
     () => Promise.reject(),
     () => readNodes(),
@@ -129,5 +133,8 @@ test('reports a failed check instead of the previous result', async () => {
   await run.check.run();
   readNodes = () => Promise.reject(new Error('timed out'));
   await run.check.run();
-  expect([run.check.risk, run.check.error]).toEqual([null, new Error('timed out')]);
+  expect([run.check.risk, run.check.call.errorText]).toEqual([
+    null,
+    expect.stringMatching(/timed out/i),
+  ]);
 });

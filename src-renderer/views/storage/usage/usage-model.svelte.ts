@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task, type TaskState } from '#api/task.svelte.ts';
 import type { UsageOrder, UsagePlan, UsageReport } from '#contract/storage/usage.ts';
@@ -29,8 +30,8 @@ export class UsageModel {
   error = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  /** Counts the requests, so that a late response is ignored. */
-  #requests = 0;
+  readonly #reportCall = new Call();
+  readonly #planCall = new Call();
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -52,28 +53,28 @@ export class UsageModel {
 
   /** Shows the result of an earlier scan, if there is one. */
   async load(): Promise<void> {
-    const request = ++this.#requests;
-    const summary = await this.#read(ALL_KEYS, 'bytes').catch(() => null);
-    if (summary === null || request !== this.#requests) return;
+    const result = await this.#reportCall.read(() => this.#read(ALL_KEYS, 'bytes'));
+    if (!result.ok || result.value === null) return;
+    const summary = result.value;
     const order = this.order === 'rate' && summary.scan.observedMs === null ? 'writes' : this.order;
     [this.report, this.summary, this.order] = [summary, summary, 'bytes'];
     this.state = 'done';
     if (this.folder.length > 0 || order !== 'bytes') await this.show(this.folder, order);
   }
 
-  async readPlan(signal: AbortSignal): Promise<void> {
+  async readPlan(): Promise<void> {
     const input = { clusterId: this.#clusterId, prefix: this.scope };
-    try {
-      this.plan = await this.#client.call('storage.usagePlan', input, { signal });
-    } catch {
-      // A scan would fail for the same reason, and reports it.
-      if (!signal.aborted) this.plan = null;
-    }
+    const result = await this.#planCall.read((signal) =>
+      this.#client.call('storage.usagePlan', input, { signal }),
+    );
+    if (result.ok) this.plan = result.value;
+    // A scan would fail for the same reason, and reports it.
+    else if (result.error !== null) this.plan = null;
   }
 
   scan(): void {
     if (this.state === 'running') return;
-    this.#requests += 1;
+    this.#reportCall.reset();
     this.error = null;
     this.state = 'running';
     const input = { clusterId: this.#clusterId, prefix: this.scope };
@@ -85,28 +86,27 @@ export class UsageModel {
   /** The previous result stays. */
   cancel(): void {
     if (this.state !== 'running') return;
-    this.dispose();
+    this.#task.cancel();
     this.state = 'cancelled';
   }
 
   /** Shows a folder from the last scan, without reading the cluster again. */
   async show(prefix: Uint8Array, order: UsageOrder = this.order): Promise<void> {
-    const request = ++this.#requests;
-    try {
+    const result = await this.#reportCall.read(async () => {
       const report = await this.#read(prefix, order);
       // Another window or a command may have replaced the scan.
       const isSameScan = report?.scan.atMs === this.summary?.scan.atMs;
-      const summary = isSameScan ? this.summary : await this.#read(ALL_KEYS, 'bytes');
-      if (request !== this.#requests) return;
-      [this.report, this.summary, this.order] = [report, summary, order];
+      return { report, summary: isSameScan ? this.summary : await this.#read(ALL_KEYS, 'bytes') };
+    });
+    if (result.ok) {
+      [this.report, this.summary, this.order] = [result.value.report, result.value.summary, order];
       this.folder = prefix;
-    } catch (error) {
-      if (request === this.#requests) this.#fail(error);
-    }
+    } else if (result.error !== null) this.#fail(result.error);
   }
 
   dispose(): void {
     this.#task.cancel();
+    this.#planCall.reset();
   }
 
   async #showResult(): Promise<void> {

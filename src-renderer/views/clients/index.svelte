@@ -1,5 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
 import { ContractCallError, errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import Button from '#components/controls/Button.svelte';
@@ -78,13 +79,13 @@ $effect(() =>
   ]),
 );
 
+const clearing = new Call();
+
 async function clear(): Promise<void> {
-  try {
-    await client.call('clients.clear', { clusterId });
-    requests.clear();
-  } catch (error) {
-    app.toasts.failed(errorText(error));
-  }
+  const result = await clearing.write({ action: 'clients.clear', clusterId }, () =>
+    client.call('clients.clear', { clusterId }),
+  );
+  if (result.ok) requests.clear();
 }
 </script>
 

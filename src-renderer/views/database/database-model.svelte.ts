@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { DatabaseNodeView, DatabaseSample } from '#contract/database/database.ts';
@@ -14,15 +15,20 @@ export class DatabaseModel {
   readonly problem = $derived(this.#task.error);
   /** The node whose removal is waiting for confirmation. */
   pendingRemoval = $state.raw<DatabaseNodeView | null>(null);
-  busy = $state<'add' | 'remove' | null>(null);
-  /** The error from the last attempt to add or remove a node. */
-  actionError = $state.raw<unknown>(null);
+  /** Adds or removes a node. */
+  readonly call = new Call();
+  #doing = $state<'add' | 'remove'>('add');
+  readonly #reading = new Call();
   readonly #client: ContractClient;
   readonly #clusterId: string;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
     this.#clusterId = clusterId;
+  }
+
+  get busy(): 'add' | 'remove' | null {
+    return this.call.isRunning ? this.#doing : null;
   }
 
   follow(): void {
@@ -52,29 +58,18 @@ export class DatabaseModel {
   }
 
   async #change(kind: 'add' | 'remove', change: () => Promise<unknown>): Promise<void> {
-    if (this.busy !== null) return;
-    this.busy = kind;
-    this.actionError = null;
-    try {
-      await change();
-    } catch (error) {
-      this.actionError = error;
-    } finally {
-      this.busy = null;
-    }
+    if (this.call.isRunning) return;
+    this.#doing = kind;
+    await this.call.write({ action: `members.${kind}`, clusterId: this.#clusterId }, change);
   }
 
   /** Appends the samples taken since the last read. */
   async #readSamples(): Promise<void> {
-    const afterMs = this.samples.at(-1)?.atMs ?? 0;
-    const input = { clusterId: this.#clusterId, afterMs };
-    try {
-      const newer = await this.#client.call('database.samples', input);
-      // A concurrent read may already have appended some of these samples.
-      const fresh = newer.filter(({ atMs }) => atMs > (this.samples.at(-1)?.atMs ?? 0));
-      if (fresh.length > 0) this.samples = [...this.samples, ...fresh].slice(-MAX_SAMPLES);
-    } catch {
-      // The plots end at the last known sample. The stream reports the error.
-    }
+    if (this.#reading.isRunning) return;
+    const input = { clusterId: this.#clusterId, afterMs: this.samples.at(-1)?.atMs ?? 0 };
+    const result = await this.#reading.read(() => this.#client.call('database.samples', input));
+    // After a failure the plots end at the last known sample. The stream reports the error.
+    if (!result.ok || result.value.length === 0) return;
+    this.samples = [...this.samples, ...result.value].slice(-MAX_SAMPLES);
   }
 }

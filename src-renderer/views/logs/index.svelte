@@ -1,6 +1,6 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
@@ -119,7 +119,7 @@ async function loadOlder(): Promise<void> {
   // Pause first, or the list would scroll to its end.
   buffer.pause(Date.now());
   const [first] = buffer.shown;
-  await stream?.older().catch((error: unknown) => app.toasts.failed(errorText(error)));
+  await stream?.older();
   await tick();
   if (first !== undefined) list?.reveal(buffer.shown.indexOf(first));
 }
@@ -221,13 +221,14 @@ const nodeOptions = $derived([
         {/snippet}
       </Notice>
     {/if}
+    {#if stream !== null}<CallError call={stream.readingOlder} testid="logs-older-failed" />{/if}
     <div class="split beside">
       <div class="lines">
         {#if buffer.older > 0}
           <div class="older sm dim" data-testid="logs-older">
             {w('older', { n: buffer.older })}
             {#if buffer.mayGrow && buffer.begin?.isEnd === false}
-              <Button size="sm" disabled={stream?.isReadingOlder} onclick={loadOlder}>
+              <Button size="sm" disabled={stream?.readingOlder.isRunning} onclick={loadOlder}>
                 {w('olderLoad')}
               </Button>
             {:else}

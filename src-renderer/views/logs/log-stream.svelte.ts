@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import { type ContractClient, errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { LogLine } from '#contract/logs/logs.ts';
@@ -12,7 +13,7 @@ const OLDER_LINES = 2_000;
 /** Streams log lines into the buffer. After an error it reconnects and starts again from the tail. */
 export class LogStream {
   error = $state<string | null>(null);
-  isReadingOlder = $state(false);
+  readonly readingOlder = new Call();
   readonly #buffer: LogBuffer;
   readonly #task = new Task();
 
@@ -42,13 +43,9 @@ export class LogStream {
   /** Loads older lines for the node that limits the start of the list. */
   async older(): Promise<void> {
     const begin = this.#buffer.begin;
-    if (begin === null || this.isReadingOlder) return;
-    this.isReadingOlder = true;
-    try {
-      this.#buffer.takeOlder(begin.node, await this.#readOlder(begin.node, begin.seq));
-    } finally {
-      this.isReadingOlder = false;
-    }
+    if (begin === null || this.readingOlder.isRunning) return;
+    const result = await this.readingOlder.read(() => this.#readOlder(begin.node, begin.seq));
+    if (result.ok) this.#buffer.takeOlder(begin.node, result.value);
   }
 
   dispose(): void {

@@ -131,7 +131,7 @@ const cleaned = $derived.by(() => {
           </p>
         {/if}
       {:else if run.error !== null}
-        <p class="t-danger" data-testid="experiment-error">{w('ui.failed', { error: run.error })}</p>
+        <p class="t-danger" data-testid="experiment-error" {@attach run.shown}>{w('ui.failed', { error: run.error })}</p>
       {:else if run.wasStopped}
         <p class="dim" data-testid="experiment-stopped">{w('ui.stopped')}</p>
       {/if}

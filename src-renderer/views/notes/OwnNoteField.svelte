@@ -14,13 +14,15 @@ const text = $derived(own.textOf(noteKey));
 const saving = $derived(own.stateOf(noteKey));
 const isBad = $derived(saving === 'failed' || saving === 'tooLong');
 const statusText = $derived.by(() => {
-  if (own.loadError !== null) return w('ownLoadFailed', { error: own.loadError });
+  if (own.loading.error !== null) return w('ownLoadFailed', { error: own.loading.errorText });
   if (saving === 'tooLong') return w('ownLong', { n: text.length - MAX_OWN_NOTE_CHARS });
   if (saving === 'failed') return w('ownFailed', { error: own.errorOf(noteKey) ?? '' });
   if (saving === 'saving') return w('ownSaving');
   if (saving === 'unsaved') return w('ownUnsaved');
   return text === '' ? '' : w('ownSaved');
 });
+
+$effect(() => own.showError(noteKey));
 
 export function focus(): void {
   area?.focus();
@@ -41,7 +43,7 @@ export function focus(): void {
     spellcheck="true"
     placeholder={w('ownPlaceholder')}
     aria-invalid={isBad ? 'true' : undefined}
-    disabled={own.loadError !== null}
+    disabled={own.loading.error !== null}
     data-testid="own-note"
     bind:value={() => text, (value) => own.write(noteKey, value)}
     onblur={() => void own.save(noteKey)}

@@ -24,6 +24,8 @@ export class ExperimentRun {
   });
   readonly wasStopped = $derived(this.#task.state === 'cancelled');
   readonly error = $derived(this.#task.error && errorText(this.#task.error));
+  /** An attachment for the element that displays `error`. */
+  readonly shown = this.#task.shown;
   #items = $state.raw<readonly ExperimentItem[]>([]);
   readonly #client: Pick<ContractClient, 'open'>;
 
@@ -51,6 +53,7 @@ export class ExperimentRun {
     const where = clusterId === undefined ? {} : { clusterId };
     const input = { ...where, experiment: this.experiment };
     this.#task.run(this.#client, 'notes.try', input, {
+      write: { action: 'notes.try', clusterId: clusterId ?? null },
       onItems: (items) => {
         this.#items = [...this.#items, ...items].slice(-MAX_ITEMS);
       },

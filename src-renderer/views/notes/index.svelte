@@ -172,8 +172,8 @@ async function backToRow(): Promise<void> {
       />
     </div>
   </header>
-  {#if model.error !== null}
-    <EmptyState title={w('failedTitle')} text={model.error}>
+  {#if model.loading.error !== null}
+    <EmptyState title={w('failedTitle')} text={model.loading.errorText}>
       <Button onclick={() => void model.load()}>{w('retry')}</Button>
     </EmptyState>
   {:else if !model.loaded}

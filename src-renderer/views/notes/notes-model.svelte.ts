@@ -1,4 +1,5 @@
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { NoteRow, NoteSystem, NoteTopic } from '#contract/notes/notes.ts';
 import type { Language } from '#lib/format.ts';
 import { noteKey, type OwnNotesModel } from './own-notes.svelte.ts';
@@ -23,7 +24,7 @@ const NO_KEYWORDS = { en: '', zh: '' };
 export class NotesModel {
   topics = $state.raw<readonly NoteTopic[]>([]);
   loaded = $state(false);
-  error = $state<string | null>(null);
+  readonly loading = new Call();
   query = $state('');
   /** An empty string selects all topics. */
   topicId = $state('');
@@ -53,13 +54,10 @@ export class NotesModel {
   }
 
   async load(): Promise<void> {
-    this.error = null;
-    try {
-      this.topics = await this.#client.call('notes.list', {});
-      this.loaded = true;
-    } catch (error) {
-      this.error = errorText(error);
-    }
+    const result = await this.loading.read(() => this.#client.call('notes.list', {}));
+    if (!result.ok) return;
+    this.topics = result.value;
+    this.loaded = true;
   }
 
   clearFilters(): void {

@@ -138,6 +138,6 @@ describe('NotesModel', () => {
     const done = model.load();
     fake.lastCall('notes.list').reject(new ContractCallError('Unavailable', 'lost'));
     await done;
-    expect([model.error, model.loaded]).toEqual(['lost.', false]);
+    expect([model.loading.errorText, model.loaded]).toEqual(['lost.', false]);
   });
 });

@@ -1,4 +1,5 @@
 import { SvelteMap } from 'svelte/reactivity';
+import { Call } from '#api/call.svelte.ts';
 import { type ContractClient, errorText } from '#api/client.ts';
 import type { OwnNote } from '#contract/notes/notes.ts';
 import { MAX_OWN_NOTE_CHARS } from '#lib/limits.ts';
@@ -16,12 +17,13 @@ interface Draft {
   text: string;
   state: SaveState;
   error: string | null;
+  /** The save that failed. */
+  call?: Call;
 }
 
 /** The user's own notes on the rows. They are saved automatically while the user types. */
 export class OwnNotesModel {
-  /** The error from loading the notes, or null. */
-  loadError = $state<string | null>(null);
+  readonly loading = new Call();
   readonly #saved = new SvelteMap<string, string>();
   readonly #drafts = new SvelteMap<string, Draft>();
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
@@ -32,12 +34,8 @@ export class OwnNotesModel {
   }
 
   async load(): Promise<void> {
-    this.loadError = null;
-    try {
-      this.#take(await this.#client.call('notes.own', {}));
-    } catch (error) {
-      this.loadError = errorText(error);
-    }
+    const result = await this.loading.read(() => this.#client.call('notes.own', {}));
+    if (result.ok) this.#take(result.value);
   }
 
   /** Returns the current text, including unsaved edits. */
@@ -51,6 +49,11 @@ export class OwnNotesModel {
 
   errorOf(key: string): string | null {
     return this.#drafts.get(key)?.error ?? null;
+  }
+
+  /** Marks a note's error as displayed, for as long as the calling effect lasts. */
+  showError(key: string): (() => void) | undefined {
+    return this.#drafts.get(key)?.call?.shown();
   }
 
   write(key: string, text: string): void {
@@ -72,13 +75,12 @@ export class OwnNotesModel {
     const { text } = draft;
     const [topicId = '', rowId = ''] = key.split('/');
     this.#drafts.set(key, { text, state: 'saving', error: null });
-    try {
-      await this.#client.call('notes.setOwn', { topicId, rowId, text });
-      this.#saved.set(key, text);
-      this.#settle(key, text, null);
-    } catch (error) {
-      this.#settle(key, text, errorText(error));
-    }
+    const call = new Call();
+    const result = await call.write({ action: 'notes.setOwn', clusterId: null }, () =>
+      this.#client.call('notes.setOwn', { topicId, rowId, text }),
+    );
+    if (result.ok) this.#saved.set(key, text);
+    this.#settle(key, text, call);
   }
 
   /** Saves all pending edits. Called when the view closes. */
@@ -87,11 +89,11 @@ export class OwnNotesModel {
   }
 
   /** Records the result of a save, unless the note was edited meanwhile and needs another save. */
-  #settle(key: string, text: string, error: string | null): void {
+  #settle(key: string, text: string, call: Call): void {
     const draft = this.#drafts.get(key);
     if (draft === undefined || draft.text !== text || draft.state !== 'saving') return;
-    if (error === null) this.#drafts.delete(key);
-    else this.#drafts.set(key, { text, state: 'failed', error });
+    if (call.error === null) this.#drafts.delete(key);
+    else this.#drafts.set(key, { text, state: 'failed', error: errorText(call.error), call });
   }
 
   #take(notes: readonly OwnNote[]): void {

@@ -102,6 +102,6 @@ describe('OwnNotesModel', () => {
     const done = own.load();
     fake.lastCall('notes.own').reject(new ContractCallError('DataDir', 'no access'));
     await done;
-    expect(own.loadError).toBe('No access.');
+    expect(own.loading.errorText).toBe('No access.');
   });
 });

@@ -29,6 +29,8 @@ const failure = $derived(
   actions.failure ?? (actions.clusterBusy === null ? startFailureOf(cluster) : null),
 );
 
+$effect(() => actions.showFailure());
+
 const confirmation = $derived.by(() => {
   const { pending } = actions;
   if (pending === null || overview === null) return null;
@@ -81,11 +83,7 @@ function onkeydown(event: KeyboardEvent): void {
         </Button>
       {/if}
       {#if actions.failure !== null}
-        <Button
-          size="sm"
-          onclick={() => {
-            actions.failure = null;
-          }}>{app.i18n.t('common.close')}</Button>
+        <Button size="sm" onclick={() => actions.dismissFailure()}>{app.i18n.t('common.close')}</Button>
       {/if}
     {/snippet}
   </Notice>

@@ -1,5 +1,6 @@
 <script lang="ts">
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -17,19 +18,16 @@ const { cluster, client, steps }: Props = $props();
 const app = useApp();
 const w = useMessages(overviewMessages);
 
-let isAdding = $state(false);
+const adding = new Call();
 
 async function addSamples(): Promise<void> {
-  isAdding = true;
-  try {
-    const { added } = await client.call('keys.addSamples', { clusterId: cluster.id });
-    if (added === 0) app.toasts.done(w('firstSamplesThere'));
-    app.navigate('keys');
-  } catch (error) {
-    app.toasts.failed(w('firstSamplesFailed', { error: errorText(error) }));
-  } finally {
-    isAdding = false;
-  }
+  const clusterId = cluster.id;
+  const result = await adding.write({ action: 'keys.addSamples', clusterId }, () =>
+    client.call('keys.addSamples', { clusterId }),
+  );
+  if (!result.ok) return;
+  if (result.value.added === 0) app.toasts.done(w('firstSamplesThere'));
+  app.navigate('keys');
 }
 </script>
 
@@ -45,7 +43,7 @@ async function addSamples(): Promise<void> {
     <li>
       <Button
         variant="primary"
-        busy={isAdding}
+        busy={adding.isRunning}
         busyLabel={w('firstSamplesBusy')}
         testid="first-samples"
         onclick={() => void addSamples()}>{w('firstSamples')}</Button>

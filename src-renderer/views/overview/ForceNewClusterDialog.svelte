@@ -1,7 +1,9 @@
 <!-- Confirms the last resort for a local cluster without a quorum. -->
 <script lang="ts">
-import { untrack } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { onDestroy, untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import Select from '#components/controls/Select.svelte';
@@ -26,8 +28,13 @@ const { nodes, cluster } = untrack(() => overview);
 const candidates = survivors(nodes);
 
 let node = $state(candidates[0]?.name ?? '');
-let busy = $state(false);
-let failure = $state<string | null>(null);
+const call = new Call();
+const busy = $derived(call.isRunning);
+/** After this dialog has closed, `onclose` would close one that was opened later. */
+let isOpen = true;
+onDestroy(() => {
+  isOpen = false;
+});
 
 const options = $derived(
   candidates.map(({ name, commitIndex }) => ({
@@ -38,17 +45,16 @@ const options = $derived(
 const others = $derived(nodes.flatMap(({ name }) => (name === node ? [] : [name])));
 
 async function force(): Promise<void> {
-  busy = true;
-  failure = null;
-  try {
-    await client.call('members.forceNewCluster', { clusterId: cluster.id, node });
-    app.toasts.done(w('done', { node }));
-    onclose();
-  } catch (error) {
-    failure = errorText(error);
-  } finally {
-    busy = false;
-  }
+  const input = { clusterId: cluster.id, node };
+  const write = {
+    action: 'members.forceNewCluster',
+    clusterId: cluster.id,
+    subject: node,
+  } as const;
+  const result = await call.write(write, () => client.call('members.forceNewCluster', input));
+  if (!result.ok) return;
+  app.toasts.done(w('done', { node: input.node }));
+  if (isOpen) onclose();
 }
 </script>
 
@@ -64,7 +70,7 @@ async function force(): Promise<void> {
     <dt>{w('lost')}</dt>
     <dd class="t-warn">{w('lostText', { node })}</dd>
   </dl>
-  {#if failure !== null}<p class="sm t-danger" role="alert">{failure}</p>{/if}
+  <CallError {call} testid="force-error" />
   {#snippet footer()}
     <span data-autofocus><CancelButton running={busy} {onclose} /></span>
     <Button

@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import { ContractCallError, type ContractClient, errorText, isPortTaken } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -23,14 +24,11 @@ export interface Failure {
   isPortTaken: boolean;
 }
 
-function failureOf(action: NodeAction, error: unknown): Failure {
-  return { action, text: errorText(error), isPortTaken: isPortTaken(error) };
-}
-
 /** Returns the reason why a stopped cluster failed to start at app launch, if any. */
 export function startFailureOf({ health, startFailure }: ClusterSummary): Failure | null {
   if (health !== 'stopped' || startFailure === undefined) return null;
-  return failureOf('start', ContractCallError.from(startFailure));
+  const error = ContractCallError.from(startFailure);
+  return { action: 'start', text: errorText(error), isPortTaken: isPortTaken(error) };
 }
 
 /** Starts and stops nodes, and requires confirmation unless fresh evidence shows that the cluster keeps serving. */
@@ -38,15 +36,36 @@ export class NodeActions {
   pending = $state.raw<Pending | null>(null);
   /** The action in progress, by node name. `check` collects the evidence for an action. */
   running = $state.raw<ReadonlyMap<string, NodeAction | 'check'>>(new Map());
-  clusterBusy = $state<'start' | 'stop' | null>(null);
-  /** The last failure. It is cleared by the next action or when the user dismisses it. */
-  failure = $state.raw<Failure | null>(null);
+  readonly #powerCall = new Call();
+  #powerAction = $state<'start' | 'stop'>('start');
+  /** Nodes are acted on concurrently, each with its own call. This is the last one that failed. */
+  #failed = $state.raw<{ action: NodeAction; call: Call } | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
   readonly #clusterId: string;
 
   constructor(client: Pick<ContractClient, 'call'>, clusterId: string) {
     this.#client = client;
     this.#clusterId = clusterId;
+  }
+
+  get clusterBusy(): 'start' | 'stop' | null {
+    return this.#powerCall.isRunning ? this.#powerAction : null;
+  }
+
+  /** The last failure. It is cleared by the next action or when the user dismisses it. */
+  get failure(): Failure | null {
+    if (this.#failed === null) return null;
+    const { action, call } = this.#failed;
+    return call.error && { action, text: call.errorText, isPortTaken: isPortTaken(call.error) };
+  }
+
+  /** Marks `failure` as displayed, for as long as the calling effect lasts. */
+  showFailure(): (() => void) | undefined {
+    return this.#failed?.call.shown();
+  }
+
+  dismissFailure(): void {
+    this.#failed = null;
   }
 
   /**
@@ -93,31 +112,31 @@ export class NodeActions {
 
   async run(action: NodeAction, node: string): Promise<void> {
     if (this.running.has(node)) return;
-    this.failure = null;
+    const clusterId = this.#clusterId;
+    const name = `nodes.${action}` as const;
+    const call = new Call();
+    this.dismissFailure();
     this.#setRunning(node, action);
-    try {
-      await this.#client.call(`nodes.${action}`, { clusterId: this.#clusterId, node });
-    } catch (error) {
-      this.#failed(action, error);
-    } finally {
-      this.#setRunning(node, null);
-    }
+    const result = await call.write({ action: name, clusterId, subject: node }, () =>
+      this.#client.call(name, { clusterId, node }),
+    );
+    this.#setRunning(node, null);
+    if (!result.ok) this.#failed = { action, call };
   }
 
   /** Starts or stops the cluster. With `otherPorts`, a node whose ports are in use moves to free ones. */
   async power(on: boolean, otherPorts = false): Promise<void> {
     if (this.clusterBusy !== null) return;
-    this.failure = null;
-    this.clusterBusy = on ? 'start' : 'stop';
-    try {
-      const clusterId = this.#clusterId;
-      if (on) await this.#client.call('clusters.start', { clusterId, otherPorts });
-      else await this.#client.call('clusters.stop', { clusterId });
-    } catch (error) {
-      this.#failed(on ? 'start' : 'stop', error);
-    } finally {
-      this.clusterBusy = null;
-    }
+    const clusterId = this.#clusterId;
+    const action = on ? 'start' : 'stop';
+    this.dismissFailure();
+    this.#powerAction = action;
+    const result = await this.#powerCall.write({ action: `clusters.${action}`, clusterId }, () =>
+      on
+        ? this.#client.call('clusters.start', { clusterId, otherPorts })
+        : this.#client.call('clusters.stop', { clusterId }),
+    );
+    if (!result.ok) this.#failed = { action, call: this.#powerCall };
   }
 
   #setRunning(node: string, action: NodeAction | 'check' | null): void {
@@ -125,9 +144,5 @@ export class NodeActions {
     if (action === null) running.delete(node);
     else running.set(node, action);
     this.running = running;
-  }
-
-  #failed(action: NodeAction, error: unknown): void {
-    this.failure = failureOf(action, error);
   }
 }

@@ -116,7 +116,11 @@ it('runs one action per node at a time, and reports its failure', async () => {
   const done = actions.request('stop', 'n1');
   await actions.request('kill', 'n1');
   await expect.poll(calls).toEqual(['diagnosis.run', 'nodes.stop']);
-  fake.lastCall('nodes.stop').reject(new ContractCallError('FailedPrecondition', 'not running'));
+  fake
+    .lastCall('nodes.stop')
+    .reject(
+      new ContractCallError('FailedPrecondition', 'not running', null, { outcome: 'notApplied' }),
+    );
   await done;
   expect(actions.failure).toMatchObject({ action: 'stop', text: 'Not running.' });
   expect(actions.running.size).toBe(0);

@@ -1,9 +1,8 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import Notice from '#components/Notice.svelte';
 import { FAILURES, type Failure, takesPrefix } from '#contract/raft/failures.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { clientMessages } from './client-messages.ts';
@@ -53,9 +52,7 @@ async function trigger(): Promise<void> {
     busyLabel={w('triggering')}
     testid="failure-trigger"
     onclick={() => void trigger()}>{w('trigger')}</Button>
-  {#if model.labError !== null}
-    <Notice tone="danger">{w('failed', { error: errorText(model.labError) })}</Notice>
-  {/if}
+  <CallError call={model.call} text={(error) => w('failed', { error })} />
 </div>
 
 <style>

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
@@ -148,9 +148,7 @@ async function inject(): Promise<void> {
           disabled={!model.isReady}
           testid="fault-inject"
           onclick={() => void inject()}>{w('inject')}</Button>
-        {#if model.labError !== null}
-          <Notice tone="danger">{w('labFailed', { error: errorText(model.labError) })}</Notice>
-        {/if}
+        <CallError call={model.call} text={(error) => w('labFailed', { error })} />
       </div>
     {/if}
     {#if tab === 'faults' || tab === 'clients'}<ActiveFaults {model} {view} />{/if}

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { errorText, localize } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import ExactText from '#components/ExactText.svelte';
@@ -77,14 +78,13 @@ const columns: Columns<Member> = $derived([
       oninput={(text) => model.choose(text)}
     />
     <Button
-      busy={model.isWriting}
+      busy={model.writing.isRunning}
       disabled={model.key === ''}
       testid="reads-write"
       onclick={() => void model.writeNext()}>{w('writeNext')}</Button>
   </div>
-  {#if model.writeError !== null}
-    <Notice tone="danger">{w('writeFailed', { error: errorText(model.writeError) })}</Notice>
-  {:else if model.isNotNumber}
+  <CallError call={model.writing} text={(error) => w('writeFailed', { error })} />
+  {#if model.isNotNumber}
     <Notice tone="danger">{w('notNumber')}</Notice>
   {/if}
   <p class="sm" role="status" data-testid="reads-verdict">

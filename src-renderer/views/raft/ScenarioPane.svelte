@@ -1,6 +1,7 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { errorText, localize } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -37,8 +38,8 @@ const stateOf = (i: number) => model.progress?.steps[i] ?? { state: 'waiting', t
 {#if model.chosen === null}
   <div class="part">
     <p class="sm dim">{w('note')}</p>
-    {#if model.problem !== null}
-      <Notice tone="danger">{w('loadFailed', { error: errorText(model.problem) })}</Notice>
+    {#if model.loading.error !== null}
+      <Notice tone="danger">{w('loadFailed', { error: model.loading.errorText })}</Notice>
     {:else if model.list === null}
       <Skeleton rows={6} columns={['240px']} />
     {/if}
@@ -78,7 +79,7 @@ const stateOf = (i: number) => model.progress?.steps[i] ?? { state: 'waiting', t
       {@attach keepVisible(!model.isPlaying)}
     >
       {#if model.playError !== null}
-        <Notice tone="danger">{w('failed', { error: errorText(model.playError) })}</Notice>
+        <CallError call={model.playing} text={(error) => w('failed', { error })} />
       {:else if model.isStopped}
         <Notice>{w('stopped')}</Notice>
       {:else if model.progress?.state === 'failed'}

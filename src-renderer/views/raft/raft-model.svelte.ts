@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import { type Failure, type FailureResult, takesPrefix } from '#contract/raft/failures.ts';
@@ -23,8 +24,9 @@ export class RaftModel {
   readonly #task = new Task<'raft.follow'>();
   view = $state.raw<RaftView | null>(null);
   readonly problem = $derived(this.#task.error);
-  busy = $state<'inject' | 'heal' | null>(null);
-  labError = $state.raw<unknown>(null);
+  /** Injects or heals a fault. */
+  readonly call = new Call();
+  #doing = $state<'inject' | 'heal'>('inject');
 
   kind = $state<FaultKind>('isolate');
   node = $state('');
@@ -59,17 +61,21 @@ export class RaftModel {
   chooseKind(kind: FaultKind): void {
     this.kind = kind;
     this.amount = amountOf(kind)?.start ?? 0;
-    this.labError = null;
+    this.#clearError();
   }
 
   chooseFailure(failure: Failure): void {
     this.failure = failure;
-    this.labError = null;
+    this.#clearError();
   }
 
   chooseNode(node: string): void {
     this.node = node;
     this.#keepPeer();
+  }
+
+  get busy(): 'inject' | 'heal' | null {
+    return this.call.isRunning ? this.#doing : null;
   }
 
   get request(): FaultRequest {
@@ -139,18 +145,14 @@ export class RaftModel {
   }
 
   async #do(what: 'inject' | 'heal', work: () => Promise<void>): Promise<boolean> {
-    if (this.busy !== null) return false;
-    this.busy = what;
-    this.labError = null;
-    try {
-      await work();
-      return true;
-    } catch (error) {
-      this.labError = error;
-      return false;
-    } finally {
-      this.busy = null;
-    }
+    if (this.call.isRunning) return false;
+    this.#doing = what;
+    const action = what === 'inject' ? 'faults.set' : 'faults.heal';
+    return (await this.call.write({ action, clusterId: this.#clusterId }, work)).ok;
+  }
+
+  #clearError(): void {
+    if (!this.call.isRunning) this.call.reset();
   }
 
   #keepPeer(): void {

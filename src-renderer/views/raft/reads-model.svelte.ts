@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { ConsistencyView, ReadView } from '#contract/raft/reads.ts';
@@ -17,9 +18,8 @@ export class ReadsModel {
   readonly #task = new Task<'consistency.follow'>();
   readonly view = $derived(this.#task.latest);
   key = $state(READS_KEY);
-  isWriting = $state(false);
   isNotNumber = $state(false);
-  writeError = $state.raw<unknown>(null);
+  readonly writing = new Call();
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -44,12 +44,11 @@ export class ReadsModel {
 
   /** Increments the key. The user can choose any key, so other values are never overwritten. */
   async writeNext(): Promise<void> {
-    if (this.isWriting || this.key === '') return;
-    this.isWriting = true;
-    this.writeError = null;
-    this.isNotNumber = false;
-    try {
-      const target = { clusterId: this.#clusterId, key: utf8Encode(this.key) };
+    if (this.key === '') return;
+    const target = { clusterId: this.#clusterId, key: utf8Encode(this.key) };
+    const write = { action: 'keys.put', clusterId: this.#clusterId, subject: target.key } as const;
+    await this.writing.write(write, async () => {
+      this.isNotNumber = false;
       const current = await this.#client.call('keys.get', target);
       const text = current === null ? '0' : (utf8Decode(current.value) ?? '');
       this.isNotNumber = !/^-?\d+$/.test(text);
@@ -57,11 +56,7 @@ export class ReadsModel {
       const value = utf8Encode(String(BigInt(text) + 1n));
       const expectModRevision = current?.modRevision ?? 0;
       await this.#client.call('keys.put', { ...target, value, expectModRevision });
-    } catch (error) {
-      this.writeError = error;
-    } finally {
-      this.isWriting = false;
-    }
+    });
   }
 
   dispose(): void {

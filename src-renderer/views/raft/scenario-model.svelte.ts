@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { LocalText, ScenarioInfo } from '#contract/raft/scenarios.ts';
@@ -8,7 +9,7 @@ const PAUSE_MS = 2_000;
 /** The available scenarios, and the one that is running on a cluster. */
 export class ScenarioModel {
   list = $state.raw<ScenarioInfo[] | null>(null);
-  problem = $state.raw<unknown>(null);
+  readonly loading = new Call();
   chosen = $state.raw<ScenarioInfo | null>(null);
   readonly #task = new Task<'scenarios.play'>();
   readonly progress = $derived(this.#task.latest);
@@ -17,6 +18,7 @@ export class ScenarioModel {
   readonly isStopped = $derived(this.#task.state === 'cancelled');
   /** The error that prevented the start or interrupted the progress stream. */
   readonly playError = $derived(this.#task.error);
+  readonly playing: Pick<Task, 'errorText' | 'shown'> = this.#task;
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -27,19 +29,16 @@ export class ScenarioModel {
   }
 
   async load(): Promise<void> {
-    try {
-      this.list = await this.#client.call('scenarios.list', {});
-      this.problem = null;
-    } catch (error) {
-      this.problem = error;
-    }
+    const result = await this.loading.read(() => this.#client.call('scenarios.list', {}));
+    if (result.ok) this.list = result.value;
   }
 
   play(scenario: ScenarioInfo): void {
     if (this.isPlaying) return;
     this.chosen = scenario;
     const input = { clusterId: this.#clusterId, scenario: scenario.id, pauseMs: PAUSE_MS };
-    this.#task.run(this.#client, 'scenarios.play', input);
+    const write = { action: 'scenarios.play', clusterId: this.#clusterId } as const;
+    this.#task.run(this.#client, 'scenarios.play', input, { write });
   }
 
   stop(): void {

@@ -1,6 +1,6 @@
 <script lang="ts">
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
-import Notice from '#components/Notice.svelte';
 import type { Diagnosis } from '#contract/diagnosis/findings.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatClock } from '#lib/format.ts';
@@ -73,9 +73,7 @@ const progress = $derived.by(() => {
       testid="checks-run"
       onclick={() => void checkRun.start('all')}>{w('runAll')}</Button>
   </div>
-  {#if checkRun.failure !== null}
-    <Notice tone="danger" testid="checks-failed">{w('runFailed', { error: checkRun.failure })}</Notice>
-  {/if}
+  <CallError call={checkRun.call} testid="checks-failed" text={(error) => w('runFailed', { error })} />
   {#if list.isOpen}<CheckList {checks} />{/if}
 </section>
 

@@ -1,4 +1,5 @@
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { CallInput } from '#contract/calls.ts';
 
 /** Hashing a database of several gigabytes takes longer than the default time limit. */
@@ -13,9 +14,9 @@ const PLANS: Readonly<Record<CheckRunKind, Omit<CallInput<'diagnosis.run'>, 'clu
 
 /** Runs a full diagnosis on request. Its findings arrive through the overview stream. */
 export class CheckRun {
-  running = $state<CheckRunKind | null>(null);
+  readonly call = new Call();
   finishedAtMs = $state<number | null>(null);
-  failure = $state<string | null>(null);
+  #kind = $state<CheckRunKind>('all');
   readonly #client: Pick<ContractClient, 'call'>;
   readonly #clusterId: string;
 
@@ -24,18 +25,16 @@ export class CheckRun {
     this.#clusterId = clusterId;
   }
 
+  get running(): CheckRunKind | null {
+    return this.call.isRunning ? this.#kind : null;
+  }
+
   async start(kind: CheckRunKind): Promise<void> {
-    if (this.running !== null) return;
-    this.running = kind;
+    if (this.call.isRunning) return;
+    this.#kind = kind;
     this.finishedAtMs = null;
-    this.failure = null;
-    try {
-      const input = { clusterId: this.#clusterId, ...PLANS[kind] };
-      this.finishedAtMs = (await this.#client.call('diagnosis.run', input)).atMs;
-    } catch (error) {
-      this.failure = errorText(error);
-    } finally {
-      this.running = null;
-    }
+    const input = { clusterId: this.#clusterId, ...PLANS[kind] };
+    const result = await this.call.read(() => this.#client.call('diagnosis.run', input));
+    if (result.ok) this.finishedAtMs = result.value.atMs;
   }
 }

@@ -114,7 +114,7 @@ describe('next steps', () => {
     stepsOf([needing('n1', { action: 'compareData' })], context).buttons[0]?.run();
     expect(fake.lastCall('diagnosis.run').input).toMatchObject({ depth: 'full', hash: true });
     fake.lastCall('diagnosis.run').reject(new ContractCallError('Unavailable', 'no response'));
-    await expect.poll(() => context.checkRun.failure).toBe('No response.');
+    await expect.poll(() => context.checkRun.call.errorText).toBe('No response.');
     expect(context.checkRun).toMatchObject({ running: null, finishedAtMs: null });
   });
 });

@@ -1,6 +1,7 @@
 <script lang="ts">
-import { onDestroy, untrack } from 'svelte';
-import { errorText } from '#api/client.ts';
+import { untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
@@ -10,13 +11,14 @@ import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 import { type QuorumRisk, quorumEffect } from '#contract/members/quorum.ts';
-import { useApp, useMessages, useT } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import { changeCommand, parseUrls, startCommand } from './commands.ts';
 import type { ChangeInput, ChangeKind, Verification } from './members-model.svelte.ts';
 import { membersMessages } from './messages.ts';
 
 interface Props {
+  clusterId: string;
   kind: ChangeKind;
   member: MemberRow | null;
   table: MemberTable;
@@ -28,9 +30,18 @@ interface Props {
   onclose: () => void;
 }
 
-const { kind, member, table, verification, managesNodes, reach, run, ondone, onclose }: Props =
-  $props();
-const app = useApp();
+const {
+  clusterId,
+  kind,
+  member,
+  table,
+  verification,
+  managesNodes,
+  reach,
+  run,
+  ondone,
+  onclose,
+}: Props = $props();
 const t = useT();
 const w = useMessages(membersMessages);
 
@@ -39,13 +50,8 @@ let urlText = $state(untrack(() => member?.peerUrls.join(',') ?? ''));
 /** The risk that the user has accepted. Accepting one risk does not accept another that appears later. */
 let accepted = $state<QuorumRisk | null>(null);
 let deleteData = $state(false);
-let running = $state(false);
-let problem = $state('');
-/** The user closed the dialog early: the result is shown in a toast. */
-let wasClosed = false;
-onDestroy(() => {
-  wasClosed = true;
-});
+const call = new Call();
+const running = $derived(call.isRunning);
 
 const label = $derived(member === null ? '' : member.name || member.id);
 const needsUrls = $derived(kind === 'update' || (kind === 'add' && !managesNodes));
@@ -117,20 +123,15 @@ const rows = $derived(
 );
 
 async function submit(): Promise<void> {
-  if (!canRun || running || urls === null) return;
-  running = true;
-  problem = '';
+  if (!canRun || urls === null) return;
   // Captured now, because the view may show another dialog by the time the change completes.
   const finish = ondone;
-  try {
-    await run({ peerUrls: urls, insist, deleteData });
-    finish();
-  } catch (error) {
-    problem = w('refused', { error: errorText(error) });
-    if (wasClosed) app.toasts.failed(problem);
-  } finally {
-    running = false;
-  }
+  const input = { peerUrls: urls, insist, deleteData };
+  const action = kind === 'move' ? 'members.moveLeader' : (`members.${kind}` as const);
+  const result = await call.write({ action, clusterId, subject: label || undefined }, () =>
+    run(input),
+  );
+  if (result.ok) finish();
 }
 </script>
 
@@ -204,7 +205,7 @@ async function submit(): Promise<void> {
       {/if}
     {/if}
     {#if wait !== null}<Notice testid="member-waiting">{w(WAITS[wait])}</Notice>{/if}
-    {#if problem !== ''}<Notice tone="danger" testid="member-error">{problem}</Notice>{/if}
+    <CallError {call} testid="member-error" text={(error) => w('refused', { error })} />
   </div>
   {#snippet footer()}
     <span data-autofocus><Button onclick={onclose} kbd={running ? undefined : 'Esc'} testid="member-cancel">

@@ -105,6 +105,7 @@ function doneWith(proposal: Proposal): () => void {
 {#if model.proposal !== null && model.table !== null}
   {@const { kind, member } = model.proposal}
   <ChangeDialog
+    clusterId={cluster.id}
     {kind}
     {member}
     table={model.table}

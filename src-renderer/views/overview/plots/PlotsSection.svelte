@@ -1,5 +1,6 @@
 <script lang="ts">
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -33,6 +34,8 @@ const MIN_SPAN_MS = 60_000;
 let series = $state.raw<readonly MemberSeries[]>([]);
 /** When the series were read, on the clock of their points. */
 let readAtMs = $state<number | null>(null);
+const reading = new Call();
+/** Unlike the call's own error, it stays during the next poll. */
 let failure = $state<string | null>(null);
 const chosen = useKeptState('plots', { member: '' });
 
@@ -53,12 +56,12 @@ const fromMs = $derived(Math.min(toMs - MIN_SPAN_MS, ...times));
 async function read(): Promise<void> {
   // The prop is gone if the user selects another cluster during the call.
   const { atMs, cluster } = overview;
-  try {
-    series = await client.call('diagnosis.series', { clusterId: cluster.id });
-    failure = null;
-  } catch (error) {
-    failure = errorText(error);
-  }
+  const result = await reading.read(() =>
+    client.call('diagnosis.series', { clusterId: cluster.id }),
+  );
+  if (result.ok) series = result.value;
+  else if (result.error === null) return;
+  failure = reading.errorText || null;
   readAtMs = atMs;
 }
 

@@ -1,4 +1,5 @@
 import { untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { ClusterSample } from '#contract/storage/view.ts';
 
@@ -10,7 +11,7 @@ export class Activity {
   samples = $state.raw<readonly ClusterSample[]>([]);
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #isReading = false;
+  readonly #reading = new Call();
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -19,18 +20,13 @@ export class Activity {
 
   /** Fetches the samples that are newer than the last one. */
   async read(): Promise<void> {
-    if (this.#isReading) return;
-    this.#isReading = true;
-    // Untracked, so that new samples do not rerun the effect that called this method.
+    // Untracked, so that the read and its samples do not rerun the effect that called this method.
+    if (untrack(() => this.#reading.isRunning)) return;
     const afterMs = untrack(() => this.samples.at(-1)?.atMs ?? 0);
     const input = { clusterId: this.#clusterId, afterMs };
-    try {
-      const newer = await this.#client.call('storage.samples', input);
-      if (newer.length > 0) this.samples = [...this.samples, ...newer].slice(-MAX_SAMPLES);
-    } catch {
-      // The plots simply end at the last sample. The view reports cluster failures separately.
-    } finally {
-      this.#isReading = false;
-    }
+    const result = await this.#reading.read(() => this.#client.call('storage.samples', input));
+    // After a failure the plots end at the last sample. The view reports cluster failures separately.
+    if (!result.ok || result.value.length === 0) return;
+    this.samples = [...this.samples, ...result.value].slice(-MAX_SAMPLES);
   }
 }

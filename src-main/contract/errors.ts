@@ -33,7 +33,10 @@ export interface ContractError {
   code: ContractErrorCode;
   message: string;
   hint?: string;
-  /** Absent for reads, and in the errors of version 0.4.0 and older. Never derive it from `code`. */
+  /**
+   * Never derive it from `code`. It is absent for reads, in the errors of version 0.4.0 and older, and if a change to
+   * local processes or files was rejected with a message that describes their state.
+   */
   outcome?: WriteOutcome;
   /** Ids and parameters for translation. They are absent for text from elsewhere, such as etcd's own errors. */
   messageRef?: MessageRef;

@@ -28,6 +28,7 @@ import { LivenessGuard } from './liveness.ts';
 import { startWithToken } from './stream-interceptors.ts';
 import type { Transport } from './transport.ts';
 import { VerifiedLink } from './verified-link.ts';
+import { trackWrite } from './write-tracker.ts';
 
 export type { CallLimits, Method };
 
@@ -103,7 +104,9 @@ export class EndpointChannel implements Disposable {
     // The check may have waited for other addresses. That must not leave a write too little time to be confirmed.
     const deadline = clock.nowMs() + limits.timeoutMs;
     const send = (token: string | null) =>
-      this.#liveness.send({ method, request, limits: timeLeft(limits, deadline, clock), token });
+      trackWrite(method, request, () =>
+        this.#liveness.send({ method, request, limits: timeLeft(limits, deadline, clock), token }),
+      );
     // Authenticate needs no token, and may be for another user because the current one is rejected.
     const tokens = method.path === AuthService.authenticate.path ? null : this.#tokens;
     if (tokens === null) return send(null);

@@ -11,21 +11,21 @@ export class ContractCallError extends Error {
   readonly code: ContractErrorCode;
   readonly hint: string | null;
   readonly refs: Refs;
-  /** What became of the request, if it was a write. */
-  readonly outcome: WriteOutcome;
+  /** What became of the request, if it was a write. Null if the main process has made no statement. */
+  readonly outcome: WriteOutcome | null;
 
   constructor(
     code: ContractErrorCode,
     message: string,
     hint?: string | null,
-    { outcome = 'unknown', ...refs }: Refs & Pick<ContractError, 'outcome'> = {},
+    { outcome, ...refs }: Refs & Pick<ContractError, 'outcome'> = {},
   ) {
     super(message);
     this.name = 'ContractCallError';
     this.code = code;
     this.hint = hint ?? null;
     this.refs = refs;
-    this.outcome = outcome;
+    this.outcome = outcome ?? null;
   }
 
   static from({ code, message, hint, ...details }: ContractError): ContractCallError {
@@ -45,7 +45,8 @@ export function clientError(
 /** Converts any thrown value to an error with a code. */
 export function asCallError(error: unknown): ContractCallError {
   if (error instanceof ContractCallError) return error;
-  return new ContractCallError('Internal', error instanceof Error ? error.message : String(error));
+  const message = error instanceof Error ? error.message : String(error);
+  return new ContractCallError('Internal', message, null, { outcome: 'unknown' });
 }
 
 /** Returns whether another process uses a port that a node needs. */
@@ -66,7 +67,11 @@ const STATES_OUTCOME = /^remote\.(writeApplied|writeMaybeApplied|\w+Ongoing)$/;
 /** Returns `errorText`, followed by a warning if the write was or may have been applied. */
 export function writeErrorText(error: ContractCallError): string {
   const { outcome, refs } = error;
-  if (outcome === 'notApplied' || STATES_OUTCOME.test(refs.messageRef?.id ?? '')) {
+  if (
+    outcome === null ||
+    outcome === 'notApplied' ||
+    STATES_OUTCOME.test(refs.messageRef?.id ?? '')
+  ) {
     return errorText(error);
   }
   const { text, ref } = rendererMessage(outcome === 'applied' ? 'applied' : 'maybeApplied');

@@ -72,7 +72,7 @@ export class ContractClient {
       }),
       (frame, resolve, reject) => {
         if (frame.t === 'result') resolve(frame.output as CallOutput<N>);
-        else if (frame.t === 'error') reject(toError(frame.error));
+        else if (frame.t === 'error') reject(new CallError(frame.error));
       },
     );
   }
@@ -108,7 +108,7 @@ export class ContractClient {
           if (isDone) return true;
           if (frame.t === 'end') {
             if (frame.error === undefined) resolve(false);
-            else reject(toError(frame.error));
+            else reject(new CallError(frame.error));
           }
           if (frame.t !== 'items') return false;
           for (const item of frame.items) {
@@ -223,6 +223,13 @@ function connect({ path, token }: ControlAddress): Promise<ContractClient | null
   });
 }
 
-function toError({ code, message, hint }: ContractError): CodedError<ContractErrorCode> {
-  return new CodedError(code, message, hint === undefined ? {} : { hint });
+/** An error from the app. */
+export class CallError extends CodedError<ContractErrorCode> {
+  /** What became of a write, if the app has stated it. */
+  readonly outcome: ContractError['outcome'];
+
+  constructor({ code, message, hint, outcome }: ContractError) {
+    super(code, message, { hint });
+    this.outcome = outcome;
+  }
 }

@@ -11,6 +11,7 @@ import { STREAMS, type StreamItem, type StreamName, type StreamParsed } from '#c
 import type { ClientFrame, Confirmed, ServerFrame } from '#contract/wire.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure, toContractError } from '../shared/errors.ts';
+import { RequestOutcome } from './request-outcome.ts';
 import {
   type ItemSize,
   OutgoingStream,
@@ -156,6 +157,7 @@ export class Session implements Disposable {
 
   async #call(frame: Extract<ClientFrame, { t: 'call' }>): Promise<void> {
     const controller = new AbortController();
+    const outcome = new RequestOutcome(frame.name);
     let isOurs = false;
     try {
       if (!Object.hasOwn(CALLS, frame.name)) {
@@ -177,16 +179,21 @@ export class Session implements Disposable {
         confirm: frame.confirm,
         distinctFrom: frame.distinctFrom,
       };
-      const output = await untilAborted(handler(input, context), controller.signal);
+      const work = outcome.track(() => handler(input, context));
+      const output = await untilAborted(work, controller.signal);
       this.#send({ t: 'result', id: frame.id, output });
     } catch (error) {
-      this.#sendError(frame.id, this.#explained(error, frame.input));
+      const explained = this.#toError(this.#explained(error, frame.input));
+      const known = outcome.of(error, controller.signal.aborted);
+      this.#send({ t: 'error', id: frame.id, error: { ...explained, ...known } });
     } finally {
+      outcome.dispose();
       if (isOurs) this.#calls.delete(frame.id);
     }
   }
 
   async #open(frame: Extract<ClientFrame, { t: 'open' }>): Promise<void> {
+    const outcome = new RequestOutcome(frame.name);
     let stream: OutgoingStream | undefined;
     try {
       if (!Object.hasOwn(STREAMS, frame.name)) {
@@ -199,19 +206,27 @@ export class Session implements Disposable {
       const streamName = frame.name as StreamName;
       const input = STREAMS[streamName].input.parse(frame.input ?? {});
       const handler = this.#handlers.streams[streamName] as AnyStreamHandler;
-      stream = this.#newStream(frame, handler);
+      stream = this.#newStream(frame, handler, outcome);
       this.#streams.set(frame.id, stream);
       const context = { confirm: frame.confirm, distinctFrom: frame.distinctFrom };
-      stream.attach(await handler.open(input as StreamParsed<StreamName>, stream, context));
+      const sink = stream;
+      const open = () => handler.open(input as StreamParsed<StreamName>, sink, context);
+      stream.attach(await outcome.track(open));
     } catch (error) {
       if (stream !== undefined) stream.end(error);
-      else this.#send({ t: 'end', id: frame.id, error: this.#toError(error) });
+      else
+        this.#send({
+          t: 'end',
+          id: frame.id,
+          error: { ...this.#toError(error), ...outcome.of(error) },
+        });
     }
   }
 
   #newStream(
     frame: Extract<ClientFrame, { t: 'open' }>,
     handler: AnyStreamHandler,
+    outcome: RequestOutcome,
   ): OutgoingStream {
     const stream: OutgoingStream = new OutgoingStream({
       id: frame.id,
@@ -219,7 +234,11 @@ export class Session implements Disposable {
       sizeOf: (item) => handler.sizeOf?.(item as StreamItem<StreamName>) ?? { count: 1, bytes: 0 },
       credits: frame.credits,
       send: (out) => this.#send(out),
-      toError: (error) => this.#toError(this.#explained(error, frame.input)),
+      toError: (error) => ({
+        ...this.#toError(this.#explained(error, frame.input)),
+        ...outcome.of(error),
+      }),
+      onClosed: () => outcome.dispose(),
       onEnd: () => {
         if (this.#streams.get(frame.id) === stream) this.#streams.delete(frame.id);
       },

@@ -76,6 +76,12 @@ export function toContractError(error: unknown, logger?: Logger): ContractError 
   return { code: 'Internal', message: errorMessage(error) };
 }
 
+/** Returns whether an error is a bug or a cancellation, after which nothing is known about the work that was done. */
+export function isUnexpected(error: unknown): boolean {
+  if (error instanceof z.ZodError) return false;
+  return !(error instanceof CodedError) || contractCode(error.code) === null;
+}
+
 /** Describes the first validation error, as in "keys.0: Too small …". */
 export function zodMessage(error: z.ZodError): string {
   const issue = error.issues[0];

@@ -34,7 +34,7 @@ function describe({ action, subject, clusterId }: FailedWrite['write']): string 
 
 $effect(() =>
   reportFailedWrites(({ write, error }) => {
-    const headline = w(error.outcome, { action: describe(write) });
+    const headline = w(error.outcome ?? 'notApplied', { action: describe(write) });
     toasts.failed(joinSentences(headline, writeErrorText(error)), write.offer?.(error));
   }),
 );

@@ -1,0 +1,55 @@
+/** Decides what a client is told about the outcome of a call or stream that has failed. */
+import type { Disposable } from '#base/disposable.ts';
+import { CALLS } from '#contract/calls.ts';
+import { type Calls, type Effect, isWrite } from '#contract/define.ts';
+import type { ContractError } from '#contract/errors.ts';
+import { STREAMS } from '#contract/streams.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { WriteTracker } from '#remote/write-tracker.ts';
+import { isUnexpected } from '../shared/errors.ts';
+
+const DECLARED: Calls = { ...CALLS, ...STREAMS };
+
+/**
+ * The requests that change a cluster only through calls that the tracker sees. The others also change processes or
+ * files, or renew a lease on a stream, so the absence of a write to etcd proves nothing.
+ */
+const FULLY_TRACKED =
+  /^(keys|users|diff|history)\.|^leases\.(grant|revoke)$|^storage\.(compact|defragment|disarm)$/;
+
+export class RequestOutcome implements Disposable {
+  readonly #effect: Effect;
+  /** Null unless the request is fully tracked. */
+  readonly #writes: WriteTracker | null;
+  #hasStarted = false;
+
+  constructor(name: string) {
+    this.#effect = DECLARED[name]?.effect ?? 'read';
+    this.#writes = isWrite(this.#effect) && FULLY_TRACKED.test(name) ? new WriteTracker() : null;
+  }
+
+  /** Runs the request's handler. */
+  track<T>(handler: () => T): T {
+    this.#hasStarted = true;
+    return this.#writes === null ? handler() : this.#writes.run(handler);
+  }
+
+  /** Returns the outcome after `error`, if one can be stated. The handler of a cancelled call may still be running. */
+  of(error: unknown, isCancelled = false): Pick<ContractError, 'outcome'> {
+    if (!isWrite(this.#effect)) return {};
+    if (!this.#hasStarted) return { outcome: 'notApplied' };
+    if (isCancelled || isUnexpected(error)) return { outcome: 'unknown' };
+    if (this.#writes !== null) return { outcome: this.#writes.outcome };
+    return isUnconfirmed(error) ? { outcome: 'unknown' } : {};
+  }
+
+  dispose(): void {
+    this.#writes?.dispose();
+  }
+}
+
+/** Returns whether the error, or one that it wraps, is a request to etcd without a conclusive response. */
+function isUnconfirmed(error: unknown): boolean {
+  if (error instanceof RemoteError) return error.outcome === 'unknown';
+  return error instanceof Error && isUnconfirmed(error.cause);
+}

@@ -57,7 +57,7 @@ onEachKind('locks and elections on', () => {
     await expect(page.getByTestId('dialog-cluster')).toHaveText(target.etcd ? 'far' : 'dev');
     await expectAccessible(page, 'revoke-dialog');
     await page.getByTestId('revoke-submit').click();
-    await expect(holder).toHaveText(`Held by lease ${third.lease}`);
+    await expect(holder).toHaveText(`Held by lease ${third.lease.padStart(16, '0')}`);
     await expect(outcome).toContainText('the lock is free');
   });
 });

@@ -89,7 +89,9 @@ test.describe('bulk operations', () => {
     await page.getByTestId('bulk-lease').fill('1234');
     await page.getByTestId('bulk-check').click();
     await page.getByTestId('bulk-run').click();
-    await expect(page.getByTestId('bulk-error')).toContainText('Lease 1234 does not exist');
+    await expect(page.getByTestId('bulk-error')).toContainText(
+      'Lease 0000000000001234 does not exist',
+    );
     await expect(outcome).toContainText('No keys were changed');
     await page.getByTestId('bulk-close').click();
 

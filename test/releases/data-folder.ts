@@ -3,7 +3,8 @@
  * and with the new location when it is unpacked.
  */
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const HOME = '/home/user/raftdeck';
@@ -19,6 +20,7 @@ export interface LocalPaths {
 
 export function pack({ home, program }: LocalPaths, archive: string): void {
   replaceInFiles(home, (text) => withoutPaths(text, { home, program }));
+  renameOrigins(home, home, HOME);
   execFileSync('tar', ['-cf', `${archive}.tar`, '--owner=0', '--group=0', '-C', home, '.']);
   execFileSync('gzip', ['-9nf', `${archive}.tar`]);
 }
@@ -31,10 +33,25 @@ export function withoutPaths(text: string, { home, program }: LocalPaths): strin
 export function unpack(archive: string, home: string): void {
   execFileSync('tar', ['-xzf', `${archive}.tar.gz`, '-C', home]);
   replaceInFiles(home, (text) => withPaths(text, home));
+  renameOrigins(home, HOME, home);
 }
 
 export function withPaths(text: string, home: string): string {
   return text.replaceAll(HOME, home);
+}
+
+/** The origins of a series of backups are stored under a hash of the series' absolute path. */
+function renameOrigins(home: string, from: string, to: string): void {
+  const fileOf = (series: string) => {
+    const hash = createHash('sha256').update(series).digest('hex').slice(0, 16);
+    return join(home, 'app/backups/origins', `${hash}.json`);
+  };
+  for (const path of readdirSync(home, { recursive: true, encoding: 'utf8' })) {
+    const series = /^(.+)-\d{8}T[\d.]+Z\.db$/.exec(path)?.[1];
+    if (series === undefined) continue;
+    const before = fileOf(join(from, series));
+    if (existsSync(before)) renameSync(before, fileOf(join(to, series)));
+  }
 }
 
 function replaceInFiles(home: string, change: (text: string) => string): void {

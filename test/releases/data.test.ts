@@ -11,9 +11,17 @@ import { freeBasePort } from '#base/testing/free-ports.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { hasOpenssl } from '#remote/testing/certificates.ts';
 import { ROOT } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { unpack, withPaths } from './data-folder.ts';
 import { backupCommand, backupFolder, readLaterData } from './later-data.ts';
-import { AppProgram, command, type Reply, startUp } from './program.ts';
+import { AppProgram, command, type Reply, startCommand, startUp } from './program.ts';
+import {
+  queueBackupCommand,
+  queueBackupFolder,
+  readWorkspace,
+  WATCHED,
+  watchCommand,
+} from './progress-data.ts';
 import { APP_QUERIES, CLUSTER_QUERIES, keysThenAndNow, started, until } from './queries.ts';
 import { keysOfUp, type Responses } from './responses.ts';
 import {
@@ -32,7 +40,15 @@ import { RELEASES } from './transcripts/recordings.ts';
 
 const HERE = import.meta.dirname;
 
-describe.each(RELEASES)('data written by release %s', (release) => {
+/** The gate opens the oldest data, which needs every migration, and the newest, which has every format. */
+const IN_GATE = [RELEASES[0], RELEASES.at(-1)];
+
+for (const release of RELEASES) {
+  const tier = IN_GATE.includes(release) ? {} : inFull;
+  describe(`data written by release ${release}`, tier, () => describeData(release));
+}
+
+function describeData(release: string): void {
   const home = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
   const recorded = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
   const then = JSON.parse(withPaths(recorded, home)) as Responses;
@@ -136,6 +152,26 @@ describe.each(RELEASES)('data written by release %s', (release) => {
     });
   });
 
+  describe.skipIf(then.workspace === undefined)('saved progress', () => {
+    it('includes the workspace', async () => {
+      expect(await readWorkspace(app)).toEqual(then.workspace);
+    });
+
+    it('resumes a watch at the first change that it has not printed', async () => {
+      await started(app, 'orders');
+      const watch = await startCommand(ROOT, watchCommand(home));
+      await watch.stop();
+      expect(watch.printed).toMatchObject({ type: 'delete', key: `${WATCHED}a` });
+    });
+
+    it('deletes an expired backup whose successor is known only from their origins', async () => {
+      await started(app, 'journal');
+      const [oldest] = readdirSync(queueBackupFolder(home)).sort();
+      const { deleted } = await command(ROOT, queueBackupCommand(home));
+      expect(deleted.map((path: string) => basename(path))).toEqual([oldest]);
+    });
+  });
+
   it.skipIf(isFirst)('the password of a proxy is still used', async () => {
     const proxy = createServer().listen(PROXY_PORT, '127.0.0.1');
     const clusters: Reply[] = await app.call('clusters.list');
@@ -179,7 +215,7 @@ describe.each(RELEASES)('data written by release %s', (release) => {
     const { names } = await app.call('profiles.import', { text });
     const profiles = await APP_QUERIES['profiles of remote clusters']?.(app);
     const imported = profiles.filter(({ name }: Reply) => names.includes(name));
-    const endpoints = (some: Reply[]) => some.map((profile) => profile.endpoints);
+    const endpoints = (some: Reply[]) => some.map((profile) => profile.endpoints).sort();
     expect(endpoints(imported)).toEqual(endpoints(then.app['profiles of remote clusters']));
   });
 
@@ -217,7 +253,7 @@ describe.each(RELEASES)('data written by release %s', (release) => {
     await up.stop();
     expect(keys).toMatchObject(then.up);
   });
-});
+}
 
 async function importKeys(app: AppProgram, clusterId: string, format: string, file: string) {
   const { id } = await app.call('keys.importOpen', { clusterId, format });

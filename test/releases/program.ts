@@ -113,23 +113,28 @@ export function command(checkout: string, args: string[]): Promise<Reply> {
   });
 }
 
-export interface Up {
-  /** The JSON line that the command printed. */
+export interface RunningCommand {
+  /** The first JSON line that the command printed. */
   printed: Reply;
   stop(): Promise<void>;
 }
 
-/** Runs `raftdeck up` of a built checkout, and resolves once it has a leader. */
-export async function startUp(checkout: string, args: string[]): Promise<Up> {
-  const all = [join(checkout, 'bin/raftdeck'), 'up', '--json', ...args];
-  const up = spawn(process.execPath, all, { stdio: ['ignore', 'pipe', 'inherit'] });
+/** Starts a command of a built checkout that runs until Ctrl-C, and resolves once it has printed a line. */
+export async function startCommand(checkout: string, args: string[]): Promise<RunningCommand> {
+  const all = [join(checkout, 'bin/raftdeck'), ...args, '--json'];
+  const child = spawn(process.execPath, all, { stdio: ['ignore', 'pipe', 'inherit'] });
   return {
-    printed: JSON.parse(await firstLine(up, 'raftdeck up')),
+    printed: JSON.parse(await firstLine(child, `raftdeck ${args.join(' ')}`)),
     async stop() {
-      up.kill('SIGINT');
-      await once(up, 'exit');
+      child.kill('SIGINT');
+      await once(child, 'exit');
     },
   };
+}
+
+/** Runs `raftdeck up` of a built checkout, and resolves once it has a leader. */
+export function startUp(checkout: string, args: string[]): Promise<RunningCommand> {
+  return startCommand(checkout, ['up', ...args]);
 }
 
 function firstLine(child: ChildProcess, name: string): Promise<string> {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { readLaterData } from './later-data.ts';
 import { AppProgram, type Reply, startUp } from './program.ts';
+import { readWorkspace } from './progress-data.ts';
 import { APP_QUERIES, CLUSTER_QUERIES, keysThenAndNow, started, until } from './queries.ts';
 import { PASSPHRASE, SECURED, SECURED_QUERIES } from './secured.ts';
 
@@ -16,6 +17,8 @@ export interface Responses {
   secured?: Record<string, Reply>;
   /** Since the third release. */
   later?: Reply;
+  /** Since the fourth release. */
+  workspace?: Reply;
 }
 
 export async function recordResponses(checkout: string, home: string): Promise<Responses> {
@@ -30,6 +33,7 @@ export async function recordResponses(checkout: string, home: string): Promise<R
     responses.clusters[id] = replies;
   }
   responses.later = await readLaterData(app);
+  responses.workspace = await readWorkspace(app);
   await started(app, SECURED.clusterId);
   responses.secured = {};
   for (const [name, ask] of Object.entries(SECURED_QUERIES)) {

@@ -8,6 +8,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeLaterData } from './later-data.ts';
 import { AppProgram, command, type Reply, startUp } from './program.ts';
+import { writeProgressData } from './progress-data.ts';
 import { until } from './queries.ts';
 import { PASSPHRASE, PROXY_PORT } from './secured.ts';
 import { writeSecured } from './write-secured.ts';
@@ -44,6 +45,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   await writeSecured(checkout, app, home);
   await addProfiles(app, files);
   await writeLaterData(checkout, app, home);
+  await writeProgressData(checkout, app, home);
   await writeFile(join(files, 'profiles.json'), (await app.call('profiles.export')).text);
   await keepAll(app);
 

@@ -152,17 +152,20 @@ class Session {
     const { checkout, isInProcess } = this.#build;
     const [program, ...args] = words;
     const shell = this.#shell(variables);
-    if (isInProcess && input === undefined && SHARES_PROCESS.test(words.join(' '))) {
+    const needsProcess = isBackground || input !== undefined;
+    if (isInProcess && !needsProcess && SHARES_PROCESS.test(words.join(' '))) {
       return inProcess(checkout, args, shell);
     }
     const all = program === 'node' ? args : [join(checkout, 'bin/raftdeck'), ...args];
     const running = new Running(all, shell, input && readFileSync(join(this.#dir, input)));
     if (!isBackground) return running.closed;
     this.#background.push(running);
-    const isReady = async () =>
-      args[0] === 'node'
-        ? (await http(['GET', `${this.values.URL0}/health`])).code === 200
-        : running.stdout.includes('\n');
+    const isReady = async () => {
+      if (args[0] === 'node')
+        return (await http(['GET', `${this.values.URL0}/health`])).code === 200;
+      // `requests` has no output until a client sends one.
+      return (args[0] === 'requests' ? running.stderr : running.stdout).includes('\n');
+    };
     await until(words.join(' '), async () => running.code !== null || isReady());
     return running;
   }

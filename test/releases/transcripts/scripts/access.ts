@@ -42,6 +42,9 @@ const LATER_COMMANDS = [
   'resume b2',
   'forget b2',
 ];
+/** Flags that the fourth release added to the commands that connect. */
+const LIMITS = '--write-out json --command-timeout 1m --dial-timeout 30s';
+const DISTINCT = '--distinct-from twin';
 const files = { 'keys.csv': 'key,value\n/d,4\n' };
 const IGNORED =
   'differs from 3 in code stdout: 0.3.0 rejected variables that do not apply to the cluster';
@@ -63,6 +66,25 @@ export const ACCESS: Record<string, Script> = {
       ${each([...COMMANDS, ...LATER_COMMANDS], (command) => `raftdeck keys ${command} ${LOGIN} ${COMMON}`)}
       RAFTDECK_TO_PASSWORD=secret raftdeck keys diff ${LOGIN} --to-endpoints $URL0 --to-user root
       raftdeck backup --to backups ${LOGIN} --json --data-dir .other`,
+  },
+  'access-4': {
+    since: 4,
+    files,
+    steps: `${SECURED_NODE}
+      raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
+      ${each([...COMMANDS, ...LATER_COMMANDS], (command) => `raftdeck keys ${command} ${LOGIN} ${COMMON} ${LIMITS} ${DISTINCT}`)}
+      raftdeck keys watch /d --rev 1 ${LOGIN} ${COMMON} ${LIMITS} ${DISTINCT} &
+      stop
+      ${each(['leases', 'storage reclaim --dry-run'], (command) => `raftdeck ${command} ${LOGIN} --confirm any --json --data-dir .other ${LIMITS} ${DISTINCT}`)}
+      raftdeck requests --errors --slower-than 60000 ${LOGIN} ${COMMON} ${LIMITS} ${DISTINCT} &
+      stop
+      observe $URL0 secret
+      raftdeck backup --to backups ${LOGIN} ${LIMITS} --data-dir .other
+      raftdeck clusters status ${LOGIN} ${LIMITS} --data-dir .other
+      raftdeck doctor --no-hash ${LOGIN} ${LIMITS} --json --data-dir .other
+      raftdeck connections add prod ${ADDRESS} --user root --password secret --write-out json
+      raftdeck connections edit prod ${LOGIN} --write-out json
+      raftdeck exec --cluster prod ${CERTIFICATES} --insecure-skip-tls-verify --user root --password secret --confirm prod --data-dir .data -- '$NODE' -e process.exitCode=7`,
   },
   variables: {
     since: 2,

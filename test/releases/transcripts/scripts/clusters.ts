@@ -1,11 +1,12 @@
 /** Local clusters, `up`, and the commands that start the app. */
-import type { Script } from '../script.ts';
+import { each, type Script } from '../script.ts';
 import { DEV, NEWER_ETCD, post } from './common.ts';
 
 const COMMON = '--json --confirm dev --data-dir .data';
 const VERSION = `differs from 1 2 in stdout.0.nodes.0.version: ${NEWER_ETCD}`;
 const LAST_EXIT =
   'differs from 1 2 in stdout.0.nodes.0.lastExit: 0.3.0 reworded this description from "ended" to "exited"; the field state is unchanged';
+const BY_FLAG = '--cluster dev --write-out json';
 const TLS = '.data/clusters/dev/tls';
 
 export const CLUSTERS: Record<string, Script> = {
@@ -102,6 +103,24 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck clusters secure dev --yes
       raftdeck clusters list --all --json
       raftdeck clusters snapshot dev dev.db --user ann --password secret --cacert ${TLS}/ca.pem --cert ${TLS}/program.pem --key ${TLS}/program.pem --insecure-skip-tls-verify --json`,
+  },
+  'clusters-4': {
+    since: 4,
+    steps: `
+      raftdeck clusters create dev --nodes 1 --base-port $PORT0 --write-out json
+      raftdeck clusters list --write-out json
+      raftdeck doctor --cluster dev --hash --metrics-endpoints $URL0
+      ${each(['pause-leases', 'resume-leases'], (command) => `raftdeck clusters ${command} ${BY_FLAG} ${COMMON}`)}
+      raftdeck clusters snapshot dev.db ${BY_FLAG}
+      raftdeck fault heal ${BY_FLAG}
+      ${each(['status', 'secure --yes', 'unsecure --yes', 'stop', 'start'], (command) => `raftdeck clusters ${command} ${BY_FLAG}`)}
+      ${each(['pause', 'resume', 'restart', 'stop', 'start', 'kill'], (command) => `raftdeck nodes ${command} n1 ${BY_FLAG}`)}
+      raftdeck clusters recover --node n1 --yes ${BY_FLAG}
+      raftdeck clusters remove --yes ${BY_FLAG}
+      raftdeck up --nodes 1 --base-port $PORT2 --throw-away --write-out json &
+      stop
+      raftdeck completion bash
+      raftdeck __complete keys ge`,
   },
   up: {
     since: 1,

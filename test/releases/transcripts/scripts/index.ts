@@ -1,6 +1,7 @@
 import type { Script } from '../script.ts';
 import { ACCESS } from './access.ts';
 import { CLUSTERS } from './clusters.ts';
+import { CONNECTIONS } from './connections.ts';
 import { FILES } from './files.ts';
 import { KEYS } from './keys.ts';
 import { KUBERNETES } from './kubernetes.ts';
@@ -12,6 +13,7 @@ export const SCRIPTS: Record<string, Script> = {
   ...KEYS,
   ...FILES,
   ...ACCESS,
+  ...CONNECTIONS,
   ...KUBERNETES,
   ...CLUSTERS,
   ...TESTING,

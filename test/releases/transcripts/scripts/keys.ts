@@ -9,6 +9,12 @@ const FILL = `
   raftdeck keys put /app/b leased --lease 5a
   raftdeck keys put /app/menü/茶 'green tea'`;
 
+const ARCHIVE = `
+import { execFileSync } from 'node:child_process';
+
+execFileSync('tar', ['-czf', '.both.tar.gz', 'old.db', 'new.db']);
+`;
+
 export const KEYS: Record<string, Script> = {
   keys: {
     since: 2,
@@ -86,6 +92,65 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys operations --edits --json
       raftdeck backup --cluster dev --to backups --json
       raftdeck backup --cluster dev --to backups --keep 1 --timeout 600 --json`,
+  },
+  'keys-4': {
+    since: 4,
+    steps: `${DEV}${FILL}
+      raftdeck keys get /app/ --prefix --json
+      ${each(['list /app/', 'usage /app/', 'search tea /app/ --values --summary', 'diff /app/ --to /none/'], (command) => `raftdeck keys ${command} --prefix --json`)}
+      raftdeck keys list /app/ --one-level --no-counts --json
+      raftdeck keys copy /app/b --to /kept --keep-leases --json
+      let ID 0.id
+      raftdeck keys undo $ID --dry-run --json
+      raftdeck leases --prefix /app/ --escapes --json --cluster dev
+      raftdeck requests --prefix /none/ --method txn --own --messages --cluster dev &
+      stop
+      ${each(
+        [
+          '--prefix /app/menü/ --rev 1 --resume .position',
+          '--start /app/b --end /app/c --rev 1 --prev-kv',
+          '--all --rev 6 --diff --cluster dev',
+        ],
+        (flags) => `raftdeck keys watch ${flags} --json &\nstop`,
+      )}
+      observe $URL0
+      put /app/menü/new 1
+      raftdeck keys watch --prefix /app/menü/ --resume .position --json &
+      stop
+      raftdeck backup --cluster dev --to backups --every 24 --check-history --json
+      raftdeck backup --cluster dev --to backups --every 24 --json
+      raftdeck backup --cluster dev --to backups --keep 1 --accept-new-history --json
+      raftdeck storage reclaim --keep-revisions 1 --yes --force --json --cluster dev
+      raftdeck keys get /app/a --rev 2`,
+  },
+  'snapshots-4': {
+    since: 4,
+    needs: 'headless',
+    files: { 'archive.mjs': ARCHIVE },
+    steps: `${DEV}${FILL}
+      raftdeck clusters snapshot dev old.db
+      put /app/a three
+      raftdeck clusters snapshot dev new.db
+      node archive.mjs
+      ${each(
+        [
+          'list',
+          'get /app/a',
+          'search Two --values',
+          'history /app/a',
+          'export',
+          'usage',
+          'manifests --namespace shop',
+          'diff /app/a --to-cluster dev',
+          'copy /app/a --to /old --to-cluster dev --allow-damaged',
+        ],
+        (command) => `raftdeck keys ${command} --snapshot .both.tar.gz --entry old.db --json`,
+      )}
+      raftdeck keys list --snapshot .both.tar.gz
+      raftdeck clusters restore .both.tar.gz copy --entry old.db --nodes 1 --base-port $PORT2 --write-out json
+      observe $URL2
+      raftdeck serve --port $PORT4 --no-open --data-dir .other &
+      raftdeck open .both.tar.gz --entry old.db --data-dir .other`,
   },
   snapshots: {
     since: 3,

@@ -22,17 +22,34 @@ function encrypted(text: string): string {
 const provider = { aescbc: { keys: [{ name: 'one', secret: AES_KEY.toString('base64') }] } };
 const KEYS = '--encryption-config encryption.json';
 
+const files = {
+  'shop.proto': 'syntax = "proto3"; package shop; message Order { string item = 1; }',
+  'encryption.json': JSON.stringify({
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'EncryptionConfiguration',
+    resources: [{ resources: ['secrets'], providers: [provider] }],
+  }),
+};
+
 export const KUBERNETES: Record<string, Script> = {
+  'kubernetes-4': {
+    since: 4,
+    files,
+    steps: `${DEV}
+      ${each(['default', 'kube-system', 'shop'], (name) => `put /registry/namespaces/${name} ${object('Namespace', name)}`)}
+      ${each(['web', 'gone'], (name) => `put /registry/configmaps/shop/${name} ${object('ConfigMap', name, { mode: 'on' })}`)}
+      raftdeck keys delete /registry/configmaps/shop/gone
+      raftdeck keys manifests --namespace shop --deleted --definitions --keep-assigned
+      ${post('kv/put', { key: btoa(SECRET), value: encrypted(object('Secret', 'db', { pin: btoa('tea') })) })}
+      raftdeck keys put /order \\n\\x03tea --escapes
+      raftdeck keys watch ${SECRET} --rev 1 --decode json --reveal --show-managed-fields ${KEYS} --json &
+      stop
+      raftdeck keys watch /order --rev 1 --proto shop.proto --proto-type shop.Order --json &
+      stop`,
+  },
   kubernetes: {
     since: 3,
-    files: {
-      'shop.proto': 'syntax = "proto3"; package shop; message Order { string item = 1; }',
-      'encryption.json': JSON.stringify({
-        apiVersion: 'apiserver.config.k8s.io/v1',
-        kind: 'EncryptionConfiguration',
-        resources: [{ resources: ['secrets'], providers: [provider] }],
-      }),
-    },
+    files,
     steps: `${DEV}
       ${each(['default', 'kube-system', 'shop'], (name) => `put /registry/namespaces/${name} ${object('Namespace', name)}`)}
       ${each(['web', 'kube-root-ca.crt'], (name) => `put /registry/configmaps/shop/${name} ${object('ConfigMap', name, { mode: 'on' })}`)}

@@ -18,6 +18,8 @@ const TLS_FLAGS = [
   '--peer-client-cert-file client.pem --peer-client-key-file client.pem --peer-crl-file crl.pem',
   '--experimental-peer-skip-client-san-verification',
 ].join(' ');
+const KEEPALIVE_FLAGS =
+  '--grpc-keepalive-interval 1m --grpc-keepalive-timeout 10s --grpc-keepalive-min-time 1s';
 const BOTH = `$URL0,${SECURE_URL}`;
 const SECURE_PEER = 'https://127.0.0.1:$PORT1';
 const ON_DATABASE =
@@ -68,6 +70,14 @@ export const NODE_FLAGS: Record<string, Script> = {
       stop
       ${node()} --force-new-cluster &
       observe $URL0
+      stop`,
+  },
+  'node-4': {
+    since: 4,
+    steps: `
+      ${node()} ${KEEPALIVE_FLAGS} --unsafe-no-fsync --experimental-control-dir '$DIR/.control' --experimental-lease-pause-file .paused &
+      observe $URL0
+      put /a 1
       stop`,
   },
   database: {

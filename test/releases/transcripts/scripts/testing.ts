@@ -61,4 +61,13 @@ export const TESTING: Record<string, Script> = {
       raftdeck keys put /lost 1
       raftdeck fault heal dev --json`,
   },
+  'testing-4': {
+    since: 4,
+    files: { seed: 'name=ä\n' },
+    steps: `
+      raftdeck run --seed seed --seed-format properties --seed-encoding windows-1252 --data-dir .data -- '$NODE' '$RAFTDECK' keys export
+      raftdeck run --port $PORT0 --env ETCD={host}:{port} --node-flag max-txn-ops=2 --pause-lease-expiry --keep-on-failure -- '$NODE' -p process.env.ETCD
+      raftdeck run --tls -- '$NODE' -p process.env.ETCD_ENDPOINTS
+      raftdeck run -- '$NODE' '$RAFTDECK' fault stop --node n1 --json`,
+  },
 };

@@ -7,6 +7,30 @@ export const storageMessage = defineMessages('storage', {
     en: 'the new quota must be at least the current one, {bytes} bytes',
     zh: '新配额不得小于当前配额（{bytes} 字节）',
   },
+  stillFull: {
+    en: '{name} still uses {size} of its quota of {quota}, so the next write would raise the NOSPACE alarm',
+    zh: '{name} 仍占用 {size}，配额为 {quota}，下次写入会触发 NOSPACE 告警',
+  },
+  shrinkVoter: {
+    en: 'delete keys or raise the quota, and then compact and defragment again',
+    zh: '请删除键或提高配额，然后重新压缩并进行碎片整理',
+  },
+  shrinkLearner: {
+    en: 'a running learner cannot be defragmented: remove {name} (etcdctl member remove {id}), or stop it and run etcdutl defrag on its data folder; then try again',
+    zh: '运行中的学习者无法进行碎片整理：请移除 {name}（etcdctl member remove {id}），或将其停止并对其数据目录运行 etcdutl defrag，然后重试',
+  },
+  learnerQuotaUnknown: {
+    en: 'the alarm stays active, because the learner {name} is larger than the voters and its quota is unknown',
+    zh: '告警未解除，因为学习者 {name} 比投票成员大，且其配额未知',
+  },
+  sizeUnknown: {
+    en: 'the alarm stays active, because the size of {names} is unknown',
+    zh: '告警未解除，因为 {names} 的大小未知',
+  },
+  reachMember: {
+    en: 'make each member reachable and defragment it, or remove it; then try again',
+    zh: '请恢复与每个成员的连接并进行碎片整理，或将其移除，然后重试',
+  },
   scanDenied: {
     en: 'this user may not read all keys in the scanned range',
     zh: '当前用户无权读取扫描范围内的所有键',

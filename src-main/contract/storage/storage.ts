@@ -93,8 +93,16 @@ export const STORAGE_CALLS = {
     effect: 'destroy',
     needs: 'maintenance',
   },
+  /**
+   * For NOSPACE, fails with NoSpace while any member, including a learner, is at its quota. With `requiresAll`, it also
+   * fails with FailedPrecondition if a member cannot be checked.
+   */
   'storage.disarm': {
-    input: inCluster({ memberId: hexId, type: z.enum(['NOSPACE', 'CORRUPT']) }),
+    input: inCluster({
+      memberId: hexId,
+      type: z.enum(['NOSPACE', 'CORRUPT']),
+      requiresAll: z.boolean().default(false),
+    }),
     output: gives<Record<string, never>>(),
     effect: 'write',
     needs: 'maintenance',

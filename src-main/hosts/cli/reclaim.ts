@@ -6,6 +6,7 @@ import { defragOrder } from '#contract/storage/defrag-order.ts';
 import { WARN_SHARE } from '#contract/storage/quota-warning.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import { maintenanceEffect } from '#services/members/quorum-guard.ts';
+import { disarmObstacle, fullMember } from '#services/storage/free-space.ts';
 import { currentOverview } from './clusters/cluster-state.ts';
 import { jsonLine } from './keys/read.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
@@ -21,7 +22,7 @@ const FORCE_HINT = 'or add --force to accept that writes stop while a member is 
 export interface ReclaimFlags extends ClusterFlags {
   keepRevisions: number;
   yes?: true;
-  /** Defragment even if the other members are not a quorum. */
+  /** Defragment even if the other members are not a quorum, and disarm even if a member cannot be checked. */
   force?: true;
   json?: true;
 }
@@ -33,13 +34,13 @@ interface Plan {
   /** The members that cannot be defragmented from here. */
   skipped: { name: string; reason: string }[];
   alarms: StorageView['alarms'];
+  /** Why the alarm would stay active, even if the defragmentation frees enough space. */
+  obstacle: CodedError | null;
 }
 
-interface Resized {
-  name: string;
+interface Resized extends StorageMember {
   beforeBytes: number;
   afterBytes: number;
-  quotaBytes: number | null;
 }
 
 /** Resolves with exit code 1 if a member was skipped. Throws if a step fails or the database stays full. */
@@ -47,14 +48,15 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
   return withCluster({ ...flags, isLong: true }, output, async (target) => {
     // The overview is otherwise incomplete just after a start.
     await target.client.call('diagnosis.run', { clusterId: target.clusterId, depth: 'progress' });
-    const plan = planOf(await viewWhere(target, () => true), flags.keepRevisions, target.again);
+    const plan = planOf(await viewWhere(target, () => true), flags, target.again);
     const { compactTo, skipped } = plan;
     for (const { name, reason } of skipped) output.err(`Warning: skipping ${name}: ${reason}\n`);
     const code = skipped.length === 0 ? EXIT_OK : EXIT_FAILURE;
     if (skipped.length > 0 && !flags.force) await requireSpareMember(target, plan);
     if (flags.dryRun) {
       const members = plan.members.map(({ name }) => name);
-      const result = { dryRun: true, compactTo, members, skipped, disarms: plan.alarms.length > 0 };
+      const disarms = plan.alarms.length > 0 && plan.obstacle === null;
+      const result = { dryRun: true, compactTo, members, skipped, disarms };
       output.out(flags.json ? jsonLine(result) : planText(plan));
       return code;
     }
@@ -63,16 +65,28 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
     }
     const report = (line: string) => (flags.json ? output.err : output.out)(`${line}\n`);
     if (compactTo !== null) report(await compact(target, compactTo));
-    const members = await defragment(target, plan.members, flags.force === true, report);
-    requireFreeSpace(members, target.again, output);
-    const disarmed = plan.alarms.length > 0;
-    if (disarmed) report(await disarm(target, plan.alarms));
-    if (flags.json) output.out(jsonLine({ compactedTo: compactTo, members, skipped, disarmed }));
+    const resized = await defragment(target, plan.members, flags.force === true, report);
+    requireFreeSpace(resized, target.again, output);
+    const members = resized.map(({ name, beforeBytes, afterBytes, quotaBytes }) => ({
+      name,
+      beforeBytes,
+      afterBytes,
+      quotaBytes,
+    }));
+    let disarmed = false;
+    try {
+      if (plan.alarms.length > 0) {
+        report(await disarm(target, plan.alarms, !flags.force));
+        disarmed = true;
+      }
+    } finally {
+      if (flags.json) output.out(jsonLine({ compactedTo: compactTo, members, skipped, disarmed }));
+    }
     return code;
   });
 }
 
-function planOf(view: StorageView, keepRevisions: number, again: string): Plan {
+function planOf(view: StorageView, { keepRevisions, force }: ReclaimFlags, again: string): Plan {
   if (view.alarms.some(({ type }) => type === 'CORRUPT')) {
     const message = 'the CORRUPT alarm is active, and compaction would delete the evidence';
     const hint = `find the member that differs: raftdeck doctor${again}`;
@@ -87,11 +101,13 @@ function planOf(view: StorageView, keepRevisions: number, again: string): Plan {
     ),
     ...learners.map(({ name }) => ({ name, reason: 'etcd does not defragment a learner' })),
   ];
+  const emptied = defragOrder(view.members).map((member) => ({ ...member, dbSizeBytes: 0 }));
   return {
     compactTo: revision > Math.max(1, view.compactRevision ?? 0) ? revision : null,
     members: hasFiles ? defragOrder(view.members) : [],
     skipped: hasFiles ? skipped : [],
     alarms: view.alarms,
+    obstacle: disarmObstacle({ ...view, members: [...emptied, ...learners] }, !force),
   };
 }
 
@@ -107,13 +123,14 @@ async function requireSpareMember({ client, clusterId }: Target, plan: Plan): Pr
   }
 }
 
-function planText({ compactTo, members, alarms }: Plan): string {
+function planText({ compactTo, members, alarms, obstacle }: Plan): string {
+  const last = obstacle === null ? 'disarm the NOSPACE alarm' : `not disarm: ${obstacle.message}`;
   const steps = [
     ...(compactTo === null ? [] : [`compact: delete the history before revision ${compactTo}`]),
     ...members.map(
       ({ name, role, dbSizeBytes }) => `defragment ${name} (${role}, ${formatSize(dbSizeBytes)})`,
     ),
-    ...(alarms.length === 0 ? [] : ['disarm the NOSPACE alarm']),
+    ...(alarms.length === 0 ? [] : [last]),
   ];
   return steps.map((step) => `Would ${step}\n`).join('') || 'There is nothing to reclaim.\n';
 }
@@ -145,8 +162,7 @@ async function defragment(
     return { beforeBytes, afterBytes };
   };
   const resized: Resized[] = [];
-  for (const { name, quotaBytes } of members)
-    resized.push({ name, ...(await once(name)), quotaBytes });
+  for (const member of members) resized.push({ ...member, ...(await once(member.name)) });
   const smallest = Math.min(...resized.map(({ afterBytes }) => afterBytes));
   for (const member of resized.filter(({ afterBytes }) => afterBytes > UNEVEN_FACTOR * smallest)) {
     member.afterBytes = (await once(member.name)).afterBytes;
@@ -154,28 +170,33 @@ async function defragment(
   return resized;
 }
 
-/** Throws if a member would raise the alarm again with the next write. */
+/** Throws if a defragmented member would raise the alarm with the next write, and warns if it may do so soon. */
 function requireFreeSpace(members: readonly Resized[], again: string, output: Output): void {
+  const full = fullMember(members.map((one) => ({ ...one, dbSizeBytes: one.afterBytes })));
+  if (full !== null) {
+    const hint = `${full.hint}; to find large keys: raftdeck keys usage${again}`;
+    throw new CodedError(full.code, full.message, { hint });
+  }
   for (const { name, afterBytes, quotaBytes } of members) {
     if (quotaBytes === null) {
       output.err(`Warning: the quota of ${name} is unknown, so it may still be full.\n`);
-      continue;
+    } else if (afterBytes >= WARN_SHARE * quotaBytes) {
+      const use = `${formatSize(afterBytes)} of its quota of ${formatSize(quotaBytes)}`;
+      output.err(`Warning: ${name} still uses ${use}.\n`);
     }
-    const use = `${name} still uses ${formatSize(afterBytes)} of its quota of ${formatSize(quotaBytes)}`;
-    if (afterBytes >= quotaBytes) {
-      const hint = `delete keys or raise the quota, and run this again; to find large keys: raftdeck keys usage${again}`;
-      throw new CodedError<ContractErrorCode>('NoSpace', use, { hint });
-    }
-    if (afterBytes >= WARN_SHARE * quotaBytes) output.err(`Warning: ${use}.\n`);
   }
 }
 
-async function disarm(target: Target, alarms: Plan['alarms']): Promise<string> {
+async function disarm(
+  target: Target,
+  alarms: Plan['alarms'],
+  requiresAll: boolean,
+): Promise<string> {
   const { client, clusterId, again } = target;
   // A member may have raised its own alarm meanwhile.
   const current = await viewWhere(target, () => true);
   for (const memberId of new Set([...alarms, ...current.alarms].map((one) => one.memberId))) {
-    await client.call('storage.disarm', { clusterId, memberId, type: 'NOSPACE' });
+    await client.call('storage.disarm', { clusterId, memberId, type: 'NOSPACE', requiresAll });
   }
   const deadlineMs = performance.now() + DISARM_WAIT_MS;
   const isClear = (view: StorageView) => view.alarms.length === 0 && view.members.length > 0;

@@ -23,6 +23,7 @@ import { hexToId } from '../shared/ids.ts';
 import { Poller } from '../shared/poller.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { defragment } from './defragment.ts';
+import { disarmObstacle } from './free-space.ts';
 import { InUseLag } from './in-use-lag.ts';
 import { RevisionTimeline } from './revision-timeline.ts';
 import { RollingRestart } from './rolling-restart.ts';
@@ -168,6 +169,12 @@ export class StorageInspector implements Disposable {
   }
 
   async disarm(input: CallParsed<'storage.disarm'>): Promise<CallOutput<'storage.disarm'>> {
+    if (input.type === 'NOSPACE') {
+      // The last poll may predate a defragmentation.
+      await this.#monitor.examine({ depth: 'progress' });
+      const obstacle = disarmObstacle(this.#view(), input.requiresAll);
+      if (obstacle !== null) throw obstacle;
+    }
     await this.#etcd.alarm({
       action: AlarmRequest_AlarmAction.DEACTIVATE,
       memberID: hexToId(input.memberId),

@@ -154,9 +154,10 @@ export class StorageModel {
     if (this.view === null) return false;
     const clusterId = this.#clusterId;
     const alarms = noSpaceAlarms(this.view);
+    const requiresAll = !this.facts.isDoneElsewhere;
     const result = await this.disarming.write({ action: 'storage.disarm', clusterId }, async () => {
       for (const { memberId, type } of alarms) {
-        await this.#client.call('storage.disarm', { clusterId, memberId, type });
+        await this.#client.call('storage.disarm', { clusterId, memberId, type, requiresAll });
       }
     });
     return result.ok;

@@ -80,7 +80,7 @@ test('the NOSPACE recovery steps advance with compaction, defragmentation and di
   expect(model.disarming.isRunning).toBe(true);
   for (const memberId of ['id-n1', 'id-n2']) {
     const call = fake.lastCall('storage.disarm');
-    expect(call.input).toEqual({ clusterId: 'c1', memberId, type: 'NOSPACE' });
+    expect(call.input).toEqual({ clusterId: 'c1', memberId, type: 'NOSPACE', requiresAll: true });
     call.resolve({});
     await settle();
   }

@@ -1,0 +1,60 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { until } from '#base/testing/wait.ts';
+import { EtcdConnection } from '#remote/connection.ts';
+import { hasEtcd } from '#remote/testing/etcd.ts';
+import { openApp, TestClient } from '#services/testing/client.ts';
+import { tempDir } from '#supervisor/testing/fixtures.ts';
+import { addLearner, startMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
+import { runInProcess } from './testing/in-process.ts';
+
+const QUOTA_BYTES = 16 * 1024 ** 2;
+
+describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
+  it('keeps the alarm while a learner is full or unreachable, until it is removed', async () => {
+    const flags = ['--quota-backend-bytes', String(QUOTA_BYTES)];
+    const voter = await startMember('etcd', flags);
+    onTestFinished(() => voter.dispose());
+    const learner = await addLearner([voter], { flags });
+    onTestFinished(() => learner.dispose());
+    const etcd = new EtcdConnection([voter.clientUrl]);
+    onTestFinished(() => etcd.dispose());
+    const put = () => voter.client.put('churn', 'v'.repeat(700_000));
+    const fill = async () => {
+      for (;;) await put();
+    };
+    await expect(fill()).rejects.toThrow('database space exceeded');
+    const isFull = async () => (await learner.client.status()).dbSize >= QUOTA_BYTES;
+    await until('the learner is full', isFull);
+    const memberId = (await learner.client.status()).header?.memberId ?? 0n;
+    const target = ['--endpoints', voter.address, '--data-dir', await tempDir()];
+    const reclaim = (flag: string) =>
+      runInProcess(['storage', 'reclaim', ...target, '--json', flag]);
+
+    expect(JSON.parse((await reclaim('--dry-run')).stdout)).toMatchObject({ disarms: false });
+    const full = await reclaim('--force');
+    expect(full.code).toBe(1);
+    expect(JSON.parse(full.stdout)).toMatchObject({ members: [{ name: 'm0' }], disarmed: false });
+    expect(full.stderr).toContain('learner still uses');
+    expect(full.stderr).toContain(`etcdctl member remove ${memberId.toString(16)}`);
+
+    // The Storage view makes this call.
+    const app = await openApp(await tempDir());
+    onTestFinished(() => app.close());
+    const client = new TestClient(app);
+    const profile = { name: 'shop', endpoints: [voter.clientUrl] };
+    const { id: clusterId } = await client.call('clusters.addRemote', profile);
+    const alarm = { clusterId, memberId: memberId.toString(16), type: 'NOSPACE' } as const;
+    await expect(client.call('storage.disarm', alarm)).rejects.toMatchObject({ code: 'NoSpace' });
+
+    await learner.kill();
+    expect((await reclaim('--yes')).stderr).toContain('the size of learner is unknown');
+    expect((await etcd.alarms()).alarms).not.toEqual([]);
+
+    await etcd.memberRemove(memberId);
+    const freed = await reclaim('--yes');
+    expect([freed.code, JSON.parse(freed.stdout).disarmed]).toEqual([0, true]);
+    await put();
+    await put();
+  });
+});

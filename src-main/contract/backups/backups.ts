@@ -31,6 +31,8 @@ export interface BackupStatus extends BackupRecord {
   folder: string;
   /** The words that start the command line without a PATH, as a scheduler needs. */
   program: string[];
+  /** False if the command line has no permanent path, as in an AppImage. `program` is then only its name. */
+  isProgramStable: boolean;
 }
 
 /** The facts in a backup file that its restore commands need. */

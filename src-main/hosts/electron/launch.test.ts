@@ -25,6 +25,11 @@ describe.skipIf(process.platform === 'win32')('startApp', () => {
     expect(await readFile(join(dir, 'seen'), 'utf8')).toBe(`${packageRoot()} /some/data\n`);
   });
 
+  it('passes a Node.js that runs without a PATH', async () => {
+    const electronPath = await executable('env -i "$RAFTDECK_LAUNCHER_NODE" -e "process.exit(7)"');
+    expect(await startApp({ electronPath, dataDir: '/some/data' })).toBe(7);
+  });
+
   it('returns 130 after a signal, and 1 for a missing executable', async () => {
     const electronPath = await executable('kill -KILL $$');
     expect(await startApp({ electronPath, dataDir: '/some/data' })).toBe(130);

@@ -1,6 +1,7 @@
 /** Starts the desktop app from plain Node, because the command line must not load Electron itself. */
 import { spawn } from 'node:child_process';
 import { packageRoot } from '#services/app/package-root.ts';
+import { LAUNCHER_NODE, stableNodePath } from '#services/backups/scheduled-program.ts';
 
 export interface LaunchOptions {
   /** Electron's executable. */
@@ -22,7 +23,8 @@ export function startApp(options: LaunchOptions): Promise<number> {
   // An installed Raftdeck's executable already includes the app.
   const app = options.electronPath === process.execPath ? [] : [packageRoot()];
   const child = spawn(options.electronPath, app, {
-    env: windowEnvironment(process.env, options.dataDir),
+    // The backup schedule that the app suggests needs the path of this Node.js.
+    env: { ...windowEnvironment(process.env, options.dataDir), [LAUNCHER_NODE]: stableNodePath() },
     stdio: 'inherit',
   });
   // The app needs time to stop its nodes, so this process waits for it.

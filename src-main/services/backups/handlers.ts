@@ -1,12 +1,11 @@
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { outlivesApp } from '#supervisor/node-runtime.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { checkSnapshotFile } from '../snapshots/check.ts';
 import { backupRecordFile, readBackupRecord } from './backup-record.ts';
 import { runBackup } from './run-backup.ts';
-import { stableNodePath } from './stable-node-path.ts';
+import { scheduledProgram } from './scheduled-program.ts';
 
 /** `root` is the folder of package.json. */
 export function backupHandlers(
@@ -29,23 +28,16 @@ export function backupHandlers(
         const { last } = record;
         const size = last && (await stat(last.file).catch(() => null))?.size;
         const file = last?.file ?? record.warning?.file;
+        const program = scheduledProgram(root);
         return {
           ...record,
           isMissing: last !== null && size !== last.bytes,
           folder: file === undefined ? join(homedir(), 'etcd-backups') : dirname(file),
-          program: commandLineProgram(root),
+          program: program ?? ['raftdeck'],
+          isProgramStable: program !== null,
         };
       },
     },
     streams: {},
   };
-}
-
-/** Falls back to the plain name where no path is stable: in an AppImage, and in Electron run from a checkout. */
-function commandLineProgram(root: string): string[] {
-  if (process.versions.electron === undefined) {
-    return [stableNodePath(), join(root, 'bin', 'raftdeck')];
-  }
-  if (!root.endsWith('.asar') || !outlivesApp()) return ['raftdeck'];
-  return [join(dirname(root), 'bin', process.platform === 'win32' ? 'raftdeck.cmd' : 'raftdeck')];
 }

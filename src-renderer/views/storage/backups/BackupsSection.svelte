@@ -1,6 +1,7 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import type { BackupStatus } from '#contract/backups/backups.ts';
@@ -20,24 +21,20 @@ const app = useApp();
 const w = useMessages(backupMessages);
 
 let status = $state.raw<BackupStatus | null>(null);
-let error = $state.raw<unknown>(null);
+const call = new Call();
 const kept = useKeptState('backups', { tab: 'schedule' });
 
 const age = (atMs: number): string =>
   formatDuration(Math.max(1_000, app.nowMs - atMs), app.i18n.language);
 
 async function load(): Promise<void> {
-  try {
-    status = await client.call('backups.status', { clusterId: cluster.id });
-    error = null;
-  } catch (caught) {
-    error = caught;
-  }
+  const result = await call.read(() => client.call('backups.status', { clusterId: cluster.id }));
+  if (result.ok) status = result.value;
 }
 
 onMount(() => {
   void load();
-  const timer = setInterval(() => document.hidden || void load(), POLL_MS);
+  const timer = setInterval(() => document.hidden || call.isRunning || void load(), POLL_MS);
   return () => clearInterval(timer);
 });
 </script>
@@ -57,6 +54,9 @@ onMount(() => {
       />
     </span>
   </div>
+  {#if call.errorText !== ''}
+    <p class="t-danger">{w('loadFailed', { error: call.errorText })}</p>
+  {/if}
   {#if status !== null}
     {@const { last, failure, warning } = status}
     <div data-testid="backup-state">
@@ -86,8 +86,6 @@ onMount(() => {
     {:else}
       <RestoreCommands {client} proposed={last?.file ?? warning?.file ?? ''} />
     {/if}
-  {:else if error !== null}
-    <p class="t-danger">{w('loadFailed', { error: errorText(error) })}</p>
   {/if}
 </section>
 

@@ -1,15 +1,16 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { isWindowsShell } from '#contract/shell/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
-import { scheduleCommand } from './commands.ts';
+import { useKept, useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import { isAbsoluteOn, scheduleOn } from './commands.ts';
 import { backupMessages } from './messages.ts';
 
 const DEFAULT_KEEP = 7;
@@ -31,30 +32,29 @@ const form = useKeptState(
   untrack(() => ({ folder: status.folder, keep: `${status.last?.keep ?? DEFAULT_KEEP}` })),
 );
 // A backup continues after the user leaves the view.
-const run = useKeptState('backup', { isRunning: false, problem: '' });
+const run = useKept('backup', () => new Call());
 const { folder, keep } = $derived(form);
 
-const isFolderValid = $derived(/^([/\\]|[A-Za-z]:[/\\])/.test(folder));
+const platform = $derived(app.info?.platform ?? '');
+const isWindows = $derived(platform === 'win32');
+const isFolderValid = $derived(isAbsoluteOn(platform, folder));
 const isKeepValid = $derived(/^[1-9]\d{0,5}$/.test(keep));
-const plan = $derived({
-  program: status.program,
-  clusterId: cluster.id,
-  dataDir: app.info?.dataDir ?? '',
-  folder,
-  keep: Number(keep),
-});
+const schedule = $derived(
+  scheduleOn(platform, {
+    program: status.program,
+    clusterId: cluster.id,
+    dataDir: app.info?.dataDir ?? '',
+    folder,
+    keep: Number(keep),
+  }),
+);
 
 async function backUp(): Promise<void> {
-  run.isRunning = true;
-  run.problem = '';
-  try {
-    await client.call('backups.run', { clusterId: cluster.id, folder });
-    await onbackup();
-  } catch (error) {
-    run.problem = errorText(error);
-  } finally {
-    run.isRunning = false;
-  }
+  const input = { clusterId: cluster.id, folder };
+  const reload = onbackup;
+  const write = { action: 'backups.run', clusterId: input.clusterId } as const;
+  const result = await run.write(write, () => client.call('backups.run', input));
+  if (result.ok) await reload();
 }
 </script>
 
@@ -81,13 +81,20 @@ async function backUp(): Promise<void> {
   </Button>
   <span class="sm dim">{w('nowNote')}</span>
 </div>
-{#if run.problem !== ''}<p class="t-danger" role="alert">{run.problem}</p>{/if}
-{#if isFolderValid && isKeepValid}
-  <div class="line sm dim">
-    {w(isWindowsShell(app.shell) ? 'task' : 'cron')}
-    <CommandButton command={scheduleCommand(plan)} testid="backup-schedule" />
-  </div>
-  {#if cluster.user !== undefined}<p class="sm dim">{w('secrets')}</p>{/if}
+<CallError call={run} testid="backup-error" />
+{#if !status.isProgramStable}
+  <p class="sm dim" data-testid="backup-no-schedule">{w('noProgram')}</p>
+{:else if app.info !== null && isFolderValid && isKeepValid}
+  {#if schedule('cmd') === null}
+    <p class="sm dim" data-testid="backup-no-schedule">{w('noLine')}</p>
+  {:else}
+    <div class="line sm dim">
+      {w(isWindows ? 'task' : 'cron')}
+      <CommandButton command={schedule} testid="backup-schedule" />
+    </div>
+    {#if cluster.user !== undefined}<p class="sm dim">{w('secrets')}</p>{/if}
+    {#if cluster.via !== undefined && !isWindows}<p class="sm dim">{w('tunnel')}</p>{/if}
+  {/if}
 {/if}
 
 <style>

@@ -1,6 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { backupWords, restoreCommands, scheduleCommand } from './commands.ts';
+import {
+  backupWords,
+  isAbsoluteOn,
+  restoreCommands,
+  scheduleCommand,
+  scheduleOn,
+} from './commands.ts';
 
 const plan = { program: ['raftdeck'], clusterId: 'prod', dataDir: '/data', folder: '/b', keep: 7 };
 
@@ -15,8 +21,19 @@ it("passes an awkward folder through cron's escapes and sh unchanged", () => {
 
 it('offers no line that the scheduler would misread', () => {
   expect(scheduleCommand({ ...plan, folder: '/a\nb' })('bash')).toBeNull();
+  expect(scheduleCommand({ ...plan, folder: '/a\\\\b' })('bash')).toBeNull();
+  expect(scheduleCommand({ ...plan, folder: `/${'备'.repeat(330)}` })('bash')).toBeNull();
   expect(scheduleCommand({ ...plan, folder: "C:\\o'clock" })('cmd')).toBeNull();
   expect(scheduleCommand({ ...plan, folder: `C:\\${'x'.repeat(261)}` })('cmd')).toBeNull();
+});
+
+it("chooses the scheduler and the form of a path by the app's system", () => {
+  expect(scheduleOn('darwin', plan)('powershell')).toMatch(/^0 \* /);
+  expect(scheduleOn('win32', plan)('powershell')).toMatch(/^schtasks /);
+  expect(scheduleOn('win32', plan)('bash')).toBeNull();
+  const folders = ['/b', 'C:\\b', '\\\\nas\\b', '\\b', '~/b', 'b'];
+  expect(folders.filter((one) => isAbsoluteOn('linux', one))).toEqual(['/b']);
+  expect(folders.filter((one) => isAbsoluteOn('win32', one))).toEqual(['C:\\b', '\\\\nas\\b']);
 });
 
 it('quotes a Windows path with spaces inside the task', () => {

@@ -4,6 +4,8 @@ import { inShell, type ShellText } from '#lib/code/command.ts';
 
 /** The limit of schtasks for the command of a task. */
 const MAX_TASK_CHARS = 261;
+/** Debian's cron rejects a longer command. */
+const MAX_CRON_BYTES = 998;
 /** Far more revisions than a cluster writes between two backups. */
 const REVISION_BUMP = 1_000_000_000;
 
@@ -37,13 +39,30 @@ export function scheduleCommand(plan: BackupPlan): ShellText {
   };
 }
 
-/** cron runs /bin/sh, which may lack $'…', and takes an unescaped % as the end of the command. */
+/** Returns the command for the scheduler of the app's system, which the user's choice of shell does not change. */
+export function scheduleOn(platform: string, plan: BackupPlan): ShellText {
+  const command = scheduleCommand(plan);
+  if (platform !== 'win32') return () => command('bash');
+  // Git Bash would rewrite the flags of schtasks as paths.
+  return (shell) => (isWindowsShell(shell) ? command(shell) : null);
+}
+
+/** A scheduler has its own working folder and, on Windows, its own current drive. */
+export function isAbsoluteOn(platform: string, folder: string): boolean {
+  return platform === 'win32' ? /^([A-Za-z]:[/\\]|[/\\]{2})/.test(folder) : folder.startsWith('/');
+}
+
+/**
+ * cron runs /bin/sh, which may lack $'…', and takes an unescaped % as the end of the command. Some versions also turn
+ * two backslashes into one.
+ */
 function cronLine(words: readonly string[]): string | null {
   const isPortable = (word: string) =>
-    !commandFor('bash', { words: [word] })?.startsWith("$'") && !word.includes('\\%');
+    !commandFor('bash', { words: [word] })?.startsWith("$'") && !/\\[%\\]/.test(word);
   const line = commandFor('bash', { words });
   if (line === null || !words.every(isPortable)) return null;
-  return `0 * * * * ${line.replaceAll('%', '\\%')}`;
+  const escaped = line.replaceAll('%', '\\%');
+  return new TextEncoder().encode(escaped).length > MAX_CRON_BYTES ? null : `0 * * * * ${escaped}`;
 }
 
 type Source = Pick<BackupContents, 'members' | 'etcdVersion' | 'hasChecksum'>;

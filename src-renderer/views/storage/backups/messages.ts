@@ -21,6 +21,12 @@ const en = {
   task: 'To back up once a day, also after the computer slept, create a scheduled task:',
   secrets:
     'While the app is closed, the job needs ETCDCTL_PASSWORD or RAFTDECK_PASSPHRASE_FILE in its environment.',
+  tunnel:
+    'While the app is closed, cron has no SSH agent and only a minimal PATH. Set the variables that the tunnel needs in the crontab.',
+  noProgram:
+    'This copy of Raftdeck runs from a temporary location, as an AppImage or npx does, so a scheduler cannot start it. To schedule backups, install Raftdeck from a system package or with npm install -g.',
+  noLine:
+    'The scheduler cannot run this command, because its paths are too long or contain special characters. Choose a simpler folder, or schedule a script that runs raftdeck backup.',
   restoreLocal: 'Restore the backup as a new local cluster:',
   restoreSteps:
     'To restore into etcd, stop every member and copy the backup to each host. Run the member’s command there, and start etcd with the new data folder. Writes made after the backup are lost.',
@@ -60,6 +66,12 @@ const zh: Translation<typeof en> = {
   cron: '要每天备份一次（休眠后会补做），请用 crontab -e 添加此行：',
   task: '要每天备份一次（休眠后会补做），请创建计划任务：',
   secrets: '应用关闭时，定时任务需要环境变量 ETCDCTL_PASSWORD 或 RAFTDECK_PASSPHRASE_FILE。',
+  tunnel:
+    '应用关闭时，cron 没有 SSH 代理，PATH 也只有最基本的目录。请在 crontab 中设置隧道所需的变量。',
+  noProgram:
+    '此 Raftdeck 从临时位置运行（如 AppImage 或 npx），调度程序无法启动它。要定时备份，请通过系统安装包或 npm install -g 安装 Raftdeck。',
+  noLine:
+    '路径过长或含有特殊字符，调度程序无法运行此命令。请选择更简单的文件夹，或改为定时运行一个调用 raftdeck backup 的脚本。',
   restoreLocal: '将备份恢复为新的本地集群：',
   restoreSteps:
     '要恢复到 etcd，请停止所有成员，并将备份复制到每台主机。在主机上运行该成员的命令，然后使用新的数据目录启动 etcd。备份之后的写入将会丢失。',

@@ -1,5 +1,6 @@
 /** Finds the completions of a partly typed command line, from the command definitions and the saved clusters. */
 import type { Argument, Command, Option } from 'commander';
+import { expandHome } from '#base/fs/home.ts';
 import { hasHidden } from '#contract/escapes.ts';
 import { ALL_PROFILE_FILES, readProfiles } from '#services/clusters/connections/profiles.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
@@ -15,16 +16,30 @@ interface Position {
   dataDir: string | undefined;
 }
 
+/**
+ * Normalizes the words of a script. fish passes the last word as it was typed, PowerShell passes a space for an empty
+ * one, and the bash script of 0.4.0 splits --flag=value into three words.
+ */
+export function plainWords(words: readonly string[]): string[] {
+  const last = (words.at(-1) ?? '').replace(/^[ =]$|^["']|\\(?=.)/g, '');
+  return [...words.slice(0, -1).filter((word) => word !== '='), last];
+}
+
 /** The last word is the one being typed. */
 export async function candidatesFor(program: Command, words: readonly string[]): Promise<string[]> {
-  // bash splits --flag=value into three words, and passes the quotes and backslashes as they were typed.
-  const typed = words.filter((word, i) => word !== '=' || i === words.length - 1);
-  const last = (typed.at(-1) ?? '').replace(/^[ =]$|^["']|\\(?=.)/g, '');
+  const last = words.at(-1) ?? '';
   const [, flag] = /^(--[\w-]+)=/.exec(last) ?? [];
-  const before = [...typed.slice(0, -1), ...(flag === undefined ? [] : [flag])];
+  const before = [
+    ...words.slice(0, -1).flatMap(withoutEquals),
+    ...(flag === undefined ? [] : [flag]),
+  ];
   const values = before.includes('--') ? [] : await valuesAt(positionAfter(program, before), last);
   const all = values.map((value) => (flag === undefined ? value : `${flag}=${value}`));
   return [...new Set(all)].filter((one) => one.startsWith(last) && !hasHidden(one));
+}
+
+function withoutEquals(word: string): string[] {
+  return /^(--[\w-]+)=(.*)$/.exec(word)?.slice(1) ?? [word];
 }
 
 function positionAfter(program: Command, words: readonly string[]): Position {
@@ -37,7 +52,7 @@ function positionAfter(program: Command, words: readonly string[]): Position {
   for (const word of words) {
     const { command, option } = position;
     position.option = undefined;
-    if (option?.long === '--data-dir') position.dataDir = word;
+    if (option?.long === '--data-dir') position.dataDir = expandHome(word);
     if (option !== undefined) continue;
     const below = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
     if (below !== undefined) position.command = below;
@@ -77,5 +92,6 @@ async function valuesOf(slot: Option | Argument, position: Position): Promise<re
   const group = command.parent?.parent ? command.parent.name() : command.name();
   const isLocalOnly = ['clusters', 'nodes', 'fault'].includes(group) && command.name() !== 'status';
   const remote = isLocalOnly ? [] : ((await readProfiles(dataDir, ALL_PROFILE_FILES)) ?? []);
-  return [...(group === 'connections' ? [] : clusters), ...remote].map((one) => one.name);
+  const isRemoteOnly = group === 'connections' && name !== 'distinct-from';
+  return [...(isRemoteOnly ? [] : clusters), ...remote].map((one) => one.name);
 }

@@ -15,8 +15,8 @@ const SCRIPTS = {
   local candidate
   COMPREPLY=()
   while IFS= read -r candidate; do
-    COMPREPLY+=("$(printf %q "$candidate")")
-  done < <("$1" __complete -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+    COMPREPLY+=("$candidate")
+  done < <("$1" __complete --bash -- "\${COMP_LINE:0:COMP_POINT}" "$2" 2>/dev/null)
 }
 complete -o default -F _raftdeck raftdeck
 `,
@@ -71,9 +71,15 @@ export function addCompletion(
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')
-    .action(async (words: string[]) => {
-      const { candidatesFor } = await import('./completion.ts');
-      output.out((await candidatesFor(program, words)).map((one) => `${one}\n`).join(''));
+    .option('--bash', 'the words are the line up to the cursor, and the piece that bash replaces')
+    .action(async (words: string[], { bash }: { bash?: true }) => {
+      const { candidatesFor, plainWords } = await import('./completion.ts');
+      const { bashReplies } = await import('./bash-completion.ts');
+      const [line = '', piece = ''] = words;
+      const replies = bash
+        ? bashReplies(program, line, piece)
+        : candidatesFor(program, plainWords(words));
+      output.out((await replies).map((one) => `${one}\n`).join(''));
       report(EXIT_OK);
     });
 }

@@ -1,14 +1,16 @@
 import { createReadStream } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { readAtMost } from '../read-input.ts';
 
 /** More than any valid input, so that a wrong file fails quickly. */
 const MAX_BYTES = 4 * 1024 * 1024;
 
 /** Reads a small file, or standard input for `-`. Windows PowerShell writes UTF-16, and Notepad may add a BOM. */
 export async function readTextFile(file: string): Promise<string> {
-  const source = file === '-' ? process.stdin : createReadStream(file, { end: MAX_BYTES });
-  const bytes = await buffer(source).catch((error: unknown) => {
+  const source = file === '-' ? process.stdin : createReadStream(file);
+  const name = file === '-' ? 'standard input' : file;
+  const bytes = await readAtMost(source, MAX_BYTES, name).catch((error: unknown) => {
+    if (error instanceof CodedError) throw error;
     throw new CodedError('FileUnreadable', errorMessage(error));
   });
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];

@@ -1,9 +1,10 @@
 /** Implements `raftdeck keys put`. */
 
-import { buffer } from 'node:stream/consumers';
-import { CodedError } from '#base/errors.ts';
+import { CallError } from '../../control/client.ts';
+import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { readAtMost } from '../read-input.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';
 import { jsonLine } from './read.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
@@ -18,9 +19,6 @@ export interface PutFlags extends ClusterFlags, EscapeOptions {
   ifRev?: number;
 }
 
-/** After these errors the key was certainly not written. */
-const REFUSALS = ['Conflict', 'PermissionDenied', 'TooLarge', 'InvalidArgument'];
-
 /** Without a value argument, writes standard input byte for byte. */
 export async function putKey(
   word: string,
@@ -29,7 +27,10 @@ export async function putKey(
   output: Output,
 ): Promise<number> {
   const key = parseArgument(word, flags);
-  const bytes = value === undefined ? await buffer(process.stdin) : parseArgument(value, flags);
+  const bytes =
+    value === undefined
+      ? await readAtMost(process.stdin, MAX_PUT_BYTES, 'standard input')
+      : parseArgument(value, flags);
   const { ttl } = flags;
   return withCluster(flags, output, async (target) => {
     const { client, clusterId } = target;
@@ -47,8 +48,8 @@ export async function putKey(
       ...(ifRev === undefined ? {} : { expectModRevision: ifRev }),
     };
     const { revision } = await client.call('keys.put', input).catch(async (error: unknown) => {
-      // After any other error the key may have been written, and revoking the lease would delete it.
-      if (granted !== null && error instanceof CodedError && REFUSALS.includes(error.code)) {
+      // After any other outcome the key may have been written, and revoking the lease would delete it.
+      if (granted !== null && error instanceof CallError && error.outcome === 'notApplied') {
         await client.call('leases.revoke', { clusterId, ids: [granted.id] }).catch(() => {});
       }
       throw error;

@@ -21,7 +21,7 @@ export class ClusterStartup {
   }
 
   /**
-   * Creates the three-node cluster "dev" if there is no local cluster, then starts the clusters that `which` selects.
+   * Creates the three-node cluster "dev" if no cluster or connection is saved, then starts the clusters that `which` selects.
    * Nodes that are already running are never stopped.
    */
   startDefault(which: Settings['startClusters']): Promise<void> {
@@ -52,9 +52,9 @@ export class ClusterStartup {
   }
 
   async #createDefault(): Promise<void> {
-    const { registry, engine } = this.#context;
+    const { registry, engine, profiles } = this.#context;
     const { clusters, broken } = await registry.list();
-    if (clusters.length + broken.length > 0) return;
+    if (clusters.length + broken.length + profiles.list().length > 0) return;
     const definition =
       engine === undefined
         ? await registry.createDefault()

@@ -33,16 +33,16 @@ export const clustersMessage = defineMessages('clusters', {
     zh: '{name} 与已标记为只读的 {saved} 的集群 ID 相同',
   },
   sameIdReadOnlyHint: {
-    en: 'Allow writes in the menu of {saved}. If this is a different cluster, choose "Treat as a separate cluster" in its menu, or add --distinct-from {id} to a keys command.',
-    zh: '请在 {saved} 的菜单中允许写入。如果这是另一个集群，请在其菜单中选择“视为独立集群”，或在 keys 命令中添加 --distinct-from {id}。',
+    en: 'Allow writes in the menu of {saved}. If this is a different cluster, choose "Treat as a separate cluster" in its menu, or add --distinct-from {id} to a keys command or to raftdeck connections edit.',
+    zh: '请在 {saved} 的菜单中允许写入。如果这是另一个集群，请在其菜单中选择“视为独立集群”，或在 keys 命令或 raftdeck connections edit 中添加 --distinct-from {id}。',
   },
   sameIdGuarded: {
     en: '{name} has the same cluster ID as {saved}, which requires its name as confirmation',
     zh: '{name} 与 {saved} 的集群 ID 相同，后者要求输入其名称进行确认',
   },
   sameIdGuardedHint: {
-    en: 'To confirm, add --confirm with the name {saved}. If this is a different cluster, add --distinct-from {id} to a keys command.',
-    zh: '如需确认，请添加 --confirm 和名称 {saved}。如果这是另一个集群，请在 keys 命令中添加 --distinct-from {id}。',
+    en: 'To confirm, add --confirm with the name {saved}. If this is a different cluster, add --distinct-from {id} to a keys command or to raftdeck connections edit.',
+    zh: '如需确认，请添加 --confirm 和名称 {saved}。如果这是另一个集群，请在 keys 命令或 raftdeck connections edit 中添加 --distinct-from {id}。',
   },
   confirmationRequired: {
     en: '{name} requires its name as confirmation',

@@ -91,6 +91,18 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
     },
   );
 
+  it('identifies the cluster behind the tunnel before it runs etcdctl', inFull, async () => {
+    const cluster = await TestCluster.start({ engine: 'etcd' });
+    onTestFinished(() => cluster.dispose());
+    const { run, etcdctl } = await shell();
+    const at = `--endpoints ${cluster.at(0).clientUrl} --no-test`;
+    await run(`connections add prod ${at} --read-only`);
+    await run(`connections add far ${at} --ssh bastion`);
+    const stderr = expect.stringContaining('same cluster ID as prod');
+    expect(await etcdctl('put k v')).toMatchObject({ code: 125, stderr });
+    expect((await etcdctl('put k v', '--confirm prod ')).stdout).toBe('OK\n');
+  });
+
   it('verifies the server name, passes the login to the command, and removes the key file', async () => {
     const etcd = await SecureEtcd.start();
     onTestFinished(() => etcd.dispose());

@@ -2,9 +2,11 @@
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { inCluster, nodeName, none } from '../fields.ts';
+import { clusterId, inCluster, nodeName, none } from '../fields.ts';
 import { clusterName, requiresFreeName } from './local.ts';
 import type { ClusterSummary, ProtectedCluster } from './summary.ts';
+
+export const MAX_DISTINCT_FROM = 200;
 
 export const CLUSTER_CALLS = {
   'clusters.list': {
@@ -40,17 +42,34 @@ export const CLUSTER_CALLS = {
     effect: 'app',
     needs: 'live',
   },
-  /** Exempts a connection from the protections of others that have the same etcd cluster ID. */
+  /** Exempts a connection from the protections of all others that have the same etcd cluster ID, or of none. */
   'clusters.setDistinct': {
     input: inCluster({ isDistinct: z.boolean() }),
     output: gives<ClusterSummary>(),
     effect: 'app',
     needs: 'live',
   },
+  /** Exempts a saved connection from the protections of exactly these clusters. Throws NotFound. */
+  'clusters.setDistinctFrom': {
+    input: inCluster({ others: z.array(clusterId).max(MAX_DISTINCT_FROM) }),
+    output: gives<ClusterSummary>(),
+    effect: 'app',
+    needs: 'etcd',
+  },
   'clusters.protected': {
     input: z.object({}).strict(),
     output: gives<ProtectedCluster[]>(),
     effect: 'app',
+  },
+  /**
+   * Asks each address for its cluster ID, over a new connection. This needs neither a login nor a quorum, and an
+   * address that does not respond is not an error.
+   */
+  'clusters.identify': {
+    input: inCluster({}),
+    output: gives<Identification>(),
+    effect: 'read',
+    needs: 'etcd',
   },
   'clusters.unguard': {
     input: inCluster({}),
@@ -133,6 +152,18 @@ export const CLUSTER_STREAMS = {
     effect: 'app',
   },
 } as const satisfies Calls;
+
+export interface Identification {
+  /** The distinct etcd cluster IDs that the addresses reported, in hex. */
+  etcdIds: string[];
+  /** The addresses that did not respond, or did not reveal their cluster. */
+  unidentified: string[];
+  /** Set if two addresses lead to different clusters. */
+  conflict?: string | undefined;
+  isKine: boolean;
+  /** The other protected connections whose protections apply if they have one of the IDs. */
+  protectedOthers: ProtectedCluster[];
+}
 
 export interface Removal {
   /** The cluster's folder, if some of its files could not be deleted. The next start retries them. */

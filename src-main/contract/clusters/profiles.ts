@@ -254,4 +254,6 @@ export interface ImportedProfiles {
   names: string[];
   /** The profiles whose password or pasted certificates must be entered again. */
   incomplete: string[];
+  /** The profiles that were distinct from a cluster that is missing or ambiguous here; absent if there are none. */
+  lostDistinctFrom?: string[];
 }

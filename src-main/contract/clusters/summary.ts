@@ -63,9 +63,13 @@ export interface ClusterTraits extends Omit<ClientSettings, 'endpoints'> {
   sharesProtectedId?: true;
   /** Set by the user: connections with the same ID lead to other clusters, so their protections do not apply. */
   isDistinct?: true;
+  /** Set by the user: the ids of the clusters whose protections do not apply; remote clusters only. */
+  distinctFrom?: string[];
   /** The colour and group in the cluster list; null for none. */
   color: ClusterColor | null;
   group: string | null;
+  /** The id under which browsers store the cluster's data, if that is not `id`. A new cluster never reuses it. */
+  storageId?: string | undefined;
   /** The client certificates, if TLS is enabled; local clusters only. */
   certificates?: ClientCertificates | undefined;
   /** Set while TLS and authentication are being enabled or disabled; local clusters only. */

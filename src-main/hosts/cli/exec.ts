@@ -4,7 +4,7 @@ import { CodedError } from '#base/errors.ts';
 import type { ClientAccess } from '#contract/clusters/client-access.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import { shellQuote } from './environment.ts';
+import { checkIdentity, requireOwnConfirmation } from './exec-protections.ts';
 import { type ClusterFlags, type Target, withCluster } from './keys/target/cluster.ts';
 import type { Output } from './output/output.ts';
 import { withChildCommand } from './run/child-command.ts';
@@ -19,26 +19,21 @@ export function execCommand(
   output: Output,
 ): Promise<number> {
   return withChildCommand(command, output, (child) => {
-    const onSaved = (cluster: ClusterSummary) => requireConfirmation(cluster, flags.confirm);
-    const connection = { ...flags, onSaved, isLong: true, runsUntilStopped: true };
-    return withCluster(connection, output, async (target) => {
+    let saved: ClusterSummary;
+    const onSaved = (cluster: ClusterSummary) => {
+      saved = cluster;
+      // A command that fails anyway must not contact the server.
+      if (flags.confirm === undefined) requireOwnConfirmation(cluster, flags);
+    };
+    const options = { onSaved, reportsIdentity: true, isLong: true, runsUntilStopped: true };
+    return withCluster({ ...flags, ...options }, output, async (target) => {
       child.starting.addEventListener('abort', () => target.client.close());
       child.starting.throwIfAborted();
-      return child.run(await environmentOf(await borrow(target, output)));
+      const env = await environmentOf(await borrow(target, output));
+      await checkIdentity(target, saved, flags, output);
+      return child.run(env);
     });
   });
-}
-
-/** Another program's requests cannot be checked, so any protection needs the cluster's name. kine is always read-only. */
-function requireConfirmation(cluster: ClusterSummary, confirm: string | undefined): void {
-  const { name, readOnly, guarded, sharesProtectedId, isDistinct } = cluster;
-  const isProtected = readOnly || guarded || (sharesProtectedId && !isDistinct);
-  if (confirm === name || !(isProtected || cluster.server === 'kine')) return;
-  throw new CodedError<ContractErrorCode>(
-    'Unconfirmed',
-    `${name} is protected, and Raftdeck cannot prevent another program from changing it`,
-    { hint: `to run the program anyway, add --confirm ${shellQuote(name)}` },
-  );
 }
 
 /** The settings stay valid until the client is closed. */

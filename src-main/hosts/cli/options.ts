@@ -46,7 +46,12 @@ export function addSelection(command: Command): Command {
 
 /** Also adds the flags that satisfy the cluster's protections. */
 export function addConnection(command: Command): Command {
-  return addSelection(command)
+  return addProtections(addSelection(command));
+}
+
+/** Adds the flags that satisfy the cluster's protections. */
+export function addProtections(command: Command): Command {
+  return command
     .option('--confirm <name>', CONFIRM_HELP)
     .option(
       '--distinct-from <cluster>',

@@ -5,7 +5,7 @@ import type { LeasesFlags } from './leases.ts';
 import {
   addConnection,
   addCredentials,
-  CONFIRM_HELP,
+  addProtections,
   DATA_DIR_HELP,
   ESCAPES_HELP,
   folder,
@@ -19,7 +19,8 @@ import type { RequestsFlags } from './requests.ts';
 const EXEC_HELP = `
 The program finds the cluster and the credentials in etcdctl's ETCDCTL_ variables. Behind a tunnel,
 they name local ports that exist until it exits. Raftdeck cannot check its requests, so a cluster
-that is read-only or requires confirmation needs --confirm.
+that is read-only or requires confirmation needs --confirm. So does a cluster that has the same ID
+as a protected one, or that does not respond while a protected one is saved.
 
 The exit code is that of the program, or 125 if the connection cannot be used, 126 if the program
 cannot be executed, and 127 if it is not found.
@@ -64,8 +65,7 @@ export function addExec(program: Command, output: Output, report: Report): void 
     .argument('<command>', 'the program to run', nonEmpty)
     .argument('[arguments...]', 'its arguments')
     .requiredOption('--cluster <cluster>', 'id or name of a saved cluster', nonEmpty);
-  addCredentials(command)
-    .option('--confirm <name>', CONFIRM_HELP)
+  addProtections(addCredentials(command))
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .passThroughOptions()
     .addHelpText('after', EXEC_HELP)

@@ -102,6 +102,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       marks: { readOnly, guarded, distinct },
       appearances: await ClusterAppearances.open(dataDir, logger),
       workspace: await Workspace.open(dataDir, logger),
+      protectedElsewhere: options.protectedElsewhere,
       logger,
       times,
       ...(launcher === undefined ? {} : { launcher }),

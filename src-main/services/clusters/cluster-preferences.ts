@@ -1,7 +1,9 @@
+import type { Distinctions } from '#contract/clusters/distinct.ts';
 import type { ClusterSummary, ClusterTraits } from '#contract/clusters/summary.ts';
 import type { ClusterMarks } from '../session/protection.ts';
 import type { ClusterAppearance, ClusterAppearances } from './cluster-appearances.ts';
 import type { ClusterSet } from './cluster-set.ts';
+import type { RemoteProfiles } from './connections/profiles.ts';
 import type { Workspace } from './workspace.ts';
 
 export interface Marks {
@@ -10,7 +12,7 @@ export interface Marks {
   distinct: ClusterMarks;
 }
 
-type Protections = Pick<ClusterTraits, 'readOnly' | 'guarded' | 'isDistinct' | 'sharesProtectedId'>;
+type Protections = Pick<ClusterTraits, 'readOnly' | 'guarded' | 'sharesProtectedId'> & Distinctions;
 
 /** The user's settings that apply to local and remote clusters alike: protection, colour, group, order and workspace. */
 export class ClusterPreferences {
@@ -18,13 +20,16 @@ export class ClusterPreferences {
   readonly #clusters: ClusterSet;
   readonly #marks: Marks;
   readonly #appearances: ClusterAppearances;
+  readonly #profiles: RemoteProfiles;
 
   constructor(
     clusters: ClusterSet,
     marks: Marks,
     appearances: ClusterAppearances,
     workspace: Workspace,
+    profiles: RemoteProfiles,
   ) {
+    this.#profiles = profiles;
     this.workspace = workspace;
     this.#clusters = clusters;
     this.#marks = marks;
@@ -35,18 +40,22 @@ export class ClusterPreferences {
     const { readOnly, guarded, distinct } = this.#marks;
     const protections: Protections = { readOnly: readOnly.has(id), guarded: guarded.has(id) };
     if (distinct.has(id)) protections.isDistinct = true;
-    if (this.#sharesProtectedId(id)) protections.sharesProtectedId = true;
+    const distinctFrom = this.#profiles.distinctFrom(id);
+    if (distinctFrom.length > 0) protections.distinctFrom = distinctFrom;
+    if (this.#sharesProtectedId(id, [id, ...distinctFrom])) protections.sharesProtectedId = true;
     return { ...protections, ...this.#appearances.of(id) };
   }
 
-  #sharesProtectedId(id: string): boolean {
+  #sharesProtectedId(id: string, ignored: readonly string[]): boolean {
     const { readOnly, guarded } = this.#marks;
     const all = this.#clusters.all();
     const etcdId = all.find((one) => one.id === id)?.etcdId;
     if (etcdId === undefined) return false;
     return all.some(
       (one) =>
-        one.id !== id && one.etcdId === etcdId && (readOnly.has(one.id) || guarded.has(one.id)),
+        !ignored.includes(one.id) &&
+        one.etcdId === etcdId &&
+        (readOnly.has(one.id) || guarded.has(one.id)),
     );
   }
 
@@ -54,6 +63,13 @@ export class ClusterPreferences {
     const cluster = this.#clusters.connection(id);
     await this.#marks[kind].set(id, isMarked);
     return this.#clusters.changed(cluster);
+  }
+
+  /** Clearing the mark also clears the list of single clusters, so that all protections apply again. */
+  async setDistinct(id: string, isDistinct: boolean): Promise<ClusterSummary> {
+    const hasList = this.#profiles.distinctFrom(id).length > 0;
+    if (!isDistinct && hasList) await this.#profiles.setDistinctFrom(id, []);
+    return this.mark(id, 'distinct', isDistinct);
   }
 
   async setAppearance(id: string, appearance: ClusterAppearance): Promise<ClusterSummary> {

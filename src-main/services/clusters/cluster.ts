@@ -85,7 +85,8 @@ export class Cluster implements Disposable {
   readonly #identity: ClusterIdentity;
   /** The endpoints that the user entered. Those of a remote cluster can be edited. */
   #endpoints: string[];
-  #survey: Promise<Survey> | null = null;
+  /** The last probe of the addresses, and the ID of another connection that it was made for. */
+  #probe: { comparedId: bigint | undefined; survey: Promise<Survey> } | null = null;
   readonly #disposables = new DisposableStore();
 
   private constructor(
@@ -237,7 +238,7 @@ export class Cluster implements Disposable {
   ): void {
     if (clusterId !== this.#identity.clusterId) this.storage.forgetHistory();
     this.#identity.reset(clusterId);
-    this.#survey = null;
+    this.#probe = null;
     this.#endpoints = endpoints.map((endpoint) => parseEndpoint(endpoint).url);
     this.#access.replace(settings);
     this.#reconnect();
@@ -250,18 +251,29 @@ export class Cluster implements Disposable {
 
   /**
    * Returns the last seen ID and those that the addresses report, because the saved ID is outdated after a restore.
-   * A remote cluster is probed only once, without a login, and never through a tunnel, which could prompt the user.
+   * A remote cluster is probed without a login, and never through a tunnel, which could prompt the user. The probe is
+   * reused while `comparedId` stays the same, so that an unreachable cluster does not delay every write to another.
    */
-  async possibleIds(): Promise<bigint[]> {
+  async possibleIds(comparedId?: bigint): Promise<bigint[]> {
     const { supervisor, etcdId } = this;
-    if (supervisor !== null) {
-      if (etcdId !== undefined) return [etcdId];
-      this.#survey = surveyAddresses(runningNodes(supervisor), this.#access);
-    } else if (this.description.via === undefined) {
-      this.#survey ??= surveyAddresses(this.#endpoints, this.#access);
+    if (supervisor !== null && etcdId !== undefined) return [etcdId];
+    const isReused = comparedId !== undefined && this.#probe?.comparedId === comparedId;
+    if (this.description.via === undefined && (supervisor !== null || !isReused)) {
+      this.#probe = { comparedId, survey: surveyAddresses(this.lender().endpoints, this.#access) };
     }
-    const reported = (await this.#survey)?.clusterIds.values() ?? [];
+    const reported = (await this.#probe?.survey)?.clusterIds.values() ?? [];
     return [...new Set([etcdId ?? 0n, ...reported])].filter((id) => id !== 0n);
+  }
+
+  /** Identifies each address over a new connection, and records a changed ID as a call to that address would. */
+  async survey(): Promise<Survey> {
+    const { endpoints, via } = this.lender();
+    // Opening a tunnel can take longer than the survey waits.
+    if (via !== undefined) await this.etcd.identify();
+    const survey = await surveyAddresses(endpoints, this.#access);
+    const named = [...survey.clusterIds].filter(([, id]) => id !== 0n);
+    await Promise.allSettled(named.map(([url, id]) => this.#identity.admit(url, id)));
+    return survey;
   }
 
   /** Reconnects after the machine has slept, because connections to other hosts may have died silently. */

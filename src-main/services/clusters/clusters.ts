@@ -19,6 +19,7 @@ import { RemoteProfiles } from './connections/profiles.ts';
 import { pauseLeaseExpiry } from './lease-expiry.ts';
 import { type ExtraSettings, LocalClusters } from './local-clusters.ts';
 import { OpenedSnapshots } from './opened-snapshots.ts';
+import type { ProtectedElsewhere } from './protected-clusters.ts';
 import { RemoteClusters } from './remote-clusters.ts';
 import { RunState } from './run-state.ts';
 import type { ProfileSecrets, SecretsOptions } from './secrets/profile-secrets.ts';
@@ -30,6 +31,7 @@ export interface ClustersOptions extends ClusterEnvironment, SecretsOptions {
   marks: Marks;
   appearances: ClusterAppearances;
   workspace: Workspace;
+  protectedElsewhere?: ProtectedElsewhere;
 }
 
 /** The entry point to all clusters of the app. It assembles the parts that do the work, and shuts them down in order. */
@@ -43,6 +45,7 @@ export class ClustersService {
   readonly logins: ClusterLogins;
   readonly secrets: ProfileSecrets;
   readonly ssh: Ssh;
+  readonly protectedElsewhere: ProtectedElsewhere;
   readonly #clusters: ClusterSet;
 
   private constructor(
@@ -58,6 +61,7 @@ export class ClustersService {
       options.marks,
       options.appearances,
       options.workspace,
+      profiles,
     );
     const logins = new ClusterLogins(profiles, (id) => clusters.get(id));
     const idLock = new Sequencer();
@@ -71,6 +75,7 @@ export class ClustersService {
     this.logins = logins;
     this.secrets = profiles.secrets;
     this.ssh = ssh;
+    this.protectedElsewhere = options.protectedElsewhere;
     this.#clusters = clusters;
   }
 

@@ -7,7 +7,7 @@ import { type ClusterLookup, done, type FeatureHandlers } from '../session/featu
 import type { ClustersService } from './clusters.ts';
 import { connectedClients } from './connected-clients.ts';
 import { inspectEngine } from './new-cluster.ts';
-import { listProtected } from './protected-clusters.ts';
+import { identifyAddresses, listProtected } from './protected-clusters.ts';
 
 type Prefix =
   | 'cluster'
@@ -51,8 +51,10 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'clusters.arrange': (input) => done(preferences.arrange(input.clusterIds)),
       'clusters.dismissReplacement': (input) => remote.dismissReplacement(input.clusterId),
       'clusters.guard': (input) => preferences.mark(input.clusterId, 'guarded', true),
-      'clusters.setDistinct': (input) =>
-        preferences.mark(input.clusterId, 'distinct', input.isDistinct),
+      'clusters.setDistinct': (input) => preferences.setDistinct(input.clusterId, input.isDistinct),
+      'clusters.setDistinctFrom': (input) => remote.setDistinctFrom(input.clusterId, input.others),
+      'clusters.identify': ({ clusterId }) =>
+        identifyAddresses(clusters.get(clusterId), clusters.all(), clusters.protectedElsewhere),
       'clusters.protected': () => listProtected(clusters.all()),
       'clusters.unguard': (input) => preferences.mark(input.clusterId, 'guarded', false),
       'clusters.remove': (input) => clusters.remove(input.clusterId, input.deleteData),

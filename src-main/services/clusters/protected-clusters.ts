@@ -1,34 +1,75 @@
 /** Finds the read-only and guarded connections that lead to the same cluster as another connection. */
 import { idToHex } from '#base/bytes.ts';
+import type { Identification } from '#contract/clusters/clusters.ts';
+import { isDistinctFrom } from '#contract/clusters/distinct.ts';
 import type { ProtectedCluster } from '#contract/clusters/summary.ts';
 import { RemoteError } from '#remote/errors.ts';
+import { KINE_CLUSTER_ID } from '#remote/kine/kine.ts';
 import type { Cluster } from './cluster.ts';
 
-export function listProtected(clusters: readonly Cluster[]): Promise<ProtectedCluster[]> {
-  const marked = clusters.filter(
-    ({ kind, description }) => kind !== 'snapshot' && (description.readOnly || description.guarded),
-  );
+/** Lists the protected connections of another data folder. */
+export type ProtectedElsewhere = (() => Promise<ProtectedCluster[]>) | undefined;
+
+/** See `Cluster.possibleIds` for `comparedId`. */
+export function listProtected(
+  clusters: readonly Cluster[],
+  comparedId?: bigint,
+): Promise<ProtectedCluster[]> {
   return Promise.all(
-    marked.map(async (cluster) => {
+    clusters.filter(isProtected).map(async (cluster) => {
       const { name, readOnly, guarded } = cluster.description;
-      const etcdIds = (await cluster.possibleIds()).map(idToHex);
+      const etcdIds = (await cluster.possibleIds(comparedId)).map(idToHex);
       return { id: cluster.id, name, readOnly, guarded, etcdIds };
     }),
   );
 }
 
-/** `elsewhere` lists those of another data folder. Throws if the cluster must be identified but does not respond. */
+/** Throws if the cluster must be identified but does not respond. */
 export async function protectedWithSameId(
   clusterId: string,
   clusters: readonly Cluster[],
-  elsewhere?: () => Promise<ProtectedCluster[]>,
+  elsewhere?: ProtectedElsewhere,
 ): Promise<ProtectedCluster[]> {
   const cluster = clusters.find(({ id }) => id === clusterId);
-  if (cluster === undefined || cluster.description.isDistinct) return [];
-  const others = await (elsewhere?.() ?? listProtected(clusters.filter((one) => one !== cluster)));
-  if (others.length === 0) return [];
-  const ids = (await currentIds(cluster)).map(idToHex);
-  return others.filter(({ etcdIds }) => etcdIds.some((id) => ids.includes(id)));
+  if (cluster === undefined) return [];
+  const here = protectedOthers(cluster, clusters);
+  const there = await elsewhere?.();
+  if ((there ?? here).length === 0) return [];
+  const ids = await currentIds(cluster);
+  const others = there ?? (await listProtected(here, ids[0]));
+  return others.filter(({ etcdIds }) => ids.some((id) => etcdIds.includes(idToHex(id))));
+}
+
+/** Reports where the addresses of a connection lead now, for a client whose requests cannot be checked. */
+export async function identifyAddresses(
+  cluster: Cluster,
+  clusters: readonly Cluster[],
+  elsewhere?: ProtectedElsewhere,
+): Promise<Identification> {
+  const [{ clusterIds, conflict }, others] = await Promise.all([
+    cluster.survey(),
+    elsewhere?.() ?? listProtected(protectedOthers(cluster, clusters)),
+  ]);
+  const ids = [...new Set(clusterIds.values())].filter((id) => id !== 0n);
+  return {
+    etcdIds: ids.map(idToHex),
+    unidentified: cluster.lender().endpoints.filter((url) => !clusterIds.get(url)),
+    conflict: conflict?.message,
+    isKine: ids.includes(KINE_CLUSTER_ID),
+    protectedOthers: others,
+  };
+}
+
+function isProtected({ kind, description }: Cluster): boolean {
+  return kind !== 'snapshot' && (description.readOnly || description.guarded);
+}
+
+/** Returns the other protected connections, except those that the user has declared to be different clusters. */
+function protectedOthers(cluster: Cluster, clusters: readonly Cluster[]): Cluster[] {
+  const { description } = cluster;
+  return clusters.filter(
+    (one) => one !== cluster && !isDistinctFrom(description, one.id) && isProtected(one),
+  );
 }
 
 async function currentIds(cluster: Cluster): Promise<bigint[]> {

@@ -92,6 +92,18 @@ export class RemoteClusters {
     });
   }
 
+  /** Throws NotFound. */
+  setDistinctFrom(id: string, others: readonly string[]): Promise<ClusterSummary> {
+    const { clusters, profiles, idLock } = this.#context;
+    return idLock.take(async () => {
+      await profiles.setDistinctFrom(
+        id,
+        others.map((other) => clusters.get(other).id),
+      );
+      return clusters.changed(clusters.get(id));
+    });
+  }
+
   dismissReplacement(id: string): ClusterSummary {
     const cluster = this.#context.clusters.get(id);
     this.#clusterIds.set(id, this.#clusterIds.get(id));
@@ -106,10 +118,12 @@ export class RemoteClusters {
   }
 
   export(): CallOutput<'profiles.export'> {
+    const nameOf = (id: string) => this.#context.clusters.find(id)?.name ?? [];
     const profiles = this.#context.profiles.list().map((profile) => {
       const { readOnly, guarded } = this.#context.preferences.of(profile.id);
       // Earlier releases reject unknown fields, so they can still import unprotected connections.
-      return { ...profile, readOnly: readOnly || undefined, guarded: guarded || undefined };
+      const marks = { readOnly: readOnly || undefined, guarded: guarded || undefined };
+      return { ...profile, ...marks, distinctFrom: profile.distinctFrom?.flatMap(nameOf) };
     });
     return { text: profilesAsFile(profiles), count: profiles.length };
   }
@@ -120,20 +134,38 @@ export class RemoteClusters {
   }
 
   async #import(text: string): Promise<ImportedProfiles> {
-    const names = new Set(this.#context.clusters.connections().map(({ name }) => name));
-    const { profiles, incomplete } = profilesFromFile(text, names);
-    const { preferences, profiles: saved } = this.#context;
+    const { clusters, preferences, profiles: saved } = this.#context;
+    const existing = clusters.connections();
+    const taken = new Set(existing.map(({ name }) => name));
+    const { profiles, incomplete, namesInFile } = profilesFromFile(text, taken);
     saved.requireCapacity(profiles.length);
     for (const profile of profiles) saved.settingsOf(profile, undefined);
-    for (const { readOnly, guarded, ...profile } of profiles) {
-      const { id } = this.#open(await saved.add(profile));
+    const added: { id: string; name: string; distinctFrom: string[] }[] = [];
+    for (const { readOnly, guarded, distinctFrom = [], ...profile } of profiles) {
+      const { id, name } = this.#open(await saved.add(profile));
+      added.push({ id, name, distinctFrom });
       // Both marks take effect in the tick in which the connection appears.
       await Promise.all([
         readOnly && preferences.mark(id, 'readOnly', true),
         guarded && preferences.mark(id, 'guarded', true),
       ]);
     }
-    return { names: profiles.map((profile) => profile.name), incomplete };
+    // A name refers to a connection of the same file if there is one, even if that has been renamed.
+    const idOf = (name: string): string | [] => {
+      const [first, second] = namesInFile.includes(name)
+        ? added.filter((_, i) => namesInFile[i] === name)
+        : existing.filter((one) => one.name === name);
+      return first !== undefined && second === undefined ? first.id : [];
+    };
+    const lost: string[] = [];
+    for (const { id, name, distinctFrom } of added.filter((one) => one.distinctFrom.length > 0)) {
+      const others = distinctFrom.flatMap(idOf);
+      if (others.length < distinctFrom.length) lost.push(name);
+      await saved.setDistinctFrom(id, others);
+      clusters.changed(clusters.connection(id));
+    }
+    const names = added.map(({ name }) => name);
+    return { names, incomplete, ...(lost.length > 0 ? { lostDistinctFrom: lost } : {}) };
   }
 
   async testEndpoints(input: CallParsed<'clusters.testEndpoints'>): Promise<EndpointTest[]> {

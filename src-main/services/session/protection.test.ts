@@ -32,6 +32,7 @@ const PROTECTED: Readonly<Record<string, Protection>> = {
   both: { ...LOCAL, name: 'Both', readOnly: true, guarded: true },
   far: { ...REMOTE, name: 'Far', readOnly: false, guarded: false },
   alias: { ...LOCAL, name: 'Alias', readOnly: false, guarded: false },
+  temporary: { ...LOCAL, name: 'Temporary', readOnly: false, guarded: false, throwAway: true },
   file: { kind: 'snapshot', engine: null, name: 'a.db', readOnly: false, guarded: false },
   farProd: { ...REMOTE, name: 'Far', readOnly: true, guarded: false },
 };
@@ -40,7 +41,7 @@ const protect = (handlers: Handlers) =>
   protectClusters(
     handlers,
     (id) => PROTECTED[id] ?? null,
-    async (id) => (id === 'alias' ? [SAME_ID] : []),
+    async (id) => (id === 'alias' || id === 'temporary' ? [SAME_ID] : []),
   );
 const isWrite = (effect: Effect) => effect === 'write' || effect === 'destroy';
 
@@ -142,9 +143,12 @@ describe('capabilities', () => {
     );
   });
 
-  it('do not exempt any write from the read-only setting of a connection with the same ID', async () => {
+  it('exempt only stopping local nodes from the read-only setting of a connection with the same ID', async () => {
+    const exempt = /^(clusters\.(unguard|stop)|nodes\.(stop|kill|restart|pause))$/;
+    // Stopping a temporary cluster deletes its data.
+    await expect(run('clusters.stop', 'temporary')).rejects.toThrow('same cluster ID');
     for (const [name, { effect }] of declared) {
-      if (!isWrite(effect) || name === 'clusters.unguard') await run(name, 'alias');
+      if (!isWrite(effect) || exempt.test(name)) await run(name, 'alias');
       else await expect(run(name, 'alias'), name).rejects.toThrow('same cluster ID as Production');
     }
   });

@@ -12,6 +12,7 @@ import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { CALLS, type CallName } from '#contract/calls.ts';
 import { type Capability, type ConnectionType, can } from '#contract/clusters/capabilities.ts';
+import { NODE_CALLS } from '#contract/clusters/clusters.ts';
 import { PRODUCT_NAMES, type StoreProduct } from '#contract/clusters/store-address.ts';
 import type { ClusterTraits, ProtectedCluster } from '#contract/clusters/summary.ts';
 import { type Declared, type Effect, isWrite } from '#contract/define.ts';
@@ -99,7 +100,9 @@ export async function mayHaveProtections(dataDir: string): Promise<boolean> {
   return false;
 }
 
-export type Protection = Pick<ClusterTraits, 'name' | 'readOnly' | 'guarded'> & ConnectionType;
+export type Protection = Pick<ClusterTraits, 'name' | 'readOnly' | 'guarded'> &
+  Partial<Pick<ClusterTraits, 'throwAway'>> &
+  ConnectionType;
 
 /** Wraps the handlers with the checks, so that no client or view can bypass them. */
 export function protectClusters(
@@ -123,6 +126,7 @@ export function protectClusters(
     }
     checkDeclaration(cluster, declared, confirmed);
     if (!isWrite(effect) || changesOnlyConnection(declared, cluster)) return;
+    if (changesOnlyProcesses(declared, cluster)) return;
     checkSameId(cluster, await protectedWithSameId(clusterId), effect, confirmed);
   };
   const calls: Record<string, unknown> = { ...handlers.calls };
@@ -208,6 +212,12 @@ function checkProtection(cluster: Protection, effect: Effect, confirm: string | 
 function changesOnlyConnection(declared: Declared, cluster: ConnectionType): boolean {
   if (declared === CALLS['clusters.remove']) return !can(cluster, 'processes');
   return declared === CALLS['clusters.unguard'];
+}
+
+/** The owner of a local cluster may stop its nodes, whatever other connections lead to it, unless that deletes data. */
+function changesOnlyProcesses(declared: Declared, { throwAway }: Protection): boolean {
+  if (declared === CALLS['clusters.stop']) return !throwAway;
+  return Object.values<Declared>(NODE_CALLS).includes(declared);
 }
 
 /** etcd derives the ID from the peer URLs and the token, so the user can declare that a match is a coincidence. */

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 export class Cable {
   readonly #sockets = new Set<Socket>();
   readonly #server = createServer((near) => this.#join(near));
-  readonly #port: number;
+  #port: number;
   #isMute = false;
   #isBroken = false;
 
@@ -15,6 +15,11 @@ export class Cable {
   async open(): Promise<string> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  /** Leads new connections to another server, as a port that was forwarded again does. */
+  redirect(url: string): void {
+    this.#port = Number(new URL(url).port);
   }
 
   mute(): void {

@@ -165,9 +165,10 @@ function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
 }
 
 function distinctItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
-  if (!cluster.sharesProtectedId && !cluster.isDistinct) return [];
+  const isDistinct = cluster.isDistinct || cluster.distinctFrom !== undefined;
+  if (!cluster.sharesProtectedId && !isDistinct) return [];
   const w = app.i18n.messages(guardMessages);
-  const input = { clusterId: cluster.id, isDistinct: !cluster.isDistinct };
+  const input = { clusterId: cluster.id, isDistinct: !isDistinct };
   const key = input.isDistinct ? 'distinct' : 'shared';
   const done = w(`${key}Done`, { name: clusterLabel(cluster, app.i18n) });
   const run = () => void change(app, 'clusters.setDistinct', input, done);

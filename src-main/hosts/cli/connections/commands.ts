@@ -16,8 +16,9 @@ export interface CommonFlags extends DataFolderOptions {
 
 export async function list(flags: CommonFlags, output: Output): Promise<number> {
   const all = await withDataFolder(flags, async (client) => {
-    const remote = (await client.call('clusters.list', {})).filter(({ kind }) => kind === 'remote');
-    return Promise.all(remote.map((cluster) => withProfile(client, cluster)));
+    const clusters = await client.call('clusters.list', {});
+    const remote = clusters.filter(({ kind }) => kind === 'remote');
+    return Promise.all(remote.map((cluster) => withProfile(client, cluster, clusters)));
   });
   if (all.length > 0) output.out(describe(all, flags.json === true));
   else output.err('No connections. To save one: raftdeck connections add NAME --endpoints LIST\n');
@@ -102,6 +103,10 @@ export async function importAll(file = '-', flags: CommonFlags, output: Output):
     const command = `raftdeck connections edit ${shellQuote(name)}`;
     output.err(`Warning: ${name} needs its password or certificates again. Use ${command}.\n`);
   }
-  output.err('Protections are not exported. Set --read-only and --require-confirmation again.\n');
+  for (const name of result.lostDistinctFrom ?? []) {
+    output.err(
+      `Warning: ${name} was distinct from a cluster that is missing or ambiguous here. Set --distinct-from again.\n`,
+    );
+  }
   return EXIT_OK;
 }

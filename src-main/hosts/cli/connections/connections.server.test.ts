@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import {
   afterAll,
   afterEach,
@@ -9,6 +10,7 @@ import {
   expect,
   it,
   onTestFinished,
+  vi,
 } from 'vitest';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
@@ -127,6 +129,48 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     expect(await app.client.call('clusters.list', {})).toMatchObject([
       { name: 'far', user: 'root' },
     ]);
+  });
+
+  it('saves, lists, exports and removes --distinct-from', async () => {
+    const at = `--endpoints ${open.clientUrl}`;
+    const listed = async (name: string) => {
+      const lines = (await run('connections list --json')).stdout.trim().split('\n');
+      return lines.map((line) => JSON.parse(line)).find((one) => one.name === name);
+    };
+    const put = (name: string, flags = '') => run(`keys put k v --cluster ${name}${flags}`);
+    await run(`connections add prod ${at} --read-only`);
+    expect((await run(`connections add far ${at} --distinct-from absent`)).code).toBe(1);
+    const added = await run(`connections add far ${at} --distinct-from prod`);
+    expect(added).toMatchObject({ code: 0, stdout: expect.stringContaining('distinct from prod') });
+    expect((await run('connections edit far --distinct-from far')).code).toBe(2);
+    await run('connections edit prod --name live');
+    await run('connections edit far --timeout 9');
+    expect((await put('far')).code).toBe(0);
+
+    const exported = file('all.json', (await run('connections export')).stdout);
+    expect(await run(`connections import ${exported}`)).toMatchObject({ code: 0, stderr: '' });
+    expect(await listed('far-2')).toMatchObject({ distinctFrom: ['live-2'] });
+    expect((await put('far')).stderr).toContain('same cluster ID as live-2');
+    await run('connections edit far --distinct-from live --distinct-from live-2');
+    expect((await put('far')).code).toBe(0);
+    await run('connections edit far --unset distinct-from');
+    expect((await put('far')).code).toBe(1);
+  });
+
+  it('warns if an imported connection is distinct from an unknown cluster', async () => {
+    const clusters = [{ name: 'far', endpoints: [open.clientUrl], distinctFrom: ['absent'] }];
+    const path = file('all.json', JSON.stringify({ raftdeckProfiles: 1, clusters }));
+    expect((await run(`connections import ${path}`)).stderr).toContain('Set --distinct-from again');
+  });
+
+  it.each(['connections import', 'keys put k'])('%s stops reading endless input', async (line) => {
+    const endless = new Readable({ read: () => endless.push(Buffer.alloc(1024 ** 2)) }) as Readable;
+    const stdin = vi
+      .spyOn(process, 'stdin', 'get')
+      .mockReturnValue(endless as typeof process.stdin);
+    onTestFinished(() => stdin.mockRestore());
+    const stderr = expect.stringContaining('standard input is larger than the limit');
+    expect(await run(line)).toMatchObject({ code: 1, stderr });
   });
 
   it.skipIf(!hasKubernetes)('finds the pods and the password of a chart', inFull, async () => {

@@ -8,6 +8,7 @@ import {
   folder,
   integer,
   nonEmpty,
+  severalNonEmpty,
 } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import type { CommonFlags, ExportFlags, RemoveFlags } from './commands.ts';
@@ -92,6 +93,7 @@ function addEditors(connections: Command, output: Output, report: Report): void 
         'route',
         'metrics',
         'timeouts',
+        'distinct-from',
       ]),
     )
     .option('--confirm <name>', CONFIRM_HELP)
@@ -130,6 +132,11 @@ function settings(command: Command): Command {
     .option('--keepalive <seconds>', 'the keepalive interval (default: 10)', integer(5, 3_600))
     .option('--read-only', 'reject every change to the cluster')
     .option('--require-confirmation', "require the cluster's name for destructive actions")
+    .option(
+      '--distinct-from <cluster>',
+      'always ignore the protections of a different saved cluster that has the same ID',
+      severalNonEmpty,
+    )
     .option('--no-test', 'save without contacting the cluster');
   return common(command);
 }

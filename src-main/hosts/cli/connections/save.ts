@@ -10,6 +10,7 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import { withoutPassword } from '#services/clusters/connections/profile-access.ts';
 import { passphraseFromFile } from '#services/clusters/secrets/passphrase-file.ts';
 import type { ContractClient } from '../../control/client.ts';
+import { findCluster } from '../clusters/cluster-state.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
@@ -24,6 +25,7 @@ export interface SaveFlags extends CommonFlags, SettingFlags {
   name?: string;
   readOnly?: boolean;
   requireConfirmation?: boolean;
+  distinctFrom?: string[];
   test: boolean;
 }
 
@@ -32,6 +34,7 @@ export function add(name: string, flags: SaveFlags, output: Output): Promise<num
   return withDataFolder({ ...flags, isLong: true }, async (client) => {
     await requireFreeName(client, name);
     const access = await settingsOf(client, { endpoints: [] }, flags, process.env, output);
+    const others = await distinctIds(client, access, flags);
     if (flags.test) await requireWorking(client, access, output);
     await prepareSecrets(client, access, output);
     const added = await client.call('clusters.addRemote', {
@@ -40,6 +43,7 @@ export function add(name: string, flags: SaveFlags, output: Output): Promise<num
       requiresFreeName: true,
     });
     await protect(client, added, flags);
+    if (others) await client.call('clusters.setDistinctFrom', { clusterId: added.id, others });
     if (flags.test) await learnClusterId(client, added);
     return print(client, added.id, flags, output);
   });
@@ -58,6 +62,7 @@ export function edit(wanted: string, flags: SaveFlags, output: Output): Promise<
     const before = accessOf(profile);
     const given = withSavedUser(flags, profile, env);
     const access = await settingsOf(client, before, given, env, output);
+    const others = await distinctIds(client, access, flags, clusterId);
     const changed = changedFields(before, access);
     const isChanged = changed.length > 0;
     if (isChanged && flags.test) await requireWorking(client, { ...access, clusterId }, output);
@@ -69,6 +74,10 @@ export function edit(wanted: string, flags: SaveFlags, output: Output): Promise<
       await client.call('profiles.edit', { ...naming, ...access, only });
     } else if (isRenamed) await client.call('clusters.rename', naming);
     await protect(client, cluster, flags);
+    if (flags.unset?.includes('distinct-from')) {
+      await client.call('clusters.setDistinct', { clusterId, isDistinct: false });
+    }
+    if (others) await client.call('clusters.setDistinctFrom', { clusterId, others });
     return print(client, clusterId, flags, output);
   });
 }
@@ -124,6 +133,26 @@ async function requireFreeName(client: ContractClient, name: string): Promise<vo
   });
 }
 
+/** Resolves the names of --distinct-from, before anything is saved. Returns undefined without that flag. */
+async function distinctIds(
+  client: ContractClient,
+  { endpoints }: AccessInput,
+  { distinctFrom }: SaveFlags,
+  ownId?: string,
+): Promise<string[] | undefined> {
+  if (distinctFrom === undefined) return undefined;
+  const clusters = await client.call('clusters.list', {});
+  const others = distinctFrom.map((wanted) => findCluster(clusters, wanted));
+  if (endpoints.some(productOf) || others.some(({ product }) => product !== undefined)) {
+    throw new UsageError('--distinct-from applies only to etcd clusters', 'omit the flag');
+  }
+  if (others.some(({ id }) => id === ownId)) {
+    const hint = 'name the protected cluster that has the same ID';
+    throw new UsageError('a connection cannot be distinct from itself', hint);
+  }
+  return others.map(({ id }) => id);
+}
+
 /** Throws unless an address works. The others cause warnings. */
 async function requireWorking(
   client: ContractClient,
@@ -143,7 +172,7 @@ async function requireWorking(
     if (error) output.err(`Warning: ${endpoint}: ${error}\n`);
 }
 
-/** The ID is saved with the first response, even a denial. `exec` needs it to recognize kine and a protected cluster. */
+/** The ID is saved with the first response, even a denial. A tunnelled connection needs it to protect its cluster. */
 async function learnClusterId(client: ContractClient, added: ClusterSummary): Promise<void> {
   if (added.product !== undefined || added.etcdClusterId !== undefined) return;
   await client.call('keys.count', { clusterId: added.id, key: Uint8Array.of(0) }).catch(() => {});

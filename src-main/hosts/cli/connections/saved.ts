@@ -14,12 +14,15 @@ import { canPrompt, prompt } from '../prompt.ts';
 export interface Saved {
   cluster: ClusterSummary;
   profile: ProfileView;
+  /** The names of the clusters whose protections do not apply. */
+  distinctFrom: string[];
 }
 
 /** Throws NotFound, InvalidArgument, Unsupported. */
 export async function findSaved(client: ContractClient, wanted: string): Promise<Saved> {
-  const cluster = findCluster(await client.call('clusters.list', {}), wanted);
-  if (cluster.kind === 'remote') return withProfile(client, cluster);
+  const clusters = await client.call('clusters.list', {});
+  const cluster = findCluster(clusters, wanted);
+  if (cluster.kind === 'remote') return withProfile(client, cluster, clusters);
   throw new CodedError<ContractErrorCode>(
     'Unsupported',
     `${cluster.name} is a ${cluster.kind} cluster`,
@@ -29,8 +32,14 @@ export async function findSaved(client: ContractClient, wanted: string): Promise
   );
 }
 
-export async function withProfile(client: ContractClient, cluster: ClusterSummary): Promise<Saved> {
-  return { cluster, profile: await client.call('profiles.get', { clusterId: cluster.id }) };
+export async function withProfile(
+  client: ContractClient,
+  cluster: ClusterSummary,
+  all: readonly ClusterSummary[],
+): Promise<Saved> {
+  const profile = await client.call('profiles.get', { clusterId: cluster.id });
+  const others = all.filter(({ id }) => cluster.distinctFrom?.includes(id));
+  return { cluster, profile, distinctFrom: others.map(({ name }) => name) };
 }
 
 /** Returns the settings that save a connection unchanged. Its secrets are omitted, which keeps the stored ones. */
@@ -58,7 +67,7 @@ export function accessOf(profile: ProfileView): AccessInput {
 
 export function describe(all: readonly Saved[], isJson: boolean): string {
   if (isJson) return all.map(toJson).join('');
-  const rows = all.map(({ cluster, profile }) => [
+  const rows = all.map(({ cluster, profile, distinctFrom }) => [
     cluster.name,
     cluster.id,
     profile.endpoints.join(),
@@ -67,6 +76,8 @@ export function describe(all: readonly Saved[], isJson: boolean): string {
     [
       cluster.readOnly && 'read-only',
       cluster.guarded && 'requires confirmation',
+      cluster.isDistinct && 'distinct from all',
+      ...distinctFrom.map((name) => `distinct from ${name}`),
       cluster.skipsTlsVerification && 'TLS not verified',
     ]
       .filter(Boolean)
@@ -75,10 +86,10 @@ export function describe(all: readonly Saved[], isJson: boolean): string {
   return table([['NAME', 'ID', 'ENDPOINTS', 'ROUTE', 'USER', ''], ...rows]);
 }
 
-function toJson({ cluster, profile }: Saved): string {
+function toJson({ cluster, profile, distinctFrom }: Saved): string {
   const { secretsFile: _, ...settings } = profile;
-  const { id, readOnly, guarded: requiresConfirmation } = cluster;
-  return jsonLine({ id, ...settings, readOnly, requiresConfirmation });
+  const { id, readOnly, guarded: requiresConfirmation, isDistinct = false } = cluster;
+  return jsonLine({ id, ...settings, readOnly, requiresConfirmation, distinctFrom, isDistinct });
 }
 
 function routeText(via: Via | null): string {

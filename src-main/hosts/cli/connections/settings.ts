@@ -29,7 +29,7 @@ export interface SettingFlags
   metricsEndpoints?: string[];
   timeout?: number;
   keepalive?: number;
-  unset?: ('user' | 'tls' | 'route' | 'metrics' | 'timeouts')[];
+  unset?: ('user' | 'tls' | 'route' | 'metrics' | 'timeouts' | 'distinct-from')[];
 }
 
 /** Returns `before` with the flags applied. `env` has the variables that count as flags. Throws UsageError. */

@@ -82,6 +82,18 @@ it('imports nothing if a later connection of the file cannot be saved', async ()
   expect(await namesAfterRestart()).toEqual([]);
 });
 
+it('keeps the distinct clusters through a complete edit, until they are removed', async () => {
+  const [clusterId, other] = [await add('a'), await add('b')];
+  await Promise.all([
+    client.call('clusters.setDistinctFrom', { clusterId, others: [other] }),
+    client.call('profiles.edit', { clusterId, name: 'c', endpoints }),
+  ]);
+  await namesAfterRestart();
+  expect((await client.call('clusters.list', {}))[0]?.distinctFrom).toEqual([other]);
+  await client.call('clusters.remove', { clusterId: other, deleteData: false });
+  expect((await client.call('clusters.list', {}))[0]?.distinctFrom).toBeUndefined();
+});
+
 it('keeps concurrent changes of secrets, and none of a removed connection', async () => {
   const profiles = await RemoteProfiles.open(dir, silentLogger, { keepsSecrets: false });
   const login = { name: 'root', password: 'p' };

@@ -3,10 +3,11 @@
  *
  *     { "raftdeckProfiles": 1, "clusters": [{ "name": "prod", "endpoints": ["https://a:2379"],
  *       "tls": { "ca": { "kind": "file", "path": "/etc/ca.pem" }, "skipVerify": false },
- *       "user": "root", "readOnly": true, "guarded": true }] }
+ *       "user": "root", "readOnly": true, "guarded": true, "distinctFrom": ["staging"] }] }
  */
 import { z } from 'zod';
 import { errorMessage } from '#base/errors.ts';
+import { MAX_DISTINCT_FROM } from '#contract/clusters/clusters.ts';
 import { PROFILE_CALLS, type ProfileInput } from '#contract/clusters/profiles.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure, zodMessage } from '../../shared/errors.ts';
@@ -23,13 +24,15 @@ const profile = PROFILE_CALLS['clusters.addRemote'].input
     pasted: z.array(z.enum(PEM_PARTS)).optional(),
     readOnly: z.boolean().optional(),
     guarded: z.boolean().optional(),
+    /** Cluster names, because ids differ between data folders. */
+    distinctFrom: z.array(z.string()).max(MAX_DISTINCT_FROM).optional(),
   });
 const fileSchema = z.object({
   raftdeckProfiles: z.literal(1),
   clusters: z.array(profile).max(200),
 });
 type FileProfile = z.input<typeof profile>;
-type Protected<T> = T & Pick<FileProfile, 'readOnly' | 'guarded'>;
+type Protected<T> = T & Pick<FileProfile, 'readOnly' | 'guarded' | 'distinctFrom'>;
 
 export function profilesAsFile(profiles: readonly Protected<RemoteProfile>[]): string {
   const clusters = profiles.map(({ id: _, passwordIn: __, tls, ...rest }): FileProfile => {
@@ -47,10 +50,11 @@ export function profilesAsFile(profiles: readonly Protected<RemoteProfile>[]): s
 export function profilesFromFile(
   text: string,
   taken: ReadonlySet<string>,
-): { profiles: Protected<ProfileInput>[]; incomplete: string[] } {
+): { profiles: Protected<ProfileInput>[]; incomplete: string[]; namesInFile: string[] } {
   const names = new Set(taken);
   const incomplete: string[] = [];
-  const profiles = read(text).clusters.map(({ user, pasted = [], ...rest }) => {
+  const { clusters } = read(text);
+  const profiles = clusters.map(({ user, pasted = [], ...rest }) => {
     const name = freeName(rest.name, names);
     names.add(name);
     if (user !== undefined || pasted.length > 0) incomplete.push(name);
@@ -58,7 +62,7 @@ export function profilesFromFile(
     const tls = rest.tls && withoutHalfPair(rest.tls);
     return { ...rest, name, tls, ...(user === undefined ? {} : { user: { name: user } }) };
   });
-  return { profiles, incomplete };
+  return { profiles, incomplete, namesInFile: clusters.map(({ name }) => name) };
 }
 
 function withoutHalfPair(tls: NonNullable<ProfileInput['tls']>): NonNullable<ProfileInput['tls']> {

@@ -68,6 +68,8 @@ const remotesSchema = z.object({
       keepAliveSeconds: z.number().positive().optional(),
       timeoutSeconds: z.number().positive().optional(),
       metricsEndpoints: z.array(z.string()).max(32).optional(),
+      /** The ids of the local and remote clusters whose protections do not apply to this connection. */
+      distinctFrom: z.array(z.string()).optional(),
     }),
   ),
 });
@@ -120,6 +122,11 @@ export function isSameTarget(
 /** Returns the input that saves a profile unchanged. It has no secrets, which keeps the stored ones. */
 function inputOf({ user, ...profile }: RemoteProfile): ProfileInput {
   return { ...profile, ...(user === undefined ? {} : { user: { name: user } }) };
+}
+
+function withDistinctFrom(profile: RemoteProfile, others: readonly string[]): RemoteProfile {
+  const { distinctFrom: _, ...rest } = profile;
+  return others.length === 0 ? rest : { ...rest, distinctFrom: [...new Set(others)] };
 }
 
 /** Stores the connection settings of remote clusters in the data folder, and their secrets separately. */
@@ -196,10 +203,26 @@ export class RemoteProfiles {
     return this.#queue.take(() => this.#saveOne({ ...this.get(id), name }));
   }
 
-  /** Deletes the secrets of a local or remote cluster, and its profile if it has one. */
+  /** Returns an empty list for a cluster without a profile. */
+  distinctFrom(id: string): string[] {
+    return this.#profiles.get(id)?.distinctFrom ?? [];
+  }
+
+  /** Throws NotFound, DataDir. */
+  setDistinctFrom(id: string, others: readonly string[]): Promise<void> {
+    return this.#queue.take(() => this.#saveOne(withDistinctFrom(this.get(id), others)));
+  }
+
+  /** Deletes the secrets and the profile of a cluster, and the references to its id, which a new cluster may get. */
   remove(id: string): Promise<void> {
     return this.#queue.take(async () => {
-      await this.#save(this.list().filter((profile) => profile.id !== id));
+      const withoutReference = (profile: RemoteProfile) =>
+        withDistinctFrom(profile, profile.distinctFrom?.filter((other) => other !== id) ?? []);
+      await this.#save(
+        this.list()
+          .filter((profile) => profile.id !== id)
+          .map(withoutReference),
+      );
       await this.secrets.forget(id);
     });
   }
@@ -338,8 +361,8 @@ export class RemoteProfiles {
     }
     // The secrets are saved first, so that a profile never refers to a missing secret.
     await this.secrets.replace(id, secrets);
-    await this.#saveOne(profile);
-    return profile;
+    await this.#saveOne(withDistinctFrom(profile, this.distinctFrom(id)));
+    return this.get(id);
   }
 
   #saveOne(profile: RemoteProfile): Promise<void> {

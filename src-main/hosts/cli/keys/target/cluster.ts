@@ -54,6 +54,8 @@ export interface ClusterFlags
   env?: NodeJS.ProcessEnv;
   /** Called with the saved cluster that the flags select, before connecting to it. */
   onSaved?: (cluster: ClusterSummary) => void;
+  /** The command reports the cluster's identity itself, before its work instead of afterwards. */
+  reportsIdentity?: boolean;
 }
 
 export interface Target {
@@ -198,7 +200,10 @@ function onOwnConnection<T>(
 
 function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): Promise<T> {
   // A notice that cannot be fetched must not change the outcome of the command.
-  const report = () => reportIdentity(target.client, target.clusterId, output).catch(() => {});
+  const report = async () => {
+    if (flags.reportsIdentity) return;
+    await reportIdentity(target.client, target.clusterId, output).catch(() => {});
+  };
   warnBeforeWrites(target.client, output);
   const explain = async (error: unknown): Promise<never> => {
     throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;

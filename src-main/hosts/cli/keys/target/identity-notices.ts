@@ -1,3 +1,4 @@
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
 import type { Output } from '../../output/output.ts';
 import { formatBytes } from '../escaping.ts';
@@ -9,17 +10,23 @@ export async function reportIdentity(
   output: Output,
 ): Promise<void> {
   const cluster = (await client.call('clusters.list', {})).find(({ id }) => id === clusterId);
-  if (cluster?.wrongCluster !== undefined) output.err(`Warning: ${cluster.wrongCluster.message}\n`);
-  if (cluster?.unreadable !== undefined) {
+  if (cluster === undefined) return;
+  printIdentity(cluster, output);
+  if (cluster.replacement) await client.call('clusters.dismissReplacement', { clusterId });
+}
+
+/** Prints the notices without dismissing any. */
+export function printIdentity(cluster: ClusterSummary, output: Output): void {
+  if (cluster.wrongCluster !== undefined) output.err(`Warning: ${cluster.wrongCluster.message}\n`);
+  if (cluster.unreadable !== undefined) {
     const { count, sample } = cluster.unreadable;
     const names = sample.map((key) => formatBytes(Buffer.from(key), {}) || '""').join(', ');
     const more = count > sample.length ? `, and ${count - sample.length} more` : '';
     output.err(`Warning: there is no permission to read some keys, at or below ${names}${more}.\n`);
   }
-  if (cluster?.replacement === undefined) return;
+  if (cluster.replacement === undefined) return;
   const { previousId, clusterId: newId } = cluster.replacement;
   output.err(
     `The cluster ID of ${cluster.name} changed from ${previousId} to ${newId}, so it was restored or re-created, or its addresses lead elsewhere.\n`,
   );
-  await client.call('clusters.dismissReplacement', { clusterId });
 }

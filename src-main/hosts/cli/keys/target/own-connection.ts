@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '#base/errors.ts';
 import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
+import { isDistinctFrom } from '#contract/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
@@ -111,7 +112,8 @@ async function savedProtections(
       hint: 'repair or delete remotes.json or sockets.json in that folder',
     });
   }
-  return withDataFolder({ dataDir }, (client) => client.call('clusters.protected', {}));
+  const all = await withDataFolder({ dataDir }, (client) => client.call('clusters.protected', {}));
+  return all.filter(({ id }) => !isDistinctFrom(protectedAs ?? {}, id));
 }
 
 /** Replaces the settings and protections that the previous command left in the private app. */

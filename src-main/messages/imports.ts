@@ -78,6 +78,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'the output of etcdctl -w fields is not supported; export the keys with -w json',
     zh: '不支持 etcdctl -w fields 的输出，请用 -w json 导出',
   },
+  watchOutput: {
+    en: 'the file is the output of a watch, which lists changes; export the keys with etcdctl get --prefix -w json',
+    zh: '该文件是监听的输出，列出的是变更；请用 etcdctl get --prefix -w json 导出键',
+  },
   colonExpected: {
     en: 'expected key:value; if a value has several lines, export the keys with consul kv export',
     zh: '此处应为 key:value；如果某个值有多行，请用 consul kv export 导出',
@@ -141,6 +145,14 @@ export const importsMessage = defineMessages('imports', {
   incomplete: {
     en: 'The file is incomplete: its request had a limit, and more keys exist.',
     zh: '文件不完整：生成它的请求设置了数量上限，还有更多的键。',
+  },
+  mayBeTitle: {
+    en: 'Line {line} looks like a title, but is read as the key "{key}". If it is a title, remove the line from the file.',
+    zh: '第 {line} 行看起来是标题，但被读取为键 "{key}"。如果它是标题，请从文件中删除该行。',
+  },
+  otherResponse: {
+    en: 'The file is a response of etcd that lists no keys, so its fields are read as keys. To export keys, use etcdctl get --prefix -w json.',
+    zh: '该文件是 etcd 的响应，但其中没有键列表，因此其字段被读取为键。如需导出键，请使用 etcdctl get --prefix -w json。',
   },
   paddedKey: {
     en: 'Keys start or end with spaces, which are kept. The first is in line {line}.',

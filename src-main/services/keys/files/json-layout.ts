@@ -13,7 +13,9 @@ export type JsonLayout =
   /** A response of etcd's v2 API: a tree of nodes. */
   | { kind: 'v2' }
   /** `error` is an error response of etcd. `status` has a code and a message, and may be an error or data. */
-  | { kind: 'nested' | 'manifest' | 'error' | 'status' };
+  | { kind: 'nested' | 'manifest' | 'error' | 'status' }
+  /** Responses of etcd that are no list of keys: those of a watch, or any other, such as a member list. */
+  | { kind: 'watch' | 'response' };
 
 export interface JsonShape {
   layout: JsonLayout;
@@ -22,6 +24,8 @@ export interface JsonShape {
 }
 
 const RESPONSE_FIELDS = ['header', 'kvs', 'more', 'count'];
+/** etcdctl prints these fields for each response of a watch. */
+const WATCH_FIELDS = ['Header', 'Events', 'CompactRevision', 'Canceled', 'Created'];
 const V2_ACTION = /^"(get|set|create|update|delete|expire|compareAnd(Swap|Delete))"$/;
 const ERROR_FIELDS = ['error', 'code', 'message', 'details', 'errorCode', 'cause', 'index'];
 /** A document with more top-level fields is neither a record nor a response, so their names are not kept. */
@@ -34,6 +38,8 @@ interface Survey {
   /** The first element of each array that starts with a record. */
   records: Map<string, Record<string, unknown>>;
   hasEtcdHeader: boolean;
+  /** The names of the top-level fields that contain a header with a cluster ID, or are one. */
+  headers: Set<string>;
   /** False if the document has a syntax error, or if another one follows. */
   isOnly: boolean;
 }
@@ -57,7 +63,7 @@ export function jsonShape(file: TextFile): JsonShape {
   return { layout, record };
 }
 
-function layoutOf({ fields, records, hasEtcdHeader, isOnly }: Survey): JsonLayout {
+function layoutOf({ fields, records, hasEtcdHeader, headers, isOnly }: Survey): JsonLayout {
   const names = [...fields.keys()];
   const isText = (name: string) => fields.get(name)?.startsWith('"') === true;
   if (isText('apiVersion') && isText('kind')) return { kind: 'manifest' };
@@ -67,6 +73,9 @@ function layoutOf({ fields, records, hasEtcdHeader, isOnly }: Survey): JsonLayou
   ) {
     return { kind: 'wrapped', field: 'kvs' };
   }
+  // etcd's HTTP gateway wraps each response of a stream in `result`.
+  const isGatewayWatch = names.join() === 'result' && headers.has('result');
+  if (isGatewayWatch || WATCH_FIELDS.every((name) => fields.has(name))) return { kind: 'watch' };
   if (V2_ACTION.test(fields.get('action') ?? '') && fields.get('node') === '')
     return { kind: 'v2' };
   const hasValue = [...VALUE_FIELDS, 'mod_revision'].some((name) => fields.has(name));
@@ -84,7 +93,8 @@ function layoutOf({ fields, records, hasEtcdHeader, isOnly }: Survey): JsonLayou
     return { kind: isFromEtcd ? 'error' : 'status' };
   }
   const lists = [...records].filter(([, record]) => VALUE_FIELDS.some((name) => name in record));
-  return lists.length === 1 ? { kind: 'wrapped', field: lists[0]?.[0] ?? '' } : { kind: 'nested' };
+  if (lists.length === 1) return { kind: 'wrapped', field: lists[0]?.[0] ?? '' };
+  return { kind: headers.has('header') ? 'response' : 'nested' };
 }
 
 function survey(file: TextFile, isArray: boolean): Survey {
@@ -92,6 +102,7 @@ function survey(file: TextFile, isArray: boolean): Survey {
     fields: new Map(),
     records: new Map(),
     hasEtcdHeader: false,
+    headers: new Set(),
     isOnly: false,
   };
   const top = isArray ? 0 : 1;
@@ -107,6 +118,8 @@ function survey(file: TextFile, isArray: boolean): Survey {
       if (isRecord(first)) found.records.set(name, first);
       if (isArray || found.records.has('kvs')) return found;
       found.hasEtcdHeader ||= name === 'header' && (child === 'cluster_id' || child === 'revision');
+      if (path.at(-1) === 'cluster_id' && path.at(-2) === 'header' && path.length <= 3)
+        found.headers.add(name);
       const isDeciding = found.fields.size < MAX_FIELDS || name === 'kind' || name === 'apiVersion';
       if (isDeciding) found.fields.set(name, child === undefined ? text.slice(0, 64) : '');
     }

@@ -241,3 +241,54 @@ describe('import limits', () => {
     expect(read(`d: &d {a: 1, b: 2}\n${uses}`)).toMatchObject({ count: 2_002, faults: [] });
   });
 });
+
+describe('output that is no list of keys', () => {
+  const header = { cluster_id: 1, member_id: 2, revision: 3, raft_term: 2 };
+  const kv = { key: base64('/a'), create_revision: 3, mod_revision: 3, value: base64('1') };
+  const response = (events: object[] | null) =>
+    `${json({ Header: header, Events: events, CompactRevision: 0, Canceled: false, Created: false })}\n`;
+
+  it.each([
+    ['one response of etcdctl', response([{ kv }])],
+    ['several responses of etcdctl', response([{ kv }]) + response([{ type: 1, kv }])],
+    ['a progress notification first', response(null) + response([{ kv }])],
+    ['indented JSON', json(JSON.parse(response([{ kv }])), null, 2)],
+    ['the HTTP gateway', `${json({ result: { header, created: true } })}\n`],
+    ['plain text', 'PUT\n/a\n1\nDELETE\n/a\n\n'],
+  ])('rejects a watch: %s', (_, content) => {
+    expect(read(content)).toMatchObject({
+      count: 0,
+      faults: [{ line: 1, message: expect.stringContaining('output of a watch') }],
+    });
+  });
+
+  it('reads a watch as nested JSON if that format is given', () => {
+    expect(pairs(read(response([{ kv }]), 'json'))).toContainEqual(['Canceled', 'false']);
+  });
+
+  it('warns about a member list, but not about a document with similar names', () => {
+    const members = read(json({ header, members: [{ ID: 2, name: 'm0' }] }));
+    expect(members.warnings).toEqual([expect.stringContaining('lists no keys')]);
+    const own = read(json({ Header: { title: 'Shop' }, Events: ['sale'], result: 1 }));
+    expect(own).toMatchObject({ count: 3, warnings: [] });
+  });
+});
+
+it.each<[string, number[]]>([
+  ['Shop settings,\n/a,1\n/b,2\n', [1]],
+  ['settings\t\n/a\t1\n/b\t2\n', [1]],
+  ['Shop settings;;\n;;\n/a;1;\n/b;2;\n', [1]],
+  ['Settings,\nhost,db1\nport,5432\n', [1]],
+  ['配置表,\n/a,1\n/b,2\n', [1]],
+  ['Shop,\nExported 2026,\n\n/a,1\n/b,2\n/c,3\n', [1, 2]],
+  ['Shop settings,2026-01-03\napp.a,1\napp.b,2\n', [1]],
+  ['/empty,\n/a,1\n/b,2\n', []],
+  ['password,\nhost,db1\nport,5432\n', []],
+  ['DB_PASSWORD,\nDB_HOST,db1\n', []],
+  ['/a,1\nShop settings,\n/b,2\n', []],
+])('warns about the titles above the table %j', (content, lines) => {
+  const titles = read(content).warnings.flatMap(
+    (warning) => /^Line (\d+) looks like a title/.exec(warning)?.[1] ?? [],
+  );
+  expect(titles.map(Number)).toEqual(lines);
+});

@@ -99,9 +99,9 @@ function detect(file: TextFile, found: Found, notes: Notes): ImportFormat {
   found.choices = question?.readings.map((reading) => reading.format) ?? [];
   if (others)
     notes.warnings.add(importsMessage('otherReading', { others: others.join(', ') }).text);
-  if (format === 'json' && jsonShape(file).layout.kind === 'status') {
-    notes.forbidOverwriting('mayBeError');
-  }
+  const kind = format === 'json' ? jsonShape(file).layout.kind : null;
+  if (kind === 'status') notes.forbidOverwriting('mayBeError');
+  if (kind === 'response') notes.warnings.add(importsMessage('otherResponse').text);
   return format;
 }
 

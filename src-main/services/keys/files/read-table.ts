@@ -1,4 +1,5 @@
 /** Reads keys from a table with a key column and a value column. */
+import { displayText } from '#contract/escapes.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { ALIGNED, alignedLayout, alignedRows } from './aligned-rows.ts';
@@ -9,6 +10,7 @@ import {
   type HeaderVerdict,
   isCertainHeader,
   judgeHeader,
+  mayBeTitle,
   repeats,
   widthOf,
 } from './table-header.ts';
@@ -125,8 +127,15 @@ export function* readTable(
   const width = header === undefined ? null : Math.max(2, widthOf(header));
   const isRepeat = header === undefined ? () => false : repeats(header);
   let isPadded = false;
+  /** Without a header, the rows up to the first complete entry below the top one may be titles. */
+  let leading: Row[] | null = header === undefined ? [] : null;
   for (const row of tableRows(text, delimiter)) {
     const { line, cells } = row;
+    if (leading?.length && (widthOf(row) > 1 || leading.length === SAMPLE_ROWS)) {
+      yield* titleWarnings(leading, row);
+      leading = null;
+    }
+    leading?.push(row);
     if (line < (header?.line ?? 0)) yield { leftOut: importsMessage('title', { line }).text };
     else if (line === header?.line) {
       for (const [i, cell] of cells.slice(0, width ?? 0).entries()) {
@@ -142,6 +151,15 @@ export function* readTable(
       isPadded = true;
       yield { warning: importsMessage('paddedKey', { line }).text };
     }
+  }
+}
+
+function* titleWarnings(leading: readonly Row[], next: Row): Generator<Parsed> {
+  for (const row of leading) {
+    // A row with one cell is reported as an error.
+    if (row.cells.length < 2 || !mayBeTitle(row, next)) return;
+    const key = displayText(row.cells[0]?.slice(0, 200) ?? '');
+    yield { warning: importsMessage('mayBeTitle', { line: row.line, key }).text };
   }
 }
 

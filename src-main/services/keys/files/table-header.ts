@@ -99,6 +99,18 @@ function ambiguityOf(row: Row, below: readonly Row[]): 'none' | 'slight' | 'stro
   return below.length > 1 && !hasSettings ? 'strong' : 'slight';
 }
 
+/** Returns whether the first row of a table without a header is more likely its title than an entry like `next`. */
+export function mayBeTitle(first: Row, next: Row): boolean {
+  const [key = '', nextKey = ''] = [first, next].map(({ cells }) => cells[0]?.slice(0, 256).trim());
+  if (key.startsWith('/')) return false;
+  // A spreadsheet pads a title with empty cells. A title with a second cell, such as a date, must have several words.
+  if (widthOf(first) > 1) return key.includes(' ') && !nextKey.includes(' ');
+  const differs = [/\//, /\./, /^\P{Ll}+$/u].some(
+    (trait) => trait.test(key) !== trait.test(nextKey),
+  );
+  return differs || /^(?:\p{Lu}\p{Ll}|\p{Lo})|\s/u.test(key);
+}
+
 export function isSettingName(name: string): boolean {
   return wordsOf(name).some((word) => SETTING_WORD.test(word));
 }

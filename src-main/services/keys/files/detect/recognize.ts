@@ -20,6 +20,8 @@ const PATH_AND_COLON = /^[^\s/:=,;"'{[][^\s:=,;]*\/[^\s:=,;]*:/;
 /** The colon is in the second cell of a table, not after a YAML name. */
 const CELL_BEFORE_COLON = /^\s*[^\s:"'?-][^:]*(?:\t| \| )[^\s:][^:]*: /;
 const ETCDCTL_FIELDS = /^"ClusterID" : \d/;
+/** etcdctl prints the type of a change, and then its key and value. */
+const ETCDCTL_EVENT = /^(?:PUT|DELETE)\r?\n\/.*\r?\n.*\r?\n(?:(?:PUT|DELETE)\r?\n\/|$)/;
 const NAME_AND_VALUE = /^\s*(?:export\s+)?[^\s=,;"'#][^\s=,;"']*\s*=/;
 const SECTION = /^\s*\[\[?(?!(?:true|false|null)\])[A-Za-z_][\w ."-]*\]\]?\s*$/;
 const XML = /^\s*<(?:\?xml|!|[\w:]+(?:>|\s[^>]*=))/;
@@ -67,6 +69,7 @@ function bySyntax(file: TextFile, lines: readonly string[], most: Most): ImportF
   if (XML.test(first) || (first.includes('|') && MARKDOWN_RULE.test(lines[1] ?? ''))) {
     throw new ParseError(1, importsMessage('markupFile').text);
   }
+  if (ETCDCTL_EVENT.test(file.head)) throw new ParseError(1, importsMessage('watchOutput').text);
   if (ETCDCTL_FIELDS.test(first)) throw new ParseError(1, importsMessage('fieldsOutput').text);
   if (/^\s*[[{]/.test(first) || jsonOpening(file.head) !== null) return jsonFormats(file);
   const indent = first.search(/[^ ]/);
@@ -130,8 +133,9 @@ function signsIn<Name extends string>(
 function jsonFormats(file: TextFile): ImportFormat[] {
   const { layout, record } = jsonShape(file);
   if (layout.kind === 'error') throw new ParseError(1, importsMessage('errorResponse').text);
+  if (layout.kind === 'watch') throw new ParseError(1, importsMessage('watchOutput').text);
   if (layout.kind === 'manifest') return ['kubernetes'];
-  if (layout.kind === 'nested' || layout.kind === 'status') return ['json'];
+  if (['nested', 'status', 'response'].includes(layout.kind)) return ['json'];
   if (layout.kind === 'v2') return ['jsonl'];
   const format = record && formatOfRecord(record);
   if (format) return [format];

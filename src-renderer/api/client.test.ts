@@ -273,3 +273,23 @@ describe('ContractClient streams', () => {
     expect(states).toEqual(['connecting', 'open', 'closed']);
   });
 });
+
+test('the outcome of a call is unknown only if it was sent before it was cancelled or lost', async () => {
+  const { wire, client } = connected();
+  const outcomeOf = (signal?: AbortSignal) =>
+    client
+      .call('leases.revoke', { clusterId: 'c', ids: ['7b'] }, signal && { signal })
+      .catch((error: ContractCallError) => error.outcome);
+  const refused = outcomeOf();
+  const error = { code: 'TooLarge', message: 'too large', outcome: 'applied' } as const;
+  wire.frame({ t: 'error', id: wire.last('call').id, error });
+  expect(await refused).toBe('applied');
+  const abort = new AbortController();
+  const sent = [outcomeOf(abort.signal), outcomeOf()];
+  abort.abort();
+  const unsent = [outcomeOf(abort.signal)];
+  wire.state('closed');
+  unsent.push(outcomeOf());
+  expect(await Promise.all(sent)).toEqual(['unknown', 'unknown']);
+  expect(await Promise.all(unsent)).toEqual(['notApplied', 'notApplied']);
+});

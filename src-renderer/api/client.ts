@@ -9,6 +9,7 @@ export {
   asSentence,
   ContractCallError,
   errorText,
+  isDeclined,
   isPortTaken,
   localize,
   writeErrorText,

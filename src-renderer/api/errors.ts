@@ -54,6 +54,11 @@ export function isPortTaken(error: unknown): boolean {
   return asCallError(error).code === 'PortInUse';
 }
 
+/** Returns whether the user cancelled a write before it started, for example at a confirmation prompt. */
+export function isDeclined({ code, outcome }: ContractCallError): boolean {
+  return code === 'Cancelled' && outcome === 'notApplied';
+}
+
 /** Returns the line that a view shows for an error: what failed, then the next step. */
 export function errorText(error: unknown): string {
   const { message, hint, refs } = asCallError(error);

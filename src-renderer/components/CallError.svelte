@@ -8,16 +8,17 @@ interface Props {
   call: Pick<Call, 'errorText' | 'shown'>;
   /** Puts the error into a sentence, such as "Cannot save: …". */
   text?: ((error: string) => string) | undefined;
+  tone?: 'warn' | 'danger' | undefined;
   testid?: string | undefined;
   /** A button that resolves the problem. */
   action?: Snippet | undefined;
 }
 
-const { call, text = (error) => error, testid, action }: Props = $props();
+const { call, text = (error) => error, tone = 'danger', testid, action }: Props = $props();
 
 $effect(() => call.shown());
 </script>
 
 {#if call.errorText !== ''}
-  <Notice tone="danger" {testid} {action}>{text(call.errorText)}</Notice>
+  <Notice {tone} {testid} {action}>{text(call.errorText)}</Notice>
 {/if}

@@ -8,11 +8,13 @@ import Notice from './Notice.svelte';
 
 interface Props {
   error: unknown;
+  /** Replaces the error's own text. */
+  text?: string | undefined;
   testid: string;
   onchoose: (entry: string) => void;
 }
 
-const { error, testid, onchoose }: Props = $props();
+const { error, text, testid, onchoose }: Props = $props();
 const t = useT();
 
 const entries = $derived.by(() => {
@@ -23,7 +25,7 @@ const entries = $derived.by(() => {
 </script>
 
 {#if entries.length === 0}
-  <Notice tone="danger" {testid}>{errorText(error)}</Notice>
+  <Notice tone="danger" {testid}>{text ?? errorText(error)}</Notice>
 {:else}
   <Notice tone="warn" {testid}>{t('snapshot.severalEntries')}</Notice>
   <ul>

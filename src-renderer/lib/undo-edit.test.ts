@@ -39,3 +39,18 @@ it('names the cluster of the edit, even after a switch to another one', () => {
   stream.end(null);
   expect(done.mock.calls[0]?.[0]).toEqual({ cluster: 'prod', revision: 5 });
 });
+
+it.each([
+  ['Cancelled', 'notApplied', []],
+  ['Cancelled', 'unknown', [['unconfirmed']]],
+  ['Unavailable', 'notApplied', [['undoFailed']]],
+  ['Unavailable', 'unknown', [['unconfirmed']]],
+] as const)('reports %s as %s before any progress', (code, outcome, toasts) => {
+  const fake = new FakeClient();
+  const failed = vi.fn();
+  const app = { toasts: { failed }, i18n: { messages: () => (id: string) => id } };
+  const edit = { key: new Uint8Array([1]), undoId: '1' };
+  undoAction(app as unknown as AppContext, fake.client, summary(), edit)?.run();
+  fake.lastStream('keys.bulkUndo').end(ContractCallError.from({ code, message: 'no', outcome }));
+  expect(failed.mock.calls).toEqual(toasts);
+});

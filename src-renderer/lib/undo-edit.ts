@@ -1,4 +1,4 @@
-import { asCallError, type ContractClient, errorText } from '#api/client.ts';
+import { type ContractCallError, type ContractClient, errorText, isDeclined } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import { storePrefixOf } from '#contract/kubernetes/store.ts';
@@ -31,10 +31,13 @@ export function undoAction(
     const onItems = (items: readonly BulkProgress[]) => {
       last = items.at(-1) ?? last;
     };
-    const onEnd = (error: unknown) => {
-      if (error !== null && asCallError(error).code === 'Cancelled') return;
+    const onEnd = (error: ContractCallError | null) => {
+      if (error !== null && isDeclined(error)) return;
       // The operation continues in the main process if only the window has lost its connection.
-      if (error !== null && last && (last.ended === null || last.changed + last.uncertain > 0)) {
+      const mayHaveWritten = last
+        ? last.ended === null || last.changed + last.uncertain > 0
+        : error?.outcome !== 'notApplied';
+      if (error !== null && mayHaveWritten) {
         app.toasts.failed(w('unconfirmed', { error: errorText(error) }));
         return;
       }

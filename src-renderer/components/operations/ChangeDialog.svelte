@@ -64,7 +64,7 @@ function submit(event: SubmitEvent): void {
 </script>
 
 <WriteDialog places={isOver ? [] : places} open {title} {intro} width="620px" testid="{name}-dialog" {onclose}>
-  <form class="stack" onsubmit={submit} data-phase={phase} data-testid="{name}-form">
+  <form class="stack" onsubmit={submit} data-phase={phase} data-testid="{name}-form" {@attach run.shown}>
     {@render children()}
     {#if phase === 'reading' || phase === 'checking' || isWriting}
       <div class="progress" role="status">
@@ -98,7 +98,7 @@ function submit(event: SubmitEvent): void {
     {#if run.error !== null && !run.isLost}
       {@const error = errorText(run.error)}
       <Notice tone="danger" testid="{name}-error">
-        {#if run.isRefused}{w('refused', { error })}
+        {#if run.isRefused}{run.mayHaveStarted ? run.writeErrorText : w('refused', { error })}
         {:else if isOver}{w('failed', { error })}
         {:else}{checkFailed(error)}{/if}
       </Notice>

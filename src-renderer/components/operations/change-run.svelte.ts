@@ -1,3 +1,4 @@
+import { Call, type Write } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
@@ -28,6 +29,7 @@ export interface ChangeCheck {
 export interface Handlers<T> {
   onItems(items: readonly T[]): void;
   onEnd(error: unknown): void;
+  write?: Write;
 }
 
 /**
@@ -47,6 +49,10 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   readonly clusterId: string;
   /** Runs the preview, the change or its undo. `openCheck` and `openRun` must start their streams with it. */
   protected readonly task = new Task();
+  /** Attach it to the dialog. Without one, the failure of the change or its undo becomes a toast. */
+  readonly shown = this.task.shown;
+  /** Names the change in that toast. */
+  protected readonly writeAction: Write['action'] = 'keys.bulkRun';
   /** The ID of the operation being undone. An undo may take several attempts. */
   #undoId: string | null = null;
   /** The user has cancelled an operation that has not reported its ID yet. */
@@ -78,6 +84,17 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   /** Whether the connection to the main process was lost. The operation continues there without progress updates. */
   get isLost(): boolean {
     return this.isOver && this.progress?.ended === null;
+  }
+
+  /** Whether a change that failed before it reported any progress may have been applied nevertheless. */
+  get mayHaveStarted(): boolean {
+    const outcome = this.task.error?.outcome;
+    return outcome === 'unknown' || outcome === 'applied';
+  }
+
+  /** The text of the last write's error, with a warning about its outcome. */
+  get writeErrorText(): string {
+    return this.task.errorText;
   }
 
   get canRun(): boolean {
@@ -145,12 +162,14 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     if (!this.isWriting) this.edited();
     else if (this.progress !== null) {
       const input = { clusterId: this.clusterId, id: this.progress.id };
-      void this.client.call('keys.bulkCancel', input).catch(() => {});
+      const write = { action: 'keys.bulkCancel', clusterId: this.clusterId } as const;
+      void new Call().write(write, () => this.client.call('keys.bulkCancel', input));
     }
   }
 
+  /** Cancels the preview. A running change is followed to its end, so that its failure is reported. */
   dispose(): void {
-    this.task.cancel();
+    this.task.leave();
   }
 
   /** Closes the current stream, discards the preview and enters `phase`. */
@@ -173,7 +192,9 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     this.isRefused = false;
     this.#isCancelPending = false;
     this.phase = during;
+    const action = during === 'undoing' ? 'keys.bulkUndo' : this.writeAction;
     open({
+      write: { action, clusterId: this.clusterId },
       onItems: (items) => {
         this.progress = items.at(-1) ?? this.progress;
         if ((this.progress?.changed ?? 0) > 0) this.hasWritten = true;

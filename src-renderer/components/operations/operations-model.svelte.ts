@@ -1,4 +1,5 @@
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import { type ContractCallError, type ContractClient, isDeclined } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
@@ -14,12 +15,13 @@ export type OperationState =
 
 /** The operations of one cluster, and the actions on them. */
 export class OperationsModel {
-  /** The error from the last action, and its operation. */
-  actionError = $state.raw<{ id: string; error: unknown } | null>(null);
+  /** The operation that the last action concerned. */
+  actionId = $state<string | null>(null);
   readonly client: ContractClient;
   readonly clusterId: string;
   readonly #list = new Task<'keys.operations'>();
   readonly #resumed = new Task<'keys.goOn'>();
+  readonly #action = new Call();
   readonly #hasOperations: boolean;
 
   /** `onended` is called when the last running operation stops, so that the caller can reload the keys. */
@@ -52,6 +54,24 @@ export class OperationsModel {
   }
 
   /**
+   * Why the last action failed. A resumed operation that has started reports its errors through the list, and a
+   * cancelled confirmation prompt is not an error.
+   */
+  get actionError(): ContractCallError | null {
+    const error =
+      this.#action.error ?? (this.#resumed.latest === null ? this.#resumed.error : null);
+    return error === null || isDeclined(error) ? null : error;
+  }
+
+  /** Attach it to the element that displays the operation `actionId`. */
+  readonly shown = (): (() => void) => {
+    const releases = [this.#action.shown(), this.#resumed.shown()];
+    return () => {
+      for (const release of releases) release();
+    };
+  };
+
+  /**
    * The operation to announce in the Keys view: a running one, or else one that was interrupted after changing keys.
    */
   readonly announced: KeyOperation | null = $derived.by(() => {
@@ -80,14 +100,12 @@ export class OperationsModel {
     return { looked: looked / each, total: total / each };
   }
 
-  /** Once the operation runs, its progress and errors arrive through the list. */
   resume(id: string): void {
-    this.actionError = null;
-    const onEnd = (error: unknown) => {
-      if (this.#resumed.latest === null) this.#recordError(id, error);
-    };
-    const input = { clusterId: this.clusterId, id, stays: true };
-    this.#resumed.run(this.client, 'keys.goOn', input, { onEnd });
+    const { clusterId } = this;
+    this.actionId = id;
+    this.#action.reset();
+    const write = { action: 'keys.goOn', clusterId } as const;
+    this.#resumed.run(this.client, 'keys.goOn', { clusterId, id, stays: true }, { write });
   }
 
   cancel(id: string): Promise<void> {
@@ -100,20 +118,16 @@ export class OperationsModel {
 
   dispose(): void {
     this.#list.cancel();
-    this.#resumed.cancel();
+    this.#resumed.leave();
   }
 
-  async #call(name: 'keys.bulkCancel' | 'keys.putAway', id: string): Promise<void> {
-    this.actionError = null;
-    try {
-      await this.client.call(name, { clusterId: this.clusterId, id });
-    } catch (error) {
-      this.#recordError(id, error);
-    }
-  }
-
-  /** Records an error, unless the user cancelled the confirmation prompt of a guarded cluster. */
-  #recordError(id: string, error: unknown): void {
-    if (error !== null && asCallError(error).code !== 'Cancelled') this.actionError = { id, error };
+  async #call(action: 'keys.bulkCancel' | 'keys.putAway', id: string): Promise<void> {
+    const { clusterId } = this;
+    this.actionId = id;
+    this.#action.reset();
+    if (!this.#resumed.isRunning) this.#resumed.reset();
+    await this.#action.write({ action, clusterId }, () =>
+      this.client.call(action, { clusterId, id }),
+    );
   }
 }

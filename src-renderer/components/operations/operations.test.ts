@@ -125,14 +125,16 @@ describe('bulk operations', () => {
     const busy = new ContractCallError('FailedPrecondition', 'another one runs');
     model.resume('b1');
     fake.lastStream('keys.goOn').end(busy);
-    expect(model.actionError?.error).toBe(busy);
+    expect(model.actionError).toBe(busy);
     model.resume('b1');
-    fake.lastStream('keys.goOn').end(new ContractCallError('Cancelled', 'not confirmed'));
+    fake
+      .lastStream('keys.goOn')
+      .end(new ContractCallError('Cancelled', 'not confirmed', null, { outcome: 'notApplied' }));
     expect(model.actionError).toBeNull();
     const away = model.forget('b1');
     fake.lastCall('keys.putAway').reject(busy);
     await away;
-    expect(model.actionError?.error).toBe(busy);
+    expect(model.actionError).toBe(busy);
   });
 });
 

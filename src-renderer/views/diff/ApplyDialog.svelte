@@ -47,6 +47,7 @@ $effect(() => {
   run = started;
   return () => started?.dispose();
 });
+$effect(() => run?.shown());
 
 /** One key that the user may not write would stop the operation. Only the keys that the preview names are checked. */
 const refusal = $derived.by(() => {
@@ -134,7 +135,7 @@ function close(): void {
       <Notice tone="warn">{w('unfinished', { name: displayText(target?.name ?? '') })}</Notice>
     {/if}
   {/if}
-  {#if error !== null}<Notice tone="danger" testid="apply-error">{errorText(error)}</Notice>{/if}
+  {#if error !== null}<Notice tone="danger" testid="apply-error">{run?.writeErrorText || errorText(error)}</Notice>{/if}
   {#snippet footer()}
     {#if run?.isWriting}
       <Button disabled={run.progress === null} onclick={() => run?.cancel()}>{w('stop')}</Button>

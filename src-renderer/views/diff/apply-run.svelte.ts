@@ -21,6 +21,7 @@ export interface ApplyChoice {
 export class ApplyRun extends CallCheckedRun<DiffPreview> {
   effects = $state<ApplyChoice['effects']>({});
   includesLeased = $state(false);
+  protected override readonly writeAction = 'diff.apply';
   readonly #target: { id: string; clusterId: string; to: SideName; selection: DiffSelection };
 
   /** `id` is the comparison, and `clusterId` the cluster that is written. */

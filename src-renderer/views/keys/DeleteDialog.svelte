@@ -1,12 +1,12 @@
 <script lang="ts">
-import { asCallError, errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import ActionCode from '#components/commands/ActionCode.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import ExactText from '#components/ExactText.svelte';
-import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { deleteIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
@@ -24,21 +24,19 @@ interface Props {
   onreload: () => void;
   /** Collects the deletion instead. */
   onlater: () => void;
-  onfailed: () => void;
   onclose: () => void;
 }
 
-const { plan, reach, ondone, onreload, onlater, onfailed, onclose }: Props = $props();
+const { plan, reach, ondone, onreload, onlater, onclose }: Props = $props();
 const w = useMessages(keysMessages);
 
 const row = $derived(plan.row);
 const action = $derived(deleteIf(row.key, row.modRevision));
-const isConflict = $derived(plan.error !== null && asCallError(plan.error).code === 'Conflict');
+const isConflict = $derived(plan.call.error?.code === 'Conflict');
 
 async function run(): Promise<void> {
   const revision = await plan.run();
-  if (revision === null) onfailed();
-  else ondone(revision);
+  if (revision !== null) ondone(revision);
 }
 </script>
 
@@ -47,7 +45,7 @@ async function run(): Promise<void> {
   open
   title={w('deleteTitle')}
   intro={w('deleteGuard', { revision: row.modRevision })}
-  locked={plan.isRunning}
+  locked={plan.call.isRunning}
   testid="delete-dialog"
   {onclose}
 >
@@ -55,7 +53,7 @@ async function run(): Promise<void> {
     <dt>{w('deleteRowDeletes')}</dt>
     <dd class="med mono" data-testid="delete-key"><ExactText shown={displayBytes(row.key)} /></dd>
     <dt>{w('deleteRowLeases')}</dt>
-    <dd>{row.lease === null ? w('deleteNoLease') : w('deleteLease', { lease: row.lease })}</dd>
+    <dd>{row.lease === null ? w('deleteNoLease') : w('deleteLease', { lease: formatLeaseId(row.lease) })}</dd>
     <dt>{w('deleteRowWatchers')}</dt>
     <dd>{w('deleteWatchers')}</dd>
     <dt>{w('deleteRowUndo')}</dt>
@@ -66,23 +64,24 @@ async function run(): Promise<void> {
     typescript={toTypeScript(action, reach)}
     folded
   />
-  {#if plan.error !== null}
-    <Notice tone="danger" testid="delete-error">
-      {isConflict ? w('deleteConflict') : w('deleteFailed', { error: errorText(plan.error) })}
-      {#snippet action()}
-        {#if isConflict}<Button size="sm" onclick={onreload}>{w('reload')}</Button>{/if}
-      {/snippet}
-    </Notice>
-  {/if}
+  <CallError
+    call={plan.call}
+    testid="delete-error"
+    text={(error) => (isConflict ? w('deleteConflict') : w('deleteFailed', { error }))}
+  >
+    {#snippet action()}
+      {#if isConflict}<Button size="sm" onclick={onreload}>{w('reload')}</Button>{/if}
+    {/snippet}
+  </CallError>
   {#snippet footer()}
-    <span data-autofocus><CancelButton running={plan.isRunning} {onclose} /></span>
-    <Button disabled={isConflict || plan.isRunning} title={w('laterHint')} testid="delete-later" onclick={onlater}>
+    <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
+    <Button disabled={isConflict || plan.call.isRunning} title={w('laterHint')} testid="delete-later" onclick={onlater}>
       {w('deleteLater')}
     </Button>
     <Button
       variant="dangerFill"
       disabled={isConflict}
-      busy={plan.isRunning}
+      busy={plan.call.isRunning}
       busyLabel={w('deleting')}
       testid="delete-submit"
       onclick={() => void run()}

@@ -83,11 +83,6 @@ async function deleted({ row, undoId }: DeletePlan, revision: number): Promise<v
   await browser.deleted(isIt);
 }
 
-/** An open dialog shows its own error, so only a closed one needs a toast. */
-function failed(key: Uint8Array): void {
-  if (model.dialog !== dialog) app.toasts.failed(w('writeUnconfirmed', named(key)));
-}
-
 function collected(key: Uint8Array): void {
   onclose();
   model.tabs.keep(key);
@@ -140,7 +135,6 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     ondone={(revision) => void deleted(dialog.plan, revision)}
     onlater={() => deleteLater(dialog.plan)}
     onreload={refresh}
-    onfailed={() => failed(dialog.plan.row.key)}
     {onclose}
   />
 {:else if dialog.kind === 'restore'}
@@ -148,7 +142,6 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
     plan={dialog.plan}
     reach={cluster}
     ondone={() => restored(dialog.plan)}
-    onfailed={() => failed(dialog.plan.old.key)}
     {onclose}
   />
 {:else if dialog.kind === 'export'}

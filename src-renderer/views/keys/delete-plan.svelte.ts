@@ -1,11 +1,11 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 
 /** Deletes one key, provided that it has not changed since it was shown. */
 export class DeletePlan {
   readonly row: KeyRow;
-  isRunning = $state(false);
-  error = $state.raw<unknown>(null);
+  readonly call = new Call();
   /** The operation that undoes the deletion. */
   undoId: string | undefined;
   readonly #client: ContractClient;
@@ -17,22 +17,20 @@ export class DeletePlan {
     this.row = row;
   }
 
-  /** Returns the revision of the deletion. On failure, sets `error` and returns null. */
+  /** Returns the revision of the deletion, or null if it failed. */
   async run(): Promise<number | null> {
-    if (this.isRunning) return null;
-    this.isRunning = true;
-    this.error = null;
-    try {
-      const { key, modRevision } = this.row;
-      const input = { clusterId: this.#clusterId, keys: [key], expectModRevision: modRevision };
-      const deleted = await this.#client.call('keys.delete', { ...input, undoable: true });
-      this.undoId = deleted.undoId;
-      return deleted.revision;
-    } catch (error) {
-      this.error = error;
-      return null;
-    } finally {
-      this.isRunning = false;
-    }
+    const { key, modRevision: expectModRevision } = this.row;
+    const clusterId = this.#clusterId;
+    const result = await this.call.write({ action: 'keys.delete', clusterId, subject: key }, () =>
+      this.#client.call('keys.delete', {
+        clusterId,
+        keys: [key],
+        expectModRevision,
+        undoable: true,
+      }),
+    );
+    if (!result.ok) return null;
+    this.undoId = result.value.undoId;
+    return result.value.revision;
   }
 }

@@ -36,10 +36,10 @@ describe('a delete', () => {
     fake.answer('keys.delete', () => Promise.reject(failure));
     const plan = new DeletePlan(fake.client, 'c1', row('a'));
     expect(await plan.run()).toBeNull();
-    expect([plan.isRunning, plan.error]).toEqual([false, failure]);
+    expect([plan.call.isRunning, plan.call.error?.message]).toEqual([false, failure.message]);
     fake.answer('keys.delete', () => ({ deleted: 1, revision: 41 }));
     expect(await plan.run()).toBe(41);
-    expect(plan.error).toBeNull();
+    expect(plan.call.error).toBeNull();
   });
 });
 

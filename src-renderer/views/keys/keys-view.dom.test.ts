@@ -1,23 +1,14 @@
 import { flushSync } from 'svelte';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
-import { type AppContext, type RetainedState, setAppContext } from '#lib/context.ts';
-import { I18n } from '#lib/i18n/i18n.svelte.ts';
-import { Shortcuts } from '#lib/keyboard.ts';
-import { Toasts } from '#lib/toasts.svelte.ts';
+import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
-import { render } from '#testing/render.ts';
 import { editorViewIn, pressCtrl } from './detail/testing/editor-view.ts';
 import KeysView from './index.svelte';
 import type { KeysModel } from './keys-model.svelte.ts';
-
-async function until<T>(read: () => T): Promise<NonNullable<T>> {
-  await expect.poll(read, { interval: 5 }).toBeTruthy();
-  return read() as NonNullable<T>;
-}
 
 /** Mounts the view with one key open. Every key has the versions 6 and 7, and `stored.value` as its value. */
 async function opened(name: string, change: Partial<ClusterSummary> = {}) {
@@ -34,30 +25,11 @@ async function opened(name: string, change: Partial<ClusterSummary> = {}) {
     next: null,
   }));
   const cluster = summary(change);
-  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
-  const kept: RetainedState[] = [];
-  const app = {
-    cluster,
-    info: null,
-    rowPx: 26,
-    shell: 'bash',
-    nowMs: 0,
-    workspace: { of: () => storage, shared: storage },
-    i18n: new I18n(),
-    toasts: new Toasts(),
-    shortcuts: new Shortcuts(false),
-    setPlace: () => {},
-    offer: () => () => {},
-    keep: (_id: string, _name: string, make: () => RetainedState) => kept[kept.push(make()) - 1],
-  } as unknown as AppContext;
-  const view = render(
-    ((anchor, props) => {
-      setAppContext(app);
-      return KeysView(anchor, props);
-    }) as typeof KeysView,
-    { cluster, overview: null, client: fake.client, params: { key: name } },
-  );
-  const { model } = kept[0] as RetainedState & { model: KeysModel };
+  const app = fakeApp({ cluster });
+  const props = { cluster, overview: null, client: fake.client, params: { key: name } };
+  const kept = vi.spyOn(app, 'keep');
+  const { view } = renderInApp(KeysView, props, app);
+  const model: KeysModel = kept.mock.results[0]?.value.model;
   onTestFinished(() => model.dispose());
   const find = (selector: string) => until(() => view.querySelector<HTMLElement>(selector));
   const click = async (testid: string) =>
@@ -168,5 +140,28 @@ test('a deletion that finishes after its dialog was closed leaves the next dialo
 test('a deletion that fails after its dialog was closed is reported with its key', async () => {
   const { call, toast } = await deletingInBackground();
   call.reject(new ContractCallError('Unavailable', 'no'));
-  expect(await toast()).toMatchObject({ kind: 'failed', text: expect.stringContaining('/a ') });
+  expect(await toast()).toMatchObject({ kind: 'failed', text: expect.stringContaining('(/a)') });
 });
+
+test.each(['Conflict', 'NoSpace'] as const)(
+  'a save that fails with %s is reported only if its draft is no longer visible',
+  async (code) => {
+    const { fake, app, model, press } = await opened('/port');
+    const { editor } = model.browser;
+    press('e');
+    const draft = await until(() => editor.drafts[0]);
+    draft.type('9090');
+    const fail = async () => {
+      fake.lastCall('keys.put').reject(new ContractCallError(code, 'no'));
+      await settled();
+    };
+    void editor.save(draft);
+    await fail();
+    expect(app.toasts.current).toBeNull();
+    void editor.save(draft);
+    flushSync(() => model.tabs.keep(utf8Encode('/other')));
+    await settled();
+    await fail();
+    expect(app.toasts.current?.text).toContain('Saving the key (/port) in dev failed.');
+  },
+);

@@ -84,7 +84,7 @@ async function submit(): Promise<void> {
   </div>
   {#if form.call.error !== null && !form.needsConsent}
     <div class="problem" {@attach form.call.shown}>
-      <SnapshotProblem error={form.call.error} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
+      <SnapshotProblem error={form.call.error} text={form.call.errorText} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
     </div>
   {/if}
   <dl class="kv">

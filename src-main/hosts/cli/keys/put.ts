@@ -1,8 +1,8 @@
 /** Implements `raftdeck keys put`. */
 
-import { CallError } from '../../control/client.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
+import { CallError } from '../../control/client.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { readAtMost } from '../read-input.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';

@@ -46,12 +46,14 @@ const written = $derived.by(() => {
 const isAllOfFrom = $derived(
   placeCount === 1 && renaming !== null && equalBytes(places[0]?.key ?? renaming.to, renaming.from),
 );
+
+$effect(() => (model.actionId === id ? model.shown() : undefined));
 </script>
 
 {#if refusal === null && operation.canGoOn}<KubernetesWriteWarning places={written} />{/if}
-{#if model.actionError?.id === id}
+{#if model.actionId === id && model.actionError !== null}
   <Notice tone="danger" testid="operation-refused">
-    {w('refused', { error: errorText(model.actionError.error) })}
+    {w('refused', { error: errorText(model.actionError) })}
   </Notice>
 {/if}
 <div class="body">

@@ -21,6 +21,7 @@ export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: st
 /** Reverts a revision from the server's history. */
 export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   includesLeased = $state(false);
+  protected override readonly writeAction = 'history.revert';
   readonly #target: RevisionTarget;
 
   constructor(client: ContractClient, clusterId: string, target: RevisionTarget) {
@@ -57,6 +58,7 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
 
 /** Undoes an operation from its journal. */
 export class UndoRun extends CallCheckedRun<UndoCheck> {
+  protected override readonly writeAction = 'keys.bulkUndo';
   readonly #operation: KeyOperation;
 
   constructor(client: ContractClient, clusterId: string, operation: KeyOperation) {

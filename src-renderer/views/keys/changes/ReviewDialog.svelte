@@ -1,6 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import Notice from '#components/Notice.svelte';
@@ -11,7 +12,7 @@ import type { SaveResult } from '#contract/keys/save.ts';
 import { storePrefixOf } from '#contract/kubernetes/store.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes } from '#lib/format.ts';
+import { formatBytes, joinSentences } from '#lib/format.ts';
 import { undoAction } from '#lib/undo-edit.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
@@ -65,8 +66,9 @@ function report({ revisions, transactions, undoId, stop }: SaveResult, keys: Uin
   const n = revisions.length;
   const place = { cluster: cluster.name };
   if (stop !== null) {
-    if (n > 0) app.toasts.failed(w('savedPart', { ...place, saved: n, total: keys.length }), undo);
-    else if (!isOpen()) app.toasts.failed(w('unfinished', place));
+    if (n === 0) return;
+    const stopped = w('savedPart', { ...place, saved: n, total: keys.length });
+    app.toasts.failed(joinSentences(stopped, errorText(review.error)), undo);
   } else if (transactions === 0) app.toasts.done(w('alreadySaved', place));
   else if (transactions > 1) app.toasts.done(w('savedSplit', { ...place, n, transactions }), undo);
   else app.toasts.done(w('saved', { ...place, n, revision: Math.max(...revisions) }), undo);
@@ -81,7 +83,10 @@ function open({ key }: Draft): void {
 /** Changes a draft, which outdates the last error unless other conflicts remain. */
 function resolve(action: () => void): void {
   action();
-  if (!review.isBlocked) review.stop = null;
+  if (!review.isBlocked) {
+    review.stop = null;
+    review.call.reset();
+  }
   if (changed.length === 0) onclose();
 }
 </script>
@@ -92,7 +97,7 @@ function resolve(action: () => void): void {
   title={w('unsaved', { n: changed.length })}
   intro={w('intro')}
   width="760px"
-  locked={review.isSaving}
+  locked={review.call.isRunning}
   testid="changes-dialog"
   {onclose}
 >
@@ -120,11 +125,13 @@ function resolve(action: () => void): void {
     <Notice tone="danger" testid="changes-failed">{w('failed', { error: errorText(error) })}</Notice>
   {:else if stop?.kind === 'tooLarge'}
     <Notice tone="danger">{w('tooLarge', { size: formatBytes(MAX_SAVE_BYTES) })}</Notice>
+  {:else if stop === null}
+    <CallError call={review.call} />
   {/if}
   {#if deleted.error !== undefined}
     <Notice tone="warn">{w('previewFailed', { error: errorText(deleted.error) })}</Notice>
   {/if}
-  <ul>
+  <ul {@attach review.call.shown}>
     {#each changed as draft (draft)}
       <ChangeItem
         {draft}
@@ -137,12 +144,12 @@ function resolve(action: () => void): void {
   </ul>
   {#snippet footer()}
     <span class="sm dim grow">{obstacle ?? ''}</span>
-    <span data-autofocus={hasDeletions ? '' : undefined}><CancelButton running={review.isSaving} {onclose} /></span>
+    <span data-autofocus={hasDeletions ? '' : undefined}><CancelButton running={review.call.isRunning} {onclose} /></span>
     <span data-autofocus>
       <Button
         variant={hasDeletions ? 'dangerFill' : 'primary'}
         disabled={obstacle !== null || stop?.kind === 'overLimit'}
-        busy={review.isSaving}
+        busy={review.call.isRunning}
         busyLabel={viewMessages('saving')}
         testid="changes-save"
         onclick={() => void save(false)}

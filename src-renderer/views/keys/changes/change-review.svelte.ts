@@ -1,17 +1,18 @@
+import { Call } from '#api/call.svelte.ts';
 import { asCallError, ContractCallError, type ContractClient } from '#api/client.ts';
+import { clientError } from '#api/errors.ts';
 import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { MAX_FRAME_BYTES } from '#contract/wire.ts';
+import { rendererMessage } from '#messages/renderer.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { Editor, Encoded } from '../detail/drafts/editor.svelte.ts';
 import { BATCH_KEYS } from '../list/key-previews.svelte.ts';
-import { maskCredentials } from '../list/mask-credentials.ts';
 
 /** The limit on the old and new values of one save, which travel to the main process in one frame. */
 export const MAX_SAVE_BYTES = MAX_FRAME_BYTES / 2;
 
-/** The main process reports the cluster's errors in its result, so these codes mean that its response was lost. */
-const AMBIGUOUS_CODES: readonly string[] = ['Unavailable', 'Timeout', 'Internal'];
+type Stop = NonNullable<SaveResult['stop']> | { kind: 'tooLarge' };
 
 interface Prepared {
   draft: Draft;
@@ -22,9 +23,9 @@ interface Prepared {
 
 /** Saves all the drafts of a cluster together. A draft is dropped only once it is known to be saved. */
 export class ChangeReview {
-  isSaving = $state(false);
+  readonly call = new Call();
   /** The reason that the last attempt did not save everything. */
-  stop = $state.raw<SaveResult['stop'] | { kind: 'tooLarge' }>(null);
+  stop = $state.raw<Stop | null>(null);
   /** The keys that a split save wrote before it stopped. */
   savedKeys = $state.raw<readonly Uint8Array[]>([]);
   readonly editor: Editor;
@@ -45,7 +46,7 @@ export class ChangeReview {
   }
 
   get error(): ContractCallError | null {
-    return this.stop && 'error' in this.stop ? ContractCallError.from(this.stop.error) : null;
+    return this.stop && errorOf(this.stop);
   }
 
   /** Previews the current values of the keys to delete, masked as in the list. Null stands for a missing key. */
@@ -57,8 +58,7 @@ export class ChangeReview {
       const input = { clusterId: this.#clusterId, keys: batch.map(({ key }) => key) };
       const { previews } = await this.#client.call('keys.previews', input);
       for (const [i, draft] of batch.entries()) {
-        const read = previews[i] ?? null;
-        found.set(draft, read && { ...read, preview: maskCredentials(draft.key, read.preview) });
+        found.set(draft, previews[i] ?? null);
       }
     }
     return found;
@@ -69,24 +69,29 @@ export class ChangeReview {
     const drafts = this.editor.changed;
     const isBusy = drafts.some(({ save }) => save.kind === 'saving');
     if (isBusy || this.isBlocked || drafts.length === 0) return null;
-    this.isSaving = true;
     this.stop = null;
     for (const draft of drafts) draft.save = { kind: 'saving' };
-    try {
-      const prepared = await Promise.all(drafts.map((draft) => this.#prepare(draft)));
-      if (!prepared.every((one) => one !== null)) return null;
-      const changes = prepared.map(({ change }) => change);
-      if (bytesOf(changes) > MAX_SAVE_BYTES) {
-        this.stop = { kind: 'tooLarge' };
-        return null;
-      }
-      const result = await this.#send(changes, maySplit);
-      await this.#settle(prepared, result);
-      return result;
-    } finally {
-      for (const draft of drafts) if (draft.save.kind === 'saving') draft.save = { kind: 'idle' };
-      this.isSaving = false;
+    let result: SaveResult | null = null;
+    await this.call.write({ action: 'keys.changeAll', clusterId: this.#clusterId }, async () => {
+      result = await this.#save(drafts, maySplit);
+      // The caller reports a partial save, together with its Undo.
+      if (this.stop !== null && !result?.revisions.length) throw errorOf(this.stop);
+    });
+    for (const draft of drafts) if (draft.save.kind === 'saving') draft.save = { kind: 'idle' };
+    return result;
+  }
+
+  async #save(drafts: readonly Draft[], maySplit: boolean): Promise<SaveResult | null> {
+    const prepared = await Promise.all(drafts.map((draft) => this.#prepare(draft)));
+    if (!prepared.every((one) => one !== null)) return null;
+    const changes = prepared.map(({ change }) => change);
+    if (bytesOf(changes) > MAX_SAVE_BYTES) {
+      this.stop = { kind: 'tooLarge' };
+      return null;
     }
+    const result = await this.#send(changes, maySplit);
+    await this.#settle(prepared, result);
+    return result;
   }
 
   async #prepare(draft: Draft): Promise<Prepared | null> {
@@ -108,11 +113,12 @@ export class ChangeReview {
         ? this.#client.call('keys.putAll', { ...input, changes })
         : this.#client.call('keys.changeAll', { ...input, changes }));
     } catch (thrown) {
-      const { code, message, hint, refs } = asCallError(thrown);
+      const { code, message, hint, refs, outcome } = asCallError(thrown);
       const error = { code, message, ...refs, ...(hint !== null && { hint }) };
-      const stop: SaveResult['stop'] = AMBIGUOUS_CODES.includes(code)
-        ? { kind: 'unknown', count: changes.length, error }
-        : { kind: 'failed', error };
+      const stop: SaveResult['stop'] =
+        outcome === 'notApplied'
+          ? { kind: 'failed', error }
+          : { kind: 'unknown', count: changes.length, error };
       return { revisions: [], transactions: 0, stop };
     }
   }
@@ -141,6 +147,15 @@ export class ChangeReview {
       // The key is still named as a conflict, and the next attempt reads it again.
     }
   }
+}
+
+function errorOf(stop: Stop): ContractCallError {
+  if (stop.kind === 'failed')
+    return ContractCallError.from({ ...stop.error, outcome: 'notApplied' });
+  if (stop.kind === 'unknown') return ContractCallError.from({ ...stop.error, outcome: 'unknown' });
+  return stop.kind === 'conflict'
+    ? clientError('Conflict', rendererMessage('keysChanged'), 'notApplied')
+    : clientError('TooLarge', rendererMessage('overLimit'), 'notApplied');
 }
 
 function isPut(

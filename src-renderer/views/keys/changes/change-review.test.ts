@@ -30,20 +30,30 @@ test('a split save drops the saved drafts, and marks only those whose outcome is
 });
 
 test.each([
-  ['Unavailable', 'unknown'],
-  ['PermissionDenied', 'failed'],
-  ['Cancelled', 'failed'],
-] as const)('a call that ends with %s is %s, and keeps every draft', async (code, kind) => {
-  const { fake, editor, review } = setup();
-  fake.answer('keys.putAll', () => Promise.reject(new ContractCallError(code, code)));
-  await review.save();
-  expect([review.stop?.kind, editor.changed.length]).toEqual([kind, 3]);
-});
+  ['Unavailable', 'notApplied', 'failed'],
+  ['Cancelled', 'notApplied', 'failed'],
+  ['Cancelled', 'unknown', 'unknown'],
+  ['NoLeader', 'unknown', 'unknown'],
+] as const)(
+  'a call that ends with %s as %s is %s, and keeps every draft',
+  async (code, outcome, kind) => {
+    const { fake, editor, review } = setup();
+    fake.answer('keys.putAll', () =>
+      Promise.reject(ContractCallError.from({ code, message: code, outcome })),
+    );
+    await review.save();
+    expect([review.stop?.kind, editor.changed.length]).toEqual([kind, 3]);
+  },
+);
 
 test('a draft is stored with an unknown outcome while it is being saved', async () => {
   const { fake, editor, review } = setup();
   const stored = () => editor.changed.map((draft) => draft.record().mayBeSaved === true);
-  fake.answer('keys.putAll', () => Promise.reject(new ContractCallError('PermissionDenied', 'no')));
+  fake.answer('keys.putAll', () =>
+    Promise.reject(
+      new ContractCallError('PermissionDenied', 'no', null, { outcome: 'notApplied' }),
+    ),
+  );
   const saving = review.save();
   expect(stored()).toEqual([true, true, true]);
   await saving;

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
 import { asCallError, type ContractClient, errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
@@ -13,6 +14,7 @@ import DiffBody from '#components/values/DiffBody.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatVersion, formatWhen } from '#lib/format.ts';
@@ -69,7 +71,6 @@ const clusterId = untrack(() => cluster.id);
 const history = untrack(() => new KeyHistory(client, clusterId, key));
 let list: VirtualList | undefined = $state();
 let confirmButton: HTMLButtonElement | undefined = $state();
-let problem = $state<string | null>(null);
 
 const { entries, end, entry, comparison } = $derived(history);
 const revisions = () => entries.map(({ revision }) => revision);
@@ -108,12 +109,12 @@ function change(item: HistoryEntry): string {
 }
 
 function choose(index: number): void {
-  problem = null;
+  history.restoring.reset();
   history.select(index);
 }
 
 function askRestore(): void {
-  problem = null;
+  history.restoring.reset();
   history.askRestore(modRevision);
   void tick().then(() => confirmButton?.focus());
 }
@@ -127,26 +128,30 @@ async function restore(): Promise<void> {
   if (entry === null) return;
   const { revision } = entry;
   // The props change if the user opens another tab or cluster before the response.
-  const { key } = history;
+  const ownHistory = history;
+  const { key } = ownHistory;
   const ownCluster = cluster;
   const names = { key: displayShort(key, 80), cluster: ownCluster.name };
-  try {
-    await history.restore(revision, modRevision);
-    const undo = undoAction(app, client, ownCluster, { key, undoId: history.undoId }, onrefresh);
-    app.toasts.done(w('restored', { ...names, revision }), undo);
-    onrefresh();
-  } catch (error) {
-    if (asCallError(error).code === 'Conflict') {
+  const write = { action: 'keys.restore', clusterId: ownCluster.id, subject: key } as const;
+  await ownHistory.restoring.write(write, async () => {
+    try {
+      await ownHistory.restore(revision, modRevision);
+      const undo = undoAction(
+        app,
+        client,
+        ownCluster,
+        { key, undoId: ownHistory.undoId },
+        onrefresh,
+      );
+      app.toasts.done(w('restored', { ...names, revision }), undo);
+    } catch (error) {
+      if (asCallError(error).code !== 'Conflict') throw error;
       // A toast outlasts this pane, which the refresh replaces.
       app.toasts.failed(w('restoreConflict', names));
-      onrefresh();
-    } else {
-      problem = w('restoreFailed', { ...names, error: errorText(error) });
-      if (history.isDisposed) app.toasts.failed(problem);
     }
-  } finally {
-    history.cancelRestore();
-  }
+    onrefresh();
+  });
+  ownHistory.cancelRestore();
 }
 
 /** Focuses the list first, because the button disappears when the search starts. */
@@ -207,7 +212,7 @@ function onkey(event: KeyboardEvent): void {
                 <span role="gridcell" class="ell" class:t-danger={item.kind === 'delete'}>
                   {change(item)}{#if item.revision === modRevision && !isOutdated && !isPast}<span class="faint">&nbsp;· {w('current')}</span>{/if}
                   {#if item.kind === 'put' && item.version.lease !== null}
-                    <span class="faint" title={item.version.lease}>· {w('changeLease')}</span>
+                    <span class="faint" title={formatLeaseId(item.version.lease)}>· {w('changeLease')}</span>
                   {/if}
                 </span>
                 <span role="gridcell" class="dim" data-testid="version-time">
@@ -292,9 +297,11 @@ function onkey(event: KeyboardEvent): void {
     {#snippet action()}<Button size="sm" onclick={onrefresh}>{viewMessages('refresh')}</Button>{/snippet}
   </Notice>
 {/if}
-{#if problem !== null}
-  <Notice tone="danger" testid="restore-problem">{problem}</Notice>
-{/if}
+<CallError
+  call={history.restoring}
+  testid="restore-problem"
+  text={(error) => w('restoreFailed', { key: displayShort(history.key, 80), cluster: cluster.name, error })}
+/>
 {#if entry !== null}
   {#if history.isConfirmingRestore}<KubernetesWriteWarning places={[{ key, isPrefix: false }]} />{/if}
   <div class="foot-bar" role="presentation" onkeydown={history.isConfirmingRestore ? onkey : undefined}>
@@ -312,7 +319,7 @@ function onkey(event: KeyboardEvent): void {
         bind:element={confirmButton}
         variant="primary"
         disabled={refusal !== null}
-        busy={history.restoring}
+        busy={history.restoring.isRunning}
         busyLabel={w('restoring')}
         testid="restore-confirm"
         onclick={() => void restore()}

@@ -162,6 +162,12 @@ $effect(() =>
   ),
 );
 
+// A save that fails while its draft is not visible becomes a toast.
+$effect(() => {
+  if (draft === null || tab !== 'value' || model.isDraftMasked) return;
+  return editor.callOf(draft).shown();
+});
+
 function discarding(of: Draft): PaletteAction {
   const run = () => editor.discard(of);
   return {

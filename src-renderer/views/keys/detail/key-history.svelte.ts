@@ -1,7 +1,10 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { clientError } from '#api/errors.ts';
 import { type DecodedDiff, type DiffSide, decodedDiff } from '#components/values/decoded-text.ts';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import type { KeyVersion } from '#contract/keys/rows.ts';
+import { rendererMessage } from '#messages/renderer.ts';
 import type { ViewKind } from './content.ts';
 import { linesOf } from './render.ts';
 
@@ -51,7 +54,8 @@ export class KeyHistory {
   /** The revision to compare against, or null for the previous version. */
   pinned = $state<number | null>(null);
   comparison = $state.raw<Comparison>({ kind: 'none' });
-  restoring = $state(false);
+  /** Runs `restore`. */
+  readonly restoring = new Call();
   /** Whether restoring the selected version is waiting for confirmation. */
   isConfirmingRestore = $state(false);
 
@@ -211,32 +215,22 @@ export class KeyHistory {
    * Throws the error of the put, including Conflict.
    */
   async restore(revision: number, expectModRevision: number): Promise<number> {
-    this.restoring = true;
-    try {
-      const value = await this.#valueAt(revision, this.#abort.signal);
-      if (value === null) throw new Error('that version no longer exists');
-      // Compare the value too, because a restored cluster can reuse a revision number for a different value.
-      const now =
-        expectModRevision === 0
-          ? null
-          : await this.#valueAt(expectModRevision, this.#abort.signal).catch(() => null);
-      const put = await this.#client.call('keys.put', {
-        clusterId: this.#clusterId,
-        key: this.key,
-        value,
-        expectModRevision,
-        expectValue: now ?? undefined,
-        undoable: true,
-      });
-      this.undoId = put.undoId;
-      return put.revision;
-    } finally {
-      this.restoring = false;
-    }
-  }
-
-  get isDisposed(): boolean {
-    return this.#abort.signal.aborted;
+    // The reads are part of the write, so leaving the key does not abort them.
+    const value = await this.#valueAt(revision);
+    if (value === null) throw clientError('NotFound', rendererMessage('versionGone'), 'notApplied');
+    // Compare the value too, because a restored cluster can reuse a revision number for a different value.
+    const now =
+      expectModRevision === 0 ? null : await this.#valueAt(expectModRevision).catch(() => null);
+    const put = await this.#client.call('keys.put', {
+      clusterId: this.#clusterId,
+      key: this.key,
+      value,
+      expectModRevision,
+      expectValue: now ?? undefined,
+      undoable: true,
+    });
+    this.undoId = put.undoId;
+    return put.revision;
   }
 
   dispose(): void {
@@ -293,11 +287,11 @@ export class KeyHistory {
     return value && { key: this.key, value, decoder: decoderOf(this.#client, this.#clusterId) };
   }
 
-  async #valueAt(revision: number, signal: AbortSignal): Promise<Uint8Array | null> {
+  async #valueAt(revision: number, signal?: AbortSignal): Promise<Uint8Array | null> {
     const known = this.#values.get(revision);
     if (known !== undefined) return known;
     const input = { clusterId: this.#clusterId, key: this.key, revision, mayBeCompacted: true };
-    const detail = await this.#client.call('keys.get', input, { signal });
+    const detail = await this.#client.call('keys.get', input, signal && { signal });
     if (detail === null) return null;
     this.#values.set(revision, detail.value);
     if (this.#values.size > MAX_VALUES) {

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import ActionCode from '#components/commands/ActionCode.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
@@ -24,11 +25,10 @@ interface Props {
   plan: RestorePlan;
   reach: ClientSettings;
   ondone: () => void;
-  onfailed: () => void;
   onclose: () => void;
 }
 
-const { plan, reach, ondone, onfailed, onclose }: Props = $props();
+const { plan, reach, ondone, onclose }: Props = $props();
 const w = useMessages(keysPastMessages);
 
 const { present } = $derived(plan);
@@ -46,7 +46,6 @@ onMount(() => void plan.read());
 
 async function run(): Promise<void> {
   if (await plan.run()) ondone();
-  else onfailed();
 }
 </script>
 
@@ -56,15 +55,14 @@ async function run(): Promise<void> {
   title={w('restoreTitle', { key: displayShort(plan.old.key, 60) })}
   intro={w('restoreIntro', { revision: plan.revision })}
   width="720px"
-  locked={plan.isRunning}
+  locked={plan.call.isRunning}
   testid="past-restore-dialog"
   {onclose}
 >
   {#if plan.hasConflict}
-    <Notice tone="warn" testid="past-conflict">{w('conflict')}</Notice>
-  {/if}
-  {#if plan.error !== null}
-    <Notice tone="danger">{w('failed', { error: errorText(plan.error) })}</Notice>
+    <CallError call={plan.call} tone="warn" testid="past-conflict" text={() => w('conflict')} />
+  {:else}
+    <CallError call={plan.call} testid="past-restore-error" text={(error) => w('failed', { error })} />
   {/if}
   {#if present.kind === 'failed'}
     <Notice tone="danger">{w('unread', { error: errorText(present.error) })}</Notice>
@@ -91,11 +89,11 @@ async function run(): Promise<void> {
     {/if}
   {/if}
   {#snippet footer()}
-    <span data-autofocus><CancelButton running={plan.isRunning} {onclose} /></span>
+    <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
     <Button
       variant="primary"
       disabled={!plan.canRun}
-      busy={plan.isRunning}
+      busy={plan.call.isRunning}
       busyLabel={w('restoring')}
       testid="past-restore-do"
       onclick={() => void run()}

@@ -1,4 +1,5 @@
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { Call } from '#api/call.svelte.ts';
+import type { ContractClient } from '#api/client.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { equalBytes } from '#lib/bytes.ts';
 
@@ -12,10 +13,7 @@ export class RestorePlan {
   readonly old: KeyDetail;
   readonly revision: number;
   present = $state.raw<Present>({ kind: 'reading' });
-  isRunning = $state(false);
-  /** Whether the key changed between the preview and the write. */
-  hasConflict = $state(false);
-  error = $state.raw<unknown>(null);
+  readonly call = new Call();
   /** The operation that undoes the restore. */
   undoId: string | undefined;
   readonly client: ContractClient;
@@ -36,6 +34,11 @@ export class RestorePlan {
 
   readonly canRun: boolean = $derived(this.present.kind === 'ready' && !this.isSame);
 
+  /** Whether the key changed between the preview and the write. */
+  get hasConflict(): boolean {
+    return this.call.error?.code === 'Conflict';
+  }
+
   /** Reads the current value. */
   async read(): Promise<void> {
     this.present = { kind: 'reading' };
@@ -51,31 +54,21 @@ export class RestorePlan {
   /** Writes the past value and returns whether that succeeded. */
   async run(): Promise<boolean> {
     const { present } = this;
-    if (present.kind !== 'ready' || !this.canRun || this.isRunning) return false;
-    this.isRunning = true;
-    this.hasConflict = false;
-    this.error = null;
-    try {
-      const written = await this.client.call('keys.put', {
-        clusterId: this.clusterId,
-        key: this.old.key,
-        value: this.old.value,
+    if (present.kind !== 'ready' || !this.canRun) return false;
+    const { clusterId } = this;
+    const { key, value } = this.old;
+    const result = await this.call.write({ action: 'keys.restore', clusterId, subject: key }, () =>
+      this.client.call('keys.put', {
+        clusterId,
+        key,
+        value,
         expectModRevision: present.detail?.modRevision ?? 0,
         expectValue: present.detail?.value,
         undoable: true,
-      });
-      this.undoId = written.undoId;
-      return true;
-    } catch (error) {
-      if (asCallError(error).code === 'Conflict') {
-        this.hasConflict = true;
-        await this.read();
-      } else {
-        this.error = error;
-      }
-      return false;
-    } finally {
-      this.isRunning = false;
-    }
+      }),
+    );
+    if (result.ok) this.undoId = result.value.undoId;
+    else if (this.hasConflict) await this.read();
+    return result.ok;
   }
 }

@@ -26,6 +26,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   skipFaults = $state(false);
   /** The ID of the upload in the main process, or empty before a file is opened. */
   #id = '';
+  protected override readonly writeAction = 'keys.importRun';
   /** Incremented on each phase change and on dispose, to abandon an upload in progress. */
   #generation = 0;
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { asCallError, type ContractClient, errorText } from '#api/client.ts';
+import { type ContractClient, errorText } from '#api/client.ts';
 import Badge from '#components/Badge.svelte';
 import Notice from '#components/Notice.svelte';
 import TruncatedKey from '#components/TruncatedKey.svelte';
@@ -23,10 +23,9 @@ interface Props {
 const { run, client, clusterId }: Props = $props();
 const w = useMessages(keysTxnMessages);
 
-/** After these errors it is unknown whether the transaction was applied. */
-const UNCERTAIN = ['Unavailable', 'Timeout', 'Internal'];
+const OUTCOME_TEXTS = { notApplied: 'failed', applied: 'applied', unknown: 'uncertain' } as const;
 
-const isUncertain = $derived(run.error !== null && UNCERTAIN.includes(asCallError(run.error).code));
+const { error } = $derived(run.call);
 
 function summary(result: TxnResult): string {
   if (result.kind === 'put') return w('wrote');
@@ -35,7 +34,7 @@ function summary(result: TxnResult): string {
 }
 </script>
 
-<section aria-label={w('result')} aria-live="polite" data-testid="txn-result">
+<section aria-label={w('result')} aria-live="polite" data-testid="txn-result" {@attach run.call.shown}>
   <div class="section-head">
     <h2>{w('result')}</h2>
     {#if run.done !== null}
@@ -44,9 +43,9 @@ function summary(result: TxnResult): string {
       <span class="note">{w('ran', { revision: outcome.revision, ms: Math.max(1, Math.round(tookMs)) })}</span>
     {/if}
   </div>
-  {#if run.error !== null}
-    <Notice tone={isUncertain ? 'warn' : 'danger'} testid="txn-error">
-      {w(isUncertain ? 'uncertain' : 'failed', { error: errorText(run.error) })}
+  {#if error !== null}
+    <Notice tone={error.outcome === 'notApplied' ? 'danger' : 'warn'} testid="txn-error">
+      {w(OUTCOME_TEXTS[error.outcome ?? 'unknown'], { error: errorText(error) })}
     </Notice>
   {:else if run.done === null}
     <p class="sm dim">{w('resultNone')}</p>

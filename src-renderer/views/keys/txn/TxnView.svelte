@@ -1,5 +1,5 @@
 <script lang="ts">
-import { onDestroy, onMount, tick } from 'svelte';
+import { onMount, tick } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
@@ -42,7 +42,6 @@ const kinds: readonly { kind: Kind; label: 'addPut' | 'addGet' | 'addDelete' }[]
 ];
 
 onMount(() => (form?.querySelector('input') ?? form?.querySelector('button'))?.focus());
-onDestroy(() => run.dispose());
 
 /** Adds a row at the end of the button's section and focuses it. */
 function add({ currentTarget: button }: MouseEvent, make: () => void): void {
@@ -110,7 +109,7 @@ function onkeydown(event: KeyboardEvent): void {
         variant="primary"
         type="submit"
         kbd="Ctrl Enter"
-        busy={run.isRunning}
+        busy={run.call.isRunning}
         busyLabel={w('running')}
         disabled={draft.isEmpty || refusal !== null}
         title={refusal ?? ''}

@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { TxnOutcome } from '#contract/keys/txn.ts';
 import type { KeyOperation } from '#lib/code/actions.ts';
@@ -14,12 +15,10 @@ export interface TxnDone {
 /** Runs the drafted transaction, one request at a time. */
 export class TxnRun {
   done = $state.raw<TxnDone | null>(null);
-  error = $state.raw<unknown>(null);
-  isRunning = $state(false);
+  readonly call = new Call();
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #recent: RecentTxns;
-  readonly #abort = new AbortController();
 
   constructor(client: ContractClient, clusterId: string, recent: RecentTxns) {
     this.#client = client;
@@ -29,35 +28,24 @@ export class TxnRun {
 
   async run(draft: TxnDraft): Promise<void> {
     const { transaction, text } = draft;
-    if (transaction === null || this.isRunning) return;
-    this.isRunning = true;
-    this.error = null;
+    if (transaction === null || this.call.isRunning) return;
+    const { compare, success, failure } = transaction;
+    const clusterId = this.#clusterId;
     const startedMs = performance.now();
-    try {
-      const { compare, success, failure } = transaction;
-      const outcome = await this.#client.call(
-        'keys.txn',
-        {
-          clusterId: this.#clusterId,
-          compare: [...compare],
-          success: [...success],
-          failure: [...failure],
-          undoable: true,
-        },
-        { signal: this.#abort.signal },
-      );
-      const operations = outcome.succeeded ? transaction.success : transaction.failure;
-      this.done = { outcome, operations, tookMs: performance.now() - startedMs };
-      this.#recent.add({ atMs: Date.now(), succeeded: outcome.succeeded, text });
-    } catch (error) {
-      this.done = null;
-      this.error = error;
-    } finally {
-      this.isRunning = false;
-    }
-  }
-
-  dispose(): void {
-    this.#abort.abort();
+    const result = await this.call.write({ action: 'keys.txn', clusterId }, () =>
+      this.#client.call('keys.txn', {
+        clusterId,
+        compare: [...compare],
+        success: [...success],
+        failure: [...failure],
+        undoable: true,
+      }),
+    );
+    this.done = null;
+    if (!result.ok) return;
+    const outcome = result.value;
+    const operations = outcome.succeeded ? success : failure;
+    this.done = { outcome, operations, tookMs: performance.now() - startedMs };
+    this.#recent.add({ atMs: Date.now(), succeeded: outcome.succeeded, text });
   }
 }

@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import { asCallError, type ContractClient } from '#api/client.ts';
 import { type DecoderClient, decoderOf } from '#components/values/decoder-client.svelte.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
@@ -22,6 +23,9 @@ interface SavedEdit {
   /** The operation that undoes the save, if it was recorded. */
   undoId: string | undefined;
 }
+
+/** A draft outlives its editor, and so does the call that saves it. */
+const calls = new WeakMap<Draft, Call>();
 
 class DraftList {
   items = $state.raw<readonly Draft[]>([]);
@@ -133,6 +137,13 @@ export class Editor {
     this.drafts = this.drafts.filter((other) => other !== draft);
   }
 
+  /** Returns the call that saves a draft. Its failure becomes a toast unless the draft is shown. */
+  callOf(draft: Draft): Call {
+    const call = calls.get(draft) ?? new Call();
+    calls.set(draft, call);
+    return call;
+  }
+
   save(draft: Draft): Promise<SaveOutcome> {
     return this.#put(draft, draft.baseModRevision);
   }
@@ -189,22 +200,29 @@ export class Editor {
     const encoded =
       message === null ? { typed: bytes.bytes, value: bytes.bytes } : await this.encode(draft);
     if (encoded === null) return 'refused';
-    try {
-      const { revision, undoId } = await this.#client.call('keys.put', {
-        clusterId: this.#clusterId,
-        key: draft.key,
-        value: encoded.value,
-        expectModRevision: expected,
-        expectValue: message?.stored ?? draft.baseValue,
-        lease: draft.lease,
-        undoable: true,
-      });
-      return this.#saved(draft, encoded, revision, undoId);
-    } catch (error) {
-      if (asCallError(error).code === 'Conflict') return this.#conflict(draft, encoded);
-      draft.save = { kind: 'failed', error };
-      return 'failed';
-    }
+    const clusterId = this.#clusterId;
+    const { key, lease } = draft;
+    let outcome: SaveOutcome = 'failed';
+    const write = { action: 'keys.put', clusterId, subject: key } as const;
+    const result = await this.callOf(draft).write(write, async () => {
+      try {
+        const { revision, undoId } = await this.#client.call('keys.put', {
+          clusterId,
+          key,
+          value: encoded.value,
+          expectModRevision: expected,
+          expectValue: message?.stored ?? draft.baseValue,
+          lease,
+          undoable: true,
+        });
+        outcome = this.#saved(draft, encoded, revision, undoId);
+      } catch (error) {
+        if (asCallError(error).code === 'Conflict') outcome = await this.#conflict(draft, encoded);
+        if (outcome !== 'saved') throw error;
+      }
+    });
+    if (!result.ok && outcome === 'failed') draft.save = { kind: 'failed', error: result.error };
+    return outcome;
   }
 
   /** Drops a draft that was saved at this revision. */
@@ -232,20 +250,15 @@ export class Editor {
   }
 
   async #conflict(draft: Draft, encoded: Encoded): Promise<SaveOutcome> {
-    try {
-      const input = { clusterId: this.#clusterId, key: draft.key };
-      const theirs = await this.#client.call('keys.get', input);
-      const hasLease = draft.lease === undefined || sameLease(draft.lease, theirs?.lease ?? '0');
-      if (theirs !== null && hasLease && equalBytes(theirs.value, encoded.value)) {
-        // An earlier save succeeded although its response was lost, or another client wrote the same value.
-        return this.#saved(draft, encoded, theirs.modRevision);
-      }
-      await this.showConflict(draft, theirs);
-      return 'conflict';
-    } catch (error) {
-      draft.save = { kind: 'failed', error };
-      return 'failed';
+    const input = { clusterId: this.#clusterId, key: draft.key };
+    const theirs = await this.#client.call('keys.get', input);
+    const hasLease = draft.lease === undefined || sameLease(draft.lease, theirs?.lease ?? '0');
+    if (theirs !== null && hasLease && equalBytes(theirs.value, encoded.value)) {
+      // An earlier save succeeded although its response was lost, or another client wrote the same value.
+      return this.#saved(draft, encoded, theirs.modRevision);
     }
+    await this.showConflict(draft, theirs);
+    return 'conflict';
   }
 }
 

@@ -152,7 +152,7 @@ describe('saving', () => {
     draft.text = 'two';
     store.failure = new Error('timed out');
     expect(await editor.save(draft)).toBe('failed');
-    expect(draft.save).toMatchObject({ kind: 'failed', error: store.failure });
+    expect(draft.save).toMatchObject({ kind: 'failed', error: { message: 'timed out' } });
     expect(editor.drafts).toEqual([draft]);
     // The write was applied despite the error.
     store.failure = null;

@@ -1,5 +1,6 @@
 <script lang="ts">
-import { errorText } from '#api/client.ts';
+import { Call, type Write } from '#api/call.svelte.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import TextArea from '#components/controls/TextArea.svelte';
@@ -16,30 +17,35 @@ const app = useApp();
 const w = useMessages(decoderMessages);
 
 let pasted = $state('');
-let problem = $state<string | null>(null);
+const call = new Call();
+let tooLarge = $state<string | null>(null);
 let chooser: HTMLInputElement | undefined = $state();
 
 const keys = $derived(decoder.settings.decryptionKeys);
 const names = $derived(keys.map(({ provider, keyName }) => `${provider}:${keyName}`).join(', '));
 
 /** Runs a change, and closes the dialog with the message that it returns. */
-async function run(change: () => Promise<string>): Promise<void> {
-  try {
-    app.toasts.done(await change());
-    onclose();
-  } catch (error) {
-    problem = errorText(error);
-  }
+async function run(action: Write['action'], change: () => Promise<string>): Promise<void> {
+  tooLarge = null;
+  const result = await call.write({ action, clusterId: app.cluster?.id ?? null }, change);
+  if (!result.ok) return;
+  app.toasts.done(result.value);
+  onclose();
 }
 
-async function load(configuration: string): Promise<string> {
-  await decoder.loadDecryptionKeys(configuration);
-  return w('loaded', { n: keys.length });
+function load(read: () => string | Promise<string>): void {
+  const ownDecoder = decoder;
+  void run('values.loadDecryptionKeys', async () => {
+    await ownDecoder.loadDecryptionKeys(await read());
+    return w('loaded', { n: ownDecoder.settings.decryptionKeys.length });
+  });
 }
 
-async function forget(): Promise<string> {
-  await decoder.forgetDecryptionKeys();
-  return w('forgotten');
+function forget(): void {
+  void run('values.forgetDecryptionKeys', async () => {
+    await decoder.forgetDecryptionKeys();
+    return w('forgotten');
+  });
 }
 
 function choose(): void {
@@ -47,9 +53,8 @@ function choose(): void {
   if (file === undefined || chooser === undefined) return;
   // Resets the input so that the same file can be selected again.
   chooser.value = '';
-  if (file.size <= MAX_ENCRYPTION_CONFIG_CHARS) void run(async () => load(await file.text()));
-  else
-    problem = w('fileTooLarge', { name: file.name, max: formatBytes(MAX_ENCRYPTION_CONFIG_CHARS) });
+  if (file.size <= MAX_ENCRYPTION_CONFIG_CHARS) load(() => file.text());
+  else tooLarge = file.name;
 }
 </script>
 
@@ -58,7 +63,7 @@ function choose(): void {
     <Notice testid="encryption-keys">
       {w('loadedKeys', { names })}
       {#snippet action()}
-        <Button size="sm" testid="encryption-forget" onclick={() => void run(forget)}>{w('forget')}</Button>
+        <Button size="sm" testid="encryption-forget" onclick={forget}>{w('forget')}</Button>
       {/snippet}
     </Notice>
   {/if}
@@ -66,10 +71,16 @@ function choose(): void {
     <Button onclick={() => chooser?.click()}>{w('chooseFile')}</Button>
   </TextArea>
   <input bind:this={chooser} type="file" hidden data-testid="encryption-chooser" onchange={choose} />
-  {#if problem !== null}<Notice tone="danger" testid="encryption-problem">{problem}</Notice>{/if}
+  {#if tooLarge !== null}
+    <Notice tone="danger" testid="encryption-problem">
+      {w('fileTooLarge', { name: tooLarge, max: formatBytes(MAX_ENCRYPTION_CONFIG_CHARS) })}
+    </Notice>
+  {:else}
+    <CallError {call} testid="encryption-problem" />
+  {/if}
   {#snippet footer()}
-    <CancelButton running={false} {onclose} />
-    <Button variant="primary" disabled={pasted.trim() === ''} testid="encryption-load" onclick={() => void run(() => load(pasted))}>
+    <CancelButton running={call.isRunning} {onclose} />
+    <Button variant="primary" disabled={pasted.trim() === ''} busy={call.isRunning} testid="encryption-load" onclick={() => load(() => pasted)}>
       {w('load')}
     </Button>
   {/snippet}

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
@@ -57,7 +58,7 @@ async function add(list: FileList | null | undefined): Promise<void> {
 }
 
 async function save(): Promise<void> {
-  if (!(await form.save())) return;
+  if (!(await form.save(app.cluster?.id ?? null))) return;
   app.toasts.done(w('saved'));
   onsaved();
   onclose();
@@ -69,7 +70,7 @@ async function save(): Promise<void> {
   title={w('schemasTitle')}
   intro={w('schemasIntro')}
   width="680px"
-  locked={form.isSaving}
+  locked={form.saving.isRunning}
   testid="schemas-dialog"
   {onclose}
 >
@@ -113,6 +114,8 @@ async function save(): Promise<void> {
     <Notice tone="danger">{w('fileTooLarge', { name: tooLarge, max: formatBytes(MAX_SCHEMA_BYTES) })}</Notice>
   {:else if form.error !== null}
     <Notice tone="danger" testid="schema-problem">{errorText(form.error)}</Notice>
+  {:else}
+    <CallError call={form.saving} testid="schema-problem" />
   {/if}
   <section aria-label={w('prefixes')}>
     <div class="head">
@@ -141,12 +144,12 @@ async function save(): Promise<void> {
     {/each}
   </section>
   {#snippet footer()}
-    <CancelButton running={form.isSaving} {onclose} />
+    <CancelButton running={form.saving.isRunning} {onclose} />
     <Button
       variant="primary"
       disabled={!form.isLoaded || form.types === null || !form.isComplete}
       title={form.isComplete ? undefined : w('incomplete')}
-      busy={form.isSaving}
+      busy={form.saving.isRunning}
       testid="schemas-save"
       onclick={() => void save()}
     >{w('save')}</Button>

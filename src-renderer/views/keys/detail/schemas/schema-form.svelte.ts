@@ -1,3 +1,4 @@
+import { Call } from '#api/call.svelte.ts';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { assignmentOf, type SchemaFile } from '#contract/values/decoded.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
@@ -16,9 +17,10 @@ export class SchemaForm {
   rows = $state<AssignmentRow[]>([]);
   /** The message types of the files, or null if they do not compile. */
   types = $state.raw<readonly string[] | null>([]);
+  /** Why the files cannot be loaded or compiled. */
   error = $state.raw<unknown>(null);
   isLoaded = $state(false);
-  isSaving = $state(false);
+  readonly saving = new Call();
   readonly #decoder: DecoderClient;
 
   constructor(decoder: DecoderClient) {
@@ -64,21 +66,13 @@ export class SchemaForm {
   }
 
   /** Returns whether the schemas were saved. */
-  async save(): Promise<boolean> {
-    this.isSaving = true;
-    try {
-      const assignments = this.rows.map(({ prefix, type }) => ({
-        prefix: typedBytes(prefix),
-        type,
-      }));
-      await this.#decoder.setSchemas([...this.files], assignments);
-      return true;
-    } catch (error) {
-      this.error = error;
-      return false;
-    } finally {
-      this.isSaving = false;
-    }
+  async save(clusterId: string | null): Promise<boolean> {
+    const assignments = this.rows.map(({ prefix, type }) => ({ prefix: typedBytes(prefix), type }));
+    const write = { action: 'values.setSchemas', clusterId } as const;
+    const result = await this.saving.write(write, () =>
+      this.#decoder.setSchemas([...this.files], assignments),
+    );
+    return result.ok;
   }
 
   async #setFiles(files: SchemaFile[]): Promise<void> {

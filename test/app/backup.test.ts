@@ -1,4 +1,4 @@
-import { open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { open, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -47,27 +47,6 @@ describe.skipIf(!hasEtcd)('raftdeck backup', () => {
     expect(second).toMatchObject({ code: 0, ok: true, deleted: [first.file], warnings: [] });
     expect(await names()).toEqual(['notes.db', basename(second.file)]);
     expect(second).toMatchObject({ revision: 2, keys: 1 });
-  });
-
-  it('makes a backup with --every only if the last one is too old or missing', inFull, async () => {
-    const dir = await tempDir();
-    const dataDir = ['--data-dir', join(dir, 'data')];
-    await raftdeck(['connections', 'add', 'shop', '--endpoints', etcd.address, ...dataDir]).exit;
-    const run = async () => {
-      const flags = ['--cluster', 'shop', '--to', join(dir, 'to'), '--every', '24', '--json'];
-      return JSON.parse((await raftdeck(['backup', ...flags, ...dataDir]).exit).stdout);
-    };
-    const { file, atMs } = await run();
-    expect(await run()).toEqual({ ok: true, isDue: false, file, atMs });
-    await rm(file);
-    expect(await run()).toMatchObject({ ok: true, keys: 1 });
-    const records = join(dir, 'data', 'backups');
-    const [name = ''] = (await readdir(records)).filter((one) => /^r-\w+\.json$/.test(one));
-    const recordFile = join(records, name);
-    const record = JSON.parse(await readFile(recordFile, 'utf8'));
-    record.last.atMs -= 23.9 * 3_600_000;
-    await writeFile(recordFile, JSON.stringify(record));
-    expect(await run()).toMatchObject({ ok: true, keys: 1 });
   });
 
   it('deletes nothing if the cluster is unreachable or hangs', inFull, async () => {

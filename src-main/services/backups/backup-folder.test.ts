@@ -41,7 +41,9 @@ it('keeps the new backup and later ones if the clock went back or another run fi
   const old = await add(folder, 1);
   await add(folder, 8);
   await add(folder, 9);
-  expect(await folder.expired(await add(folder, 5), 1)).toEqual([old]);
+  const latest = await add(folder, 5);
+  expect(await folder.expired(latest, 1)).toEqual([old]);
+  expect(await folder.expired(latest, 2)).toEqual([]);
 });
 
 it('uses different file names for labels that differ only in unsafe characters', async () => {

@@ -16,6 +16,7 @@ import { syncFolder } from '#base/fs/sync-folder.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 
 const BACKUP_SUFFIX = /^\d{8}T\d{6}\.\d{3}Z\.db$/;
+const TIME_PARTS = /-(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)\.db$/;
 const ACCEPTED = '.accepted';
 const ACCEPTED_SUFFIX = /^\d{8}T\d{6}\.\d{3}Z\.db\.accepted$/;
 const PARTIAL_SUFFIX = /^([0-9a-f]{8})\.(\d{1,9})\.[0-9a-f]{8}\.partial$/;
@@ -28,7 +29,7 @@ const shortHash = (text: string): string =>
 
 export class BackupFolder {
   readonly #dir: string;
-  readonly #stem: string;
+  #stem: string;
   readonly #host = shortHash(hostname());
 
   /** `identity` includes etcd's cluster ID, so that most different clusters under one label get separate series. */
@@ -36,6 +37,13 @@ export class BackupFolder {
     const readable = label.replace(/[^A-Za-z0-9_.-]+/g, '-').slice(0, MAX_LABEL_CHARS);
     this.#dir = dir;
     this.#stem = `raftdeck-${readable}-${shortHash(`${label}\n${identity}`)}`;
+  }
+
+  /** Returns the series in `dir` that a backup belongs to. The backup itself may be in another folder. */
+  static ofBackup(dir: string, backup: string): BackupFolder {
+    const folder = new BackupFolder(dir, '', '');
+    folder.#stem = basename(backup).replace(TIME_PARTS, '');
+    return folder;
   }
 
   /** The start of the path of every backup in this series. */
@@ -67,12 +75,21 @@ export class BackupFolder {
     return path;
   }
 
+  /** Returns the newest backup that is not dated in the future. The time is the name's, because copying changes mtime. */
+  async newest(nowMs: number): Promise<{ file: string; atMs: number } | undefined> {
+    const dated = (await this.#backups()).map((file) => {
+      const [, year, month, dayAndHour, minute, second] = TIME_PARTS.exec(file) ?? [];
+      return { file, atMs: Date.parse(`${year}-${month}-${dayAndHour}:${minute}:${second}`) };
+    });
+    return dated.findLast(({ atMs }) => atMs <= nowMs);
+  }
+
   /**
-   * Returns the backups that `keep` does not cover. Only backups older than `latest` qualify, so that neither a clock
-   * that was set back nor a concurrent run can remove the backup that was just made.
+   * Returns the backups that `keep` does not cover. Backups dated after `latest` neither expire nor count, so that a
+   * wrong clock or a concurrent run cannot remove the backup that was just made, or displace the ones before it.
    */
   async expired(latest: string, keep: number): Promise<string[]> {
-    return (await this.#backups()).slice(0, -keep).filter((path) => path < latest);
+    return (await this.#backups()).filter((path) => path <= latest).slice(0, -keep);
   }
 
   /** Returns the backups before `latest` that it has to continue, oldest first: those since the last acceptance. */

@@ -12,16 +12,14 @@ import { writeFileAtomic } from '#supervisor/atomic-file.ts';
 
 const CLOCK_SKEW_S = 60;
 
-const originsSchema = z.record(
-  z.string(),
-  z.object({
-    atS: z.number(),
-    memberId: z.string(),
-    leaderId: z.string(),
-    term: z.number(),
-    startedAtS: z.record(z.string(), z.number()),
-  }),
-);
+export const originSchema = z.object({
+  atS: z.number(),
+  memberId: z.string(),
+  leaderId: z.string(),
+  term: z.number(),
+  startedAtS: z.record(z.string(), z.number()),
+});
+const originsSchema = z.record(z.string(), originSchema);
 
 /**
  * Records the origin of a backup, and returns those of its series by file name. It never throws, because backups without

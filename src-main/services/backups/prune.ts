@@ -5,6 +5,9 @@ import { errorMessage } from '#base/errors.ts';
 import type { Lineage } from '#base/snapshot-reports.ts';
 import type { BackupFolder } from './backup-folder.ts';
 
+const NO_ORIGIN =
+  'its Raft term is not recorded either, which is expected for the first backup after an upgrade from 0.3.0';
+
 /** Rejects if a file cannot be read. */
 type Compare = (older: string, newer: string) => Promise<Lineage>;
 
@@ -15,15 +18,22 @@ export interface Pruned {
   needsAcceptance: boolean;
 }
 
-/** `latest` must be a good backup. */
+/** `latest` must be a good backup. `hasOrigin` returns whether the Raft term of a backup is recorded. */
 export async function prune(
   folder: BackupFolder,
   latest: string,
   keep: number,
   compare: Compare,
+  hasOrigin: (backup: string) => boolean = () => true,
 ): Promise<Pruned> {
   const expired = await folder.expired(latest, keep);
-  const reason = await findBreak(await folder.ancestors(latest), expired, latest, compare).catch(
+  const reason = await findBreak(
+    await folder.ancestors(latest),
+    expired,
+    latest,
+    compare,
+    hasOrigin,
+  ).catch(
     (error: unknown) => `cannot compare this backup with an older one: ${errorMessage(error)}`,
   );
   if (reason !== null) return { deleted: [], warnings: [reason], needsAcceptance: true };
@@ -49,6 +59,7 @@ async function findBreak(
   expired: string[],
   latest: string,
   compare: Compare,
+  hasOrigin: (backup: string) => boolean,
 ): Promise<string | null> {
   const required = new Set([...expired, ancestors[0], ancestors.at(-1)]);
   for (const [i, older] of ancestors.entries()) {
@@ -65,7 +76,8 @@ async function findBreak(
       return `this backup does not continue the history of ${basename(older)}: the cluster was wiped or restored, or its data is corrupt`;
     }
     if (lineage === 'unknown') {
-      return `cannot verify that this backup continues the history of ${basename(older)}: its newest keys are gone, and their deletion is not in the retained history`;
+      const cause = hasOrigin(older) ? '' : `; ${NO_ORIGIN}`;
+      return `cannot verify that this backup continues the history of ${basename(older)}: its newest keys are gone, and their deletion is not in the retained history${cause}`;
     }
   }
   return null;

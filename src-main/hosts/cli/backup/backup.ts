@@ -4,18 +4,31 @@ import type { BackupRecord } from '#contract/backups/backups.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { parseEndpoint } from '#remote/endpoint.ts';
 import { BackupFolder } from '#services/backups/backup-folder.ts';
-import { backupRecordFile, updateBackupRecord } from '#services/backups/backup-record.ts';
+import {
+  backupRecordFile,
+  readBackupRecord,
+  updateBackupRecord,
+} from '#services/backups/backup-record.ts';
 import { recordOrigin, refineLineage } from '#services/backups/origins.ts';
 import { prune } from '#services/backups/prune.ts';
+import { recordWarning } from '#services/backups/series-warning.ts';
 import { compareSnapshots } from '#services/snapshots/check.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
-import { overviewOf } from '../clusters/cluster-state.ts';
+import { overviewOf, overviewWhere } from '../clusters/cluster-state.ts';
 import { shellQuote } from '../environment.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
 import { type ClusterFlags, type Target, withCluster } from '../keys/target/cluster.ts';
-import { EXIT_OK, EXIT_WARNING, type Output } from '../output/output.ts';
+import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
 import { downloadBackup, type NewBackup } from './backup-download.ts';
-import { recentBackup, reportNotDue } from './backup-due.ts';
+import {
+  recentBackup,
+  recentBackupOfUnreachable,
+  reportNotDue,
+  type Schedule,
+} from './backup-due.ts';
+
+/** The overview has the ID of a cluster that responds within this time. */
+const ID_WAIT_MS = 3_000;
 
 export interface BackupFlags extends ClusterFlags {
   /** An absolute path. */
@@ -36,31 +49,56 @@ interface Result extends NewBackup {
   acceptCommand?: string;
 }
 
+/** A cluster's backups in the chosen folder. */
+interface Series {
+  folder: BackupFolder;
+  /** The names of the members that can serve a snapshot. */
+  members: string[];
+}
+
 export async function runBackup(flags: BackupFlags, output: Output): Promise<number> {
-  const recent = flags.every === undefined ? undefined : await recentBackup(flags, flags.every);
-  if (recent !== undefined) return reportNotDue(recent, flags, output);
+  if (flags.every !== undefined && flags.cluster === undefined) {
+    const hint = 'save the connection with raftdeck connections add, and pass --cluster';
+    throw new UsageError('--every needs a saved cluster', hint);
+  }
   const startedMs = Date.now();
+  const dataDir = flags.dataDir ?? defaultDataDir();
   let savedId: string | undefined;
+  let series: Series | undefined;
   const onSaved = ({ id }: { id: string }): void => {
     savedId = id;
   };
+  const warnUnrecorded = (error: unknown): void => {
+    output.err(`Warning: cannot record the result for the app: ${errorMessage(error)}\n`);
+  };
   const record = async (change: Partial<BackupRecord>): Promise<void> => {
     if (savedId === undefined) return;
-    const file = backupRecordFile(flags.dataDir ?? defaultDataDir(), savedId);
-    await updateBackupRecord(file, change).catch((error: unknown) => {
-      output.err(`Warning: cannot record the result for the app: ${errorMessage(error)}\n`);
-    });
+    await updateBackupRecord(backupRecordFile(dataDir, savedId), change).catch(warnUnrecorded);
+  };
+  /** Returns null if the backup is unconditional. */
+  const scheduleOf = async (signal: AbortSignal): Promise<Schedule | null> => {
+    if (flags.every === undefined || flags.acceptNewHistory || savedId === undefined) return null;
+    const known = await readBackupRecord(backupRecordFile(dataDir, savedId));
+    return { hours: flags.every, dataDir, record: known, signal };
+  };
+  const backUpIfDue = async (target: Target, signal: AbortSignal) => {
+    series = await findSeries(target, savedId, flags);
+    const schedule = await scheduleOf(signal);
+    const recent = schedule && (await recentBackup(target, series.folder, schedule));
+    return recent ? { recent } : backUp(target, series, flags, signal);
   };
   try {
-    const { isGood, ...result } = await withCluster(
-      { ...flags, isLong: true, onSaved },
-      output,
-      (target) =>
-        withinTimeout(target, flags.timeout, (signal) => backUp(target, savedId, flags, signal)),
+    const outcome = await withCluster({ ...flags, isLong: true, onSaved }, output, (target) =>
+      withinTimeout(target, flags.timeout, (signal) => backUpIfDue(target, signal)),
     );
+    if ('recent' in outcome) return reportNotDue(outcome.recent, flags, output);
+    const { isGood, ...result } = outcome;
     const { file, atMs, bytes, warnings, acceptCommand } = result;
     const backup = { file, atMs, bytes, keep: flags.keep ?? null };
     const warning = { file, atMs, message: warnings.join('; '), acceptCommand };
+    if (warnings.length > 0 && series !== undefined && savedId !== undefined) {
+      await recordWarning(dataDir, series.folder.series, warning).catch(warnUnrecorded);
+    }
     // The app proposes `last` for a restore, so a stale backup or one of a wiped cluster must not replace it.
     await record(
       isGood
@@ -70,6 +108,9 @@ export async function runBackup(flags: BackupFlags, output: Output): Promise<num
     print(result, atMs - startedMs, flags, output);
     return result.warnings.length === 0 ? EXIT_OK : EXIT_WARNING;
   } catch (error) {
+    const schedule = series ? null : await scheduleOf(AbortSignal.timeout(flags.timeout * 1_000));
+    const recent = schedule && (await recentBackupOfUnreachable(flags.to, schedule));
+    if (recent) return reportNotDue(recent, flags, output);
     const message = errorMessage(error);
     await record({ failure: { atMs: Date.now(), message } });
     const code = error instanceof CodedError ? error.code : 'Internal';
@@ -78,25 +119,41 @@ export async function runBackup(flags: BackupFlags, output: Output): Promise<num
   }
 }
 
-async function backUp(
-  target: Target,
+/** Identifies the cluster, whose ID is part of the names of its backups. */
+async function findSeries(
+  { client, clusterId, byAddress = '' }: Target,
   savedId: string | undefined,
-  flags: BackupFlags,
-  signal: AbortSignal,
-): Promise<Result & { isGood: boolean }> {
-  const { client, clusterId, byAddress = '', again } = target;
-  const { to, keep } = flags;
+  { to, every }: BackupFlags,
+): Promise<Series> {
   let overview = await overviewOf(client, clusterId);
-  if (overview.clusterIdHex === null) {
-    // A request fails with the reason, such as a wrong password, or waits for a slow tunnel.
-    await client.call('members.list', { clusterId });
-    overview = await overviewOf(client, clusterId);
+  const wasIdentified = overview.clusterIdHex !== null;
+  if (!wasIdentified || every !== undefined) {
+    // A request fails with the reason, such as a wrong password, or waits for a slow tunnel. It also makes a running
+    // app notice that the address now leads to another cluster.
+    await client.call('members.list', { clusterId }).catch((error: unknown) => {
+      if (!wasIdentified) throw error;
+    });
+    overview = await overviewWhere(
+      client,
+      clusterId,
+      ID_WAIT_MS,
+      (one) => one.clusterIdHex !== null,
+    );
   }
   const { cluster, clusterIdHex } = overview;
   const addresses = () => byAddress.split(',').map((url) => parseEndpoint(url).address);
   const label = savedId === undefined ? (addresses().sort()[0] as string) : cluster.name;
   const folder = new BackupFolder(to, label, `${savedId ?? ''} ${clusterIdHex ?? ''}`);
-  const members = overview.nodes.map(({ name }) => name);
+  return { folder, members: overview.nodes.map(({ name }) => name) };
+}
+
+async function backUp(
+  target: Target,
+  { folder, members }: Series,
+  flags: BackupFlags,
+  signal: AbortSignal,
+): Promise<Result & { isGood: boolean }> {
+  const { to, keep } = flags;
   const { origin, ...backup } = await downloadBackup(target, members, folder, signal).catch(
     (error: unknown) => {
       throw asFolderError(error, to);
@@ -114,10 +171,17 @@ async function backUp(
     if (flags.acceptNewHistory) await folder.accept(backup.file);
     if (keep === undefined && !flags.checkHistory) return result;
     const kept = keep ?? Number.POSITIVE_INFINITY;
-    const { needsAcceptance, ...pruned } = await prune(folder, backup.file, kept, compare);
+    const hasOrigin = (file: string) => origins.has(basename(file));
+    const { needsAcceptance, ...pruned } = await prune(
+      folder,
+      backup.file,
+      kept,
+      compare,
+      hasOrigin,
+    );
     if (!needsAcceptance) return { ...result, ...pruned };
     const keepFlag = keep === undefined ? '' : ` --keep ${keep}`;
-    const acceptCommand = `raftdeck backup${again} --to ${shellQuote(to)}${keepFlag} --accept-new-history`;
+    const acceptCommand = `raftdeck backup${target.again} --to ${shellQuote(to)}${keepFlag} --accept-new-history`;
     return { ...result, ...pruned, acceptCommand, isGood: false };
   } catch (error) {
     return { ...result, warnings: [`cannot delete old backups: ${errorMessage(error)}`] };

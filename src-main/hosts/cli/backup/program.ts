@@ -26,7 +26,7 @@ export function addBackup(program: Command, output: Output, report: (code: numbe
     .option('--keep <n>', 'number of backups to keep (default: all)', integer(1, 1_000_000))
     .option(
       '--every <hours>',
-      "do nothing until the saved cluster's last backup is this old",
+      "do nothing until the saved cluster's last backup in --to is this old",
       integer(1, 8_760),
     )
     .option('--check-history', 'warn of a wipe or a restore even without --keep')

@@ -20,6 +20,11 @@ const FOLDERS = [
   ['src-main/certificates/', main('certificates/'), ['node:*', '@peculiar']],
   ['src-main/start/', main('start/', 'node/main.ts'), ['node:*']],
   ['src-main/contract/', main('contract/'), ['zod']],
+  [
+    'src-main/contract/values/',
+    main('contract/', 'base/protobuf-fields.ts'),
+    ['zod', '@msgpack/msgpack'],
+  ],
 
   [
     'src-main/node/',
@@ -108,8 +113,8 @@ const FOLDERS = [
   // The editor and its languages are large, so they are only loaded when a value is edited.
   [
     'src-renderer/views/keys/detail/',
-    [...SHARED_UI, ...renderer('views/keys/'), ...main('base/protobuf-fields.ts')],
-    ['svelte', '@codemirror', '@lezer', 'yaml', 'xml-formatter', '@msgpack/msgpack', 'node-diff3'],
+    [...SHARED_UI, ...renderer('views/keys/')],
+    ['svelte', '@codemirror', '@lezer', 'yaml', 'node-diff3'],
   ],
 ];
 
@@ -133,9 +138,9 @@ const LAYERS = {
     ['clusters/(connections/)?*'],
     ['history/*'],
     ['diagnosis/*', 'diff/*'],
-    ['clients/*', 'kubernetes/*'],
+    ['clients/*', 'kubernetes/*', 'watch/*'],
     ['clusters/secrets'],
-    ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],
+    ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*'],
     ['keys/(history/|live/|search/)?*', 'keys/files', 'logs/*', 'members/*', 'users/*'],
     ['values'],
     ['kubernetes-codec'],

@@ -1,4 +1,4 @@
-// Key order without Node's Buffer, for code that the renderer shares.
+// Key order, hex and base64 without Node's Buffer, for code that the renderer shares.
 
 /** Compares in byte order, as etcd sorts keys. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
@@ -27,4 +27,31 @@ export function prefixRangeEnd(prefix: Uint8Array): Uint8Array {
     return end;
   }
   return Uint8Array.of(0);
+}
+
+export function toHex(bytes: Uint8Array): string {
+  let out = '';
+  for (const byte of bytes) out += byte.toString(16).padStart(2, '0');
+  return out;
+}
+
+export function toBase64(bytes: Uint8Array): string {
+  let binary = '';
+  // Works in chunks, because the number of arguments to fromCharCode is limited.
+  for (let i = 0; i < bytes.length; i += 8_192) {
+    binary += String.fromCharCode(...bytes.subarray(i, i + 8_192));
+  }
+  return btoa(binary);
+}
+
+/** Returns null for invalid base64. */
+export function fromBase64(text: string): Uint8Array | null {
+  try {
+    const binary = atob(text.trim());
+    const bytes = new Uint8Array(binary.length);
+    for (let i = 0; i < binary.length; i++) bytes[i] = binary.charCodeAt(i);
+    return bytes;
+  } catch {
+    return null;
+  }
 }

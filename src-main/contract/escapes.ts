@@ -31,6 +31,11 @@ export function hasHidden(text: string): boolean {
   return !NEEDS_NO_ESCAPE.test(text) && HIDDEN.test(text.replace(EMOJIS, ''));
 }
 
+/** Replaces each character that `displayText` escapes because it is invisible. */
+export function replaceHidden(text: string, replace: (char: string) => string): string {
+  return text.replace(ESCAPED, (char, emoji) => (emoji || char === '\\' ? char : replace(char)));
+}
+
 export function utf8Encode(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
@@ -105,9 +110,13 @@ export type ParsedBytes = { ok: true; bytes: Uint8Array } | { ok: false; at: num
 /** Parses text with the escapes \n, \t, \r, \0, \\ and \xNN. On failure, `at` is the index of the invalid escape. */
 export function parseEscapes(text: string): ParsedBytes {
   const out: number[] = [];
+  // Spreading a long text into the arguments of `push` would overflow the stack.
+  const addPlain = (part: string) => {
+    for (const byte of utf8Encode(part)) out.push(byte);
+  };
   let plainFrom = 0;
   for (let i = text.indexOf('\\'); i !== -1; i = text.indexOf('\\', plainFrom)) {
-    out.push(...utf8Encode(text.slice(plainFrom, i)));
+    addPlain(text.slice(plainFrom, i));
     const next = text[i + 1] ?? '';
     const simple = FROM_SIMPLE.get(next);
     if (simple !== undefined) {
@@ -120,6 +129,6 @@ export function parseEscapes(text: string): ParsedBytes {
     out.push(Number.parseInt(hex[0], 16));
     plainFrom = i + 4;
   }
-  out.push(...utf8Encode(text.slice(plainFrom)));
+  addPlain(text.slice(plainFrom));
   return { ok: true, bytes: Uint8Array.from(out) };
 }

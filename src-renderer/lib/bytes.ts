@@ -3,8 +3,16 @@
  * other backslash is literal, so `SHOP\tom` contains no tab.
  */
 import * as escapes from '#contract/escapes.ts';
+import { plainTextOf } from '#contract/values/encodings.ts';
 
-export { compareBytes, equalBytes, prefixRangeEnd } from '#contract/bytes.ts';
+export {
+  compareBytes,
+  equalBytes,
+  fromBase64,
+  prefixRangeEnd,
+  toBase64,
+  toHex,
+} from '#contract/bytes.ts';
 export { utf8Decode, utf8Encode } from '#contract/escapes.ts';
 
 const { utf8Decode, utf8Encode } = escapes;
@@ -47,8 +55,6 @@ export function typedBytes(text: string): Uint8Array {
   return Uint8Array.from(bytes.flatMap((part) => [...part]));
 }
 
-const NEWLINE = 0x0a;
-
 /** Returns the text to copy: the decoded UTF-8, or the escaped form if the bytes are not valid UTF-8. */
 export function plainText(bytes: Uint8Array): string {
   return utf8Decode(bytes) ?? displayBytes(bytes);
@@ -74,12 +80,6 @@ function joinEnds(bytes: Uint8Array, maxChars: number): Uint8Array {
   return joined;
 }
 
-export function toHex(bytes: Uint8Array): string {
-  let out = '';
-  for (const byte of bytes) out += byte.toString(16).padStart(2, '0');
-  return out;
-}
-
 /** Parses hex digits, ignoring whitespace. Returns null for invalid input. */
 export function fromHex(text: string): Uint8Array | null {
   const digits = text.replace(/\s+/g, '');
@@ -91,33 +91,7 @@ export function fromHex(text: string): Uint8Array | null {
   return bytes;
 }
 
-export function toBase64(bytes: Uint8Array): string {
-  let binary = '';
-  // Works in chunks, because the number of arguments to fromCharCode is limited.
-  for (let i = 0; i < bytes.length; i += 8_192) {
-    binary += String.fromCharCode(...bytes.subarray(i, i + 8_192));
-  }
-  return btoa(binary);
-}
-
-/** Returns null for invalid base64. */
-export function fromBase64(text: string): Uint8Array | null {
-  try {
-    return Uint8Array.from(atob(text.trim()), (char) => char.charCodeAt(0));
-  } catch {
-    return null;
-  }
-}
-
-/**
- * Returns whether a text editor can show the bytes: valid UTF-8 with no control characters except line breaks and tabs.
- */
+/** Returns whether a text editor can show the bytes. */
 export function isPlainText(bytes: Uint8Array): boolean {
-  const text = utf8Decode(bytes);
-  if (text === null) return false;
-  for (const byte of bytes) {
-    if (byte < 0x20 && byte !== NEWLINE && byte !== 0x09 && byte !== 0x0d) return false;
-    if (byte === 0x7f) return false;
-  }
-  return true;
+  return plainTextOf(bytes) !== null;
 }

@@ -3,7 +3,7 @@ import type { Message, Text } from '#base/message.ts';
 import { clientsMessage } from '#messages/clients.ts';
 import { equalBytes, prefixRangeEnd } from '../bytes.ts';
 import { displayBytes, displayText } from '../escapes.ts';
-import { PREVIEW_LENGTH, plainPreview } from '../values/preview.ts';
+import { isMaskedInLists, PREVIEW_LENGTH } from '../values/preview.ts';
 import type {
   FalseComparison,
   KeySpan,
@@ -58,7 +58,7 @@ function comparisonText(comparison: FalseComparison): Message {
 function operandText(key: Uint8Array, operand: string | Uint8Array | null): Text {
   if (operand === null) return clientsMessage('largeValue');
   if (typeof operand === 'string') return operand;
-  if (plainPreview(key, operand).kind === 'masked') return clientsMessage('maskedValue');
+  if (isMaskedInLists(key, operand)) return clientsMessage('maskedValue');
   // The preview itself would hide a difference in line breaks, which is a common cause.
   const text = displayBytes(operand.subarray(0, PREVIEW_LENGTH));
   return `"${text}${operand.length > PREVIEW_LENGTH ? '…' : ''}"`;

@@ -28,6 +28,8 @@ const search = {
   foldCase: z.boolean().default(false),
   /** Also searches the decoded, masked values, which takes time in proportion to their size. */
   inValues: z.boolean().default(false),
+  /** Quotes the most readable spelling of a value instead of the stored one, and masks likely credentials. */
+  isForList: z.boolean().optional(),
   /** Defaults to the current revision. With an explicit revision, the search fails if that is compacted meanwhile. */
   revision: revision.optional(),
 };
@@ -82,6 +84,8 @@ export interface TextMatch {
   before: string;
   match: string;
   after: string;
+  /** With `isForList`: the excerpt may show a credential, so its three texts are empty. */
+  isMasked?: true;
 }
 
 export interface SearchHit {

@@ -1,12 +1,13 @@
 // Guesses whether a value holds a credential, for lists that show values which the user has not asked for.
 import { displayBytes, utf8Decode } from '../escapes.ts';
+import { unescapedSpellings } from './json-strings.ts';
 
 const WORDS =
   'passw(?:or)?d|passphrase|pwd|secret|token|credential|(?:api|access|account|master|private|signing|encryption)[-_./]?key';
 const IN_NAME = new RegExp(`${WORDS}|(?:^|[-_./])pass$|[-_.]key$`, 'i');
 const IN_TEXT = [
   // A field with such a name.
-  new RegExp(`(?:${WORDS})[\\w-]*\\\\?["']?\\s*[:=>]`, 'i'),
+  new RegExp(`(?:${WORDS})[\\w-]{0,100}\\\\?["']?\\s*[:=>]`, 'i'),
   /(?:(?<![a-z])(?:pass|auth|authorization)|_key)\\?["']?\s*[:=>]/i,
   // A URL or DSN with a password.
   /:\/\/[^/\s:]*:[^/\s]+@|:[^\s:]+@tcp\(/,
@@ -16,10 +17,28 @@ const IN_TEXT = [
   /\b(?:[sr]k_live_|whsec_|gh[oprsu]_|github_pat_|glpat-|xox[abp]-|hvs\.|AIza)[\w-]{10}|hooks\.slack\.com\/services\//,
 ];
 
-/** Guesses from the key's name and a part of its value whether the value holds a credential. */
+/** The context before an excerpt that may name its field. */
+const NAME_CHARS = 100;
+/** The characters of a token, or of the body of a key in PEM format. */
+const TOKEN_PART = /[\w+/=.\s\\-]/;
+/** No token or private key is longer. */
+const MAX_TOKEN_CHARS = 16 * 1024;
+
+/** Guesses from the key's name and a part of its value, in any spelling, whether the value holds a credential. */
 export function mayBeCredential(key: Uint8Array, text: string): boolean {
-  return (
-    IN_NAME.test(utf8Decode(key) ?? displayBytes(key)) ||
-    IN_TEXT.some((pattern) => pattern.test(text))
+  if (IN_NAME.test(utf8Decode(key) ?? displayBytes(key))) return true;
+  return [text, ...unescapedSpellings(text)].some((spelling) =>
+    IN_TEXT.some((pattern) => pattern.test(spelling)),
   );
+}
+
+/**
+ * Returns the part of a text that decides whether the excerpt `[from, to)` shows a credential. An excerpt from the
+ * middle of a long token looks harmless, so the part starts before that token.
+ */
+export function contextOfExcerpt(text: string, from: number, to: number): string {
+  let start = from;
+  const limit = Math.max(0, from - MAX_TOKEN_CHARS);
+  while (start > limit && TOKEN_PART.test(text.charAt(start - 1))) start--;
+  return text.slice(Math.max(0, start - NAME_CHARS), to + NAME_CHARS);
 }

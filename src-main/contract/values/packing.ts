@@ -1,6 +1,8 @@
 // Recognises compressed values, for the viewer and for searches.
 
 export const MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
+/** The maximum number of nested compression and base64 layers to decode. */
+export const MAX_LAYERS = 3;
 
 export type Packing = 'gzip' | 'zlib';
 

@@ -40,10 +40,17 @@ export const VALUE_CALLS = {
     effect: 'app',
   },
   'values.preview': { input: inCluster({ items }), output: gives<ValuePreview[]>(), effect: 'app' },
-  /** Returns for each value whether its decoded and masked text contains `text`, ignoring case. */
+  /**
+   * Returns for each value whether its stored or readable text contains `text`, ignoring case. Secret data never matches.
+   * With `reportsGaps`, a value that does not match but could not be searched completely gives null instead of false.
+   */
   'values.match': {
-    input: inCluster({ items, text: z.string().min(1).max(4_096) }),
-    output: gives<boolean[]>(),
+    input: inCluster({
+      items,
+      text: z.string().min(1).max(4_096),
+      reportsGaps: z.boolean().optional(),
+    }),
+    output: gives<(boolean | null)[]>(),
     effect: 'app',
   },
   /** Encodes proto3 JSON as a message of `type`, and copies the unknown fields of `base` into it. */

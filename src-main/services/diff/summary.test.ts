@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ValueDecoder } from '../values/value-decoder.ts';
 import { type Decoder, summarize } from './summary.ts';
 
 const decoder: Decoder = { decode: async () => [] };
@@ -38,6 +39,7 @@ it.each([
     'https://pay.example.com/v2?timeout=90',
     { left: '…timeout=30', right: '…timeout=90' },
   ],
+  ['{"city":"\\u5317"}', '{"city":"\\u4eac"}', { left: 'city: "北"', right: '"京"' }],
   ['{"password":"a","n":1}', '{"password":"a","n":2}', { left: 'n: 1', right: '2' }],
 ])('summarises %j against %j', async (before, after, summary) => {
   expect(await summaryOf('/app', before, after)).toMatchObject(summary);
@@ -49,6 +51,8 @@ it.each([
   ['/db', null, 'postgres://shop:one@db/shop'],
   ['/db', '{"password":"one"}', '{"password":"two"}'],
   ['/db', '{"credentials":{"shop":"one"}}', '{"credentials":{"shop":"two"}}'],
+  ['/db', '{"pa\\u0073sword":"one"}', '{"pa\\u0073sword":"two"}'],
+  ['/db', null, '{"url":"redis:\\/\\/shop:one@db"}'],
   ['/tls', '-----BEGIN PRIVATE KEY-----\none', '-----BEGIN PRIVATE KEY-----\ntwo'],
 ])('masks the credential in %s: %j against %j', async (key, before, after) => {
   expect(await summaryOf(key, before, after)).toMatchObject({
@@ -56,4 +60,16 @@ it.each([
     right: null,
     isMasked: true,
   });
+});
+
+it('masks a changed credential in a Kubernetes object, but not its other fields', async () => {
+  const version = (data: object) => {
+    const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'db' }, data };
+    const value = Buffer.from(JSON.stringify(object));
+    return { key: Buffer.from('/db'), value, decoder: new ValueDecoder(null) };
+  };
+  const before = version({ password: 'one' });
+  expect(await summarize(before, version({ password: 'two' }))).toMatchObject({ isMasked: true });
+  const added = await summarize(before, version({ password: 'one', user: 'shop' }));
+  expect(added.right).toBe('user: shop');
 });

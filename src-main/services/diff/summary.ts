@@ -1,7 +1,8 @@
 /** Describes a difference in one line. The decoder masks Kubernetes Secrets, and other credentials are guessed. */
 import type { DiffSummary } from '#contract/diff/diff.ts';
-import { utf8Decode } from '#contract/escapes.ts';
 import { mayBeCredential } from '#contract/values/credentials.ts';
+import { textOf } from '#contract/values/encodings.ts';
+import { readableJson } from '#contract/values/json-strings.ts';
 import { plainPreview } from '#contract/values/preview.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { notableFields, partsByRelevance } from './object-fields.ts';
@@ -24,6 +25,8 @@ const HEADING = /: ?[|>]?-?$/;
 
 export type Decoder = Pick<ValueDecoder, 'decode'>;
 
+type SecretTest = (text: string) => boolean;
+
 interface Version {
   key: Uint8Array;
   value: Uint8Array;
@@ -41,29 +44,36 @@ interface LineChange {
 export async function summarize(left: Version | null, right: Version | null): Promise<DiffSummary> {
   if (left === null) return right === null ? NO_SUMMARY : startOf(right, 'right');
   if (right === null) return startOf(left, 'left');
-  const [before, after] = [await textOf(left), await textOf(right)];
+  const [before, after] = [await contentOf(left), await contentOf(right)];
   if (before.text === null || after.text === null) return NO_SUMMARY;
-  if (before.isObject && after.isObject) return summarizeObjects(before.text, after.text);
   const isSecret = (text: string) =>
     mayBeCredential(left.key, text) || mayBeCredential(right.key, text);
-  return summarizeTexts(before.text, after.text, isSecret);
+  if (!before.isObject || !after.isObject) return summarizeTexts(before.text, after.text, isSecret);
+  // The decoder has replaced secret data with placeholders, which are safe to show.
+  const isMasked = before.isMasked && after.isMasked;
+  return summarizeObjects(before.text, after.text, isMasked ? () => false : isSecret);
 }
 
 /** Describes the most relevant part of a Kubernetes object that differs, and counts the lines of all parts. */
-function summarizeObjects(before: string, after: string): DiffSummary {
+function summarizeObjects(before: string, after: string, isSecret: SecretTest): DiffSummary {
   const afterParts = partsByRelevance(after);
   const parts = partsByRelevance(before).map((part, i) =>
-    summarizeTexts(part, afterParts[i] ?? ''),
+    summarizeTexts(part, afterParts[i] ?? '', isSecret, 'line'),
   );
-  const first = parts.find(({ lines }) => lines > 0) ?? NO_SUMMARY;
+  const first = parts.find(({ lines, isMasked }) => lines > 0 || isMasked) ?? NO_SUMMARY;
+  if (first.isMasked) return first;
   return { ...first, lines: parts.reduce((sum, { lines }) => sum + lines, 0) };
 }
 
-/** Describes the first field whose value has changed, or else the first differing line. Only the left names the field. */
+/**
+ * Describes the first field whose value has changed, or else the first differing line. Only the left names the field.
+ * `scope` is the context in which such a line is checked. A whole Kubernetes object nearly always mentions a secret.
+ */
 export function summarizeTexts(
   before: string,
   after: string,
-  isSecret: (text: string) => boolean = () => false,
+  isSecret: SecretTest = () => false,
+  scope: 'text' | 'line' = 'text',
 ): DiffSummary {
   const changes = changedLines(linesOf(before), linesOf(after));
   const lines = changes.length;
@@ -76,8 +86,9 @@ export function summarizeTexts(
   }
   if (changes[0] === undefined) return NO_SUMMARY;
   // A line of a certificate or a list does not reveal what it is part of.
-  if (isSecret(before) || isSecret(after)) return MASKED;
-  const { from, to } = changes[0];
+  const { from, to, heading } = changes[0];
+  const context = scope === 'text' ? [before, after] : [`${heading} ${from ?? ''}\n${to ?? ''}`];
+  if (context.some(isSecret)) return MASKED;
   const [left, right] = from && to ? withoutCommonStart(from.trim(), to.trim()) : [from, to];
   return { left: cut(left), right: cut(right), lines };
 }
@@ -127,20 +138,20 @@ async function startOf(
   const [decoded] = await decoder.decode([{ key, value }]);
   const isObject = decoded?.format === 'kubernetes' && !decoded.isSensitive;
   const described = (isObject && notableFields(decoded.text ?? '')) || decoded?.title;
-  const text = described ?? plainPreview(key, value).text;
-  if (!described && text !== '' && mayBeCredential(key, text)) return MASKED;
-  return { ...NO_SUMMARY, [side]: cut(text) };
+  if (described !== undefined) return { ...NO_SUMMARY, [side]: cut(described) };
+  const { kind, text } = plainPreview(key, value);
+  return kind === 'masked' ? MASKED : { ...NO_SUMMARY, [side]: cut(text) };
 }
 
-async function textOf({
+async function contentOf({
   key,
   value,
   decoder,
-}: Version): Promise<{ text: string | null; isObject: boolean }> {
+}: Version): Promise<{ text: string | null; isObject: boolean; isMasked: boolean }> {
   const [decoded] = await decoder.decode([{ key, value }]);
-  if (decoded) return { text: decoded.text, isObject: decoded.format === 'kubernetes' };
-  const { kind } = plainPreview(key, value);
-  return { text: kind === 'text' || kind === 'empty' ? utf8Decode(value) : null, isObject: false };
+  if (decoded) return { ...decoded, isObject: decoded.format === 'kubernetes' };
+  const text = textOf(value);
+  return { text: text && readableJson(text), isObject: false, isMasked: false };
 }
 
 /** JSON is split at its members. It is not parsed and printed, because that would round large numbers. */

@@ -11,9 +11,12 @@ export function valueHandlers(
       'values.match': async (input) => {
         const text = input.text.toLowerCase();
         const values = await decoder(input).searchable(input.items);
-        return values.map(({ bytes }) =>
-          new TextDecoder().decode(bytes).toLowerCase().includes(text),
-        );
+        const contains = (bytes: Uint8Array) =>
+          new TextDecoder().decode(bytes).toLowerCase().includes(text);
+        return values.map(({ bytes, readings, gap }) => {
+          if (contains(bytes) || readings.some(contains)) return true;
+          return gap !== null && input.reportsGaps === true ? null : false;
+        });
       },
       'values.encode': async (input) => ({
         value: await decoder(input).encode(input.type, input.json, input.base),

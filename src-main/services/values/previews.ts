@@ -1,12 +1,39 @@
-import { PREVIEW_LENGTH, type ValuePreview } from '#contract/values/preview.ts';
+import type { StoredValue } from '#contract/values/decoded.ts';
+import { withoutEscapes } from '#contract/values/json-strings.ts';
+import { messagePackText } from '#contract/values/message-pack.ts';
+import { packingOf } from '#contract/values/packing.ts';
+import {
+  CHECKED_CHARS,
+  PREVIEW_LENGTH,
+  plainPreview,
+  textPreview,
+  type ValuePreview,
+} from '#contract/values/preview.ts';
 import { isObject, type Json } from '../kubernetes-codec/json.ts';
 import type { Unprinted } from './kubernetes-value.ts';
+import type { PageReader } from './searchable.ts';
 
 /** The key and the label already give these parts of a Kubernetes object. */
 const OMITTED = new Set(['apiVersion', 'kind', 'metadata']);
 
+/** Returns the preview of a value that has no schema, and decompresses it if necessary. */
+export function storedPreview({ key, value }: StoredValue, reader: PageReader): ValuePreview {
+  const preview = plainPreview(key, value);
+  if (preview.kind !== 'binary') return preview;
+  const packed = messagePackText(value);
+  if (packed !== null) return textPreview(key, withoutEscapes(packed), 'MessagePack');
+  const [label, content] = [packingOf(value), reader.unpack(value)];
+  if (label === null || content === null || content === 'undecoded') return preview;
+  const inner = plainPreview(key, content);
+  if (inner.kind === 'text') return { ...inner, kind: 'decoded', label };
+  return inner.kind === 'masked' ? { ...inner, label } : preview;
+}
+
 /** Returns the one-line preview of a masked value, or null if its stored bytes make the better preview. */
-export function previewOf({ format, label, data, isMasked }: Unprinted): ValuePreview | null {
+export function previewOf(
+  key: Uint8Array,
+  { format, label, data, isMasked }: Unprinted,
+): ValuePreview | null {
   if (format === 'encrypted') return { kind: 'encrypted', label, text: '' };
   if (isMasked) {
     const names = isObject(data) && isObject(data.data) ? Object.keys(data.data) : [];
@@ -15,10 +42,10 @@ export function previewOf({ format, label, data, isMasked }: Unprinted): ValuePr
   if (data === undefined) return null;
   if (format === 'protobuf') {
     const name = label.slice(label.lastIndexOf('.') + 1);
-    return { kind: 'decoded', label: name, text: JSON.stringify(data).slice(0, PREVIEW_LENGTH) };
+    return textPreview(key, withoutEscapes(JSON.stringify(data)), name);
   }
   const entries = Object.entries(data ?? {}).filter(([name]) => !OMITTED.has(name));
-  return { kind: 'decoded', label, text: flowEntries(entries).slice(0, PREVIEW_LENGTH) };
+  return textPreview(key, flowEntries(entries), label);
 }
 
 /** Prints entries in the style of one-line YAML, and stops when the preview is full. */
@@ -38,5 +65,5 @@ function flow(value: Json): string {
       .map(flow)
       .join(', ')}]`;
   if (isObject(value)) return `{${flowEntries(Object.entries(value))}}`;
-  return String(value).slice(0, PREVIEW_LENGTH).replace(/\s+/g, ' ');
+  return String(value).slice(0, CHECKED_CHARS).replace(/\s+/g, ' ');
 }

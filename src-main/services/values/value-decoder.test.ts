@@ -1,4 +1,5 @@
 import { deflateSync, gzipSync } from 'node:zlib';
+import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
 import { plainPreview } from '#contract/values/preview.ts';
 import { isSensitive, mayBeKubernetes } from '#contract/values/sensitive.ts';
@@ -149,7 +150,8 @@ describe('protobuf type assignments', () => {
 it('previews text on one line, without splitting a character', () => {
   const textOf = (value: string) => plainPreview(Buffer.from('k'), Buffer.from(value)).text;
   expect(textOf('{\r\n  "a": 1,\n\n  "b": 2\n}')).toBe('{ "a": 1, "b": 2 }');
-  expect(textOf('键'.repeat(100))).toBe('键'.repeat(53));
+  expect(textOf('键'.repeat(1_000))).toBe('键'.repeat(160));
+  expect(textOf(`a${'😀'.repeat(1_000)}`)).toBe(`a${'😀'.repeat(79)}`);
   expect(plainPreview(Buffer.from('k'), Uint8Array.of(1, 2)).kind).toBe('binary');
 });
 
@@ -165,6 +167,14 @@ it.each<[string, Buffer, boolean, string | null]>([
     'undecoded',
   ],
   ['zstd', Buffer.from('28b52ffd0000', 'hex'), false, 'undecoded'],
+  ['zstd in gzip', gzipSync(Buffer.from('28b52ffd0000', 'hex')), false, 'undecoded'],
+  [
+    'gzip five times',
+    [1, 2, 3, 4].reduce((inner) => gzipSync(inner), gzipSync(PASSWORD)),
+    false,
+    'undecoded',
+  ],
+  ['a Secret in base64', Buffer.from(SECRETS.json.value.toString('base64')), false, 'masked'],
   ['a Secret in gzip', gzipSync(SECRETS.protobuf.value), false, 'masked'],
 ])('searches the content of %s, or reports the gap', async (_, value, isFound, gap) => {
   const decoder = new ValueDecoder(null);
@@ -172,4 +182,36 @@ it.each<[string, Buffer, boolean, string | null]>([
   const [searched] = await decoder.searchable(items);
   expect(Buffer.from(searched?.bytes ?? []).includes(PASSWORD)).toBe(isFound);
   expect([searched?.gap, await decoder.decodesAny(items)]).toEqual([gap, true]);
+});
+
+it('previews and masks compressed values, MessagePack and objects', async () => {
+  const values = [
+    gzipSync(String.raw`["\u5317"]`),
+    encode({ port: 1 }),
+    gzipSync(`password=${PASSWORD}`),
+    encode({ password: PASSWORD }),
+    asJson('ConfigMap', 'db', { data: { password: PASSWORD } }),
+  ];
+  expect(await new ValueDecoder(null).previews(values.map((value) => item('/a', value)))).toEqual([
+    { kind: 'decoded', label: 'gzip', text: '["北"]' },
+    { kind: 'decoded', label: 'MessagePack', text: '{ "port": 1 }' },
+    { kind: 'masked', label: 'gzip', text: '' },
+    { kind: 'masked', label: 'MessagePack', text: '' },
+    { kind: 'masked', label: 'ConfigMap', text: '' },
+  ]);
+});
+
+it.each([
+  [
+    'a custom resource',
+    asJson('Deep', 'd', { spec: 0 }).replace(
+      '"spec":0',
+      `"spec":${'['.repeat(50_000)}${']'.repeat(50_000)}`,
+    ),
+  ],
+  ['MessagePack', Buffer.from('dcffff'.repeat(100_000), 'hex')],
+])('previews and searches %s that is nested too deeply', async (_, value) => {
+  const [decoder, items] = [new ValueDecoder(null), [item('/a', value)]];
+  expect(await decoder.previews(items)).toHaveLength(1);
+  expect((await decoder.searchable(items))[0]?.bytes).toBe(items[0]?.value);
 });

@@ -13,18 +13,19 @@ import {
   type StoredValue,
   searchGapOf,
 } from '#contract/values/decoded.ts';
-import { plainPreview, type ValuePreview } from '#contract/values/preview.ts';
+import type { ValuePreview } from '#contract/values/preview.ts';
 import { isSensitive } from '#contract/values/sensitive.ts';
+import { isVerbatim } from '#contract/values/verbatim.ts';
 import { valuesMessage } from '#messages/values.ts';
 import { loadCodec } from '../kubernetes-codec/codec.ts';
 import { DecryptionKeys, describeEncryption } from '../kubernetes-codec/encryption.ts';
 import { recognize } from '../kubernetes-codec/recognize.ts';
 import { failure } from '../shared/errors.ts';
-import { isCompressed, pageDecompressor, type Searchable } from './compressed.ts';
 import { encrypted, presentObject, print, type Unprinted, unreadable } from './kubernetes-value.ts';
-import { previewOf } from './previews.ts';
+import { previewOf, storedPreview } from './previews.ts';
 import type { Schemas } from './protobuf/schemas.ts';
 import { type SavedSchemas, SchemaStore } from './schema-store.ts';
+import { PageReader, type Searchable, searchableText } from './searchable.ts';
 
 /** The number of values to decode before yielding to the event loop. */
 const VALUES_PER_TICK = 32;
@@ -67,22 +68,23 @@ export class ValueDecoder {
   }
 
   previews(items: readonly StoredValue[]): Promise<ValuePreview[]> {
+    const reader = new PageReader();
     return this.#map(
       items,
       {},
-      (decoded, { key, value }) => (decoded && previewOf(decoded)) ?? plainPreview(key, value),
+      (decoded, item) => (decoded && previewOf(item.key, decoded)) ?? storedPreview(item, reader),
     );
   }
 
-  /** Returns the bytes that a search may match and quote: decoded and masked text, or the decompressed value. */
+  /** Returns the texts that a search may match and quote. They never include secret data. */
   searchable(items: readonly StoredValue[]): Promise<Searchable[]> {
-    const decompress = pageDecompressor();
+    const reader = new PageReader();
     return this.#map(items, {}, (decoded, item): Searchable => {
-      if (decoded === null) return decompress(item);
+      if (decoded === null) return reader.read(item);
       const printed = print(decoded, false);
       const { text, isMasked, format, title } = printed;
-      if (text === null && !isMasked && format !== 'encrypted') return decompress(item);
-      return { bytes: Buffer.from(text ?? title), gap: searchGapOf(printed) };
+      if (text === null && !isMasked && format !== 'encrypted') return reader.read(item);
+      return searchableText(text ?? title, searchGapOf(printed));
     });
   }
 
@@ -91,8 +93,8 @@ export class ValueDecoder {
     const { assignments } = await this.#load();
     return items.some(
       (item) =>
+        !isVerbatim(item.value) ||
         isKubernetes(item) ||
-        isCompressed(item.value) ||
         assignmentOf(assignments, item.key) !== undefined,
     );
   }

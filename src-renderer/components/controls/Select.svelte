@@ -26,6 +26,12 @@ let {
 }: Props = $props();
 
 const id = $props.id();
+
+function changed({ currentTarget }: { currentTarget: HTMLSelectElement }): void {
+  // The setter of a binding can refuse the choice, and the element must then show the value that remains.
+  currentTarget.value = value;
+  onchange?.(value);
+}
 </script>
 
 <div class="field" style:width>
@@ -36,7 +42,7 @@ const id = $props.id();
       {disabled}
       bind:value
       data-testid={testid}
-      onchange={() => onchange?.(value)}
+      onchange={changed}
     >
       {#each options as option (option.value)}
         <option value={option.value} disabled={option.disabled}>{option.label}</option>

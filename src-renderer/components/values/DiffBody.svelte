@@ -26,6 +26,8 @@ const w = useMessages(valueMessages);
 {#if diff.gaveUp}<p class="sm dim">{w('coarse')}</p>{/if}
 {#if diff.added + diff.removed > 0}
   <DiffView rows={diff.rows} {label} {isInline} {testid} />
+{:else if diff.sides.some(({ isCredential }) => isCredential)}
+  <p class="sm dim">{w('maskedCredential')}</p>
 {:else if diff.isSame}
   <p class="sm dim">{equalText ?? w('equal')}</p>
 {:else}

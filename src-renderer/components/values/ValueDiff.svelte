@@ -24,6 +24,8 @@ interface Props {
   equalText?: string | undefined;
   /** Formats a value that is not decoded. The default is text, indented JSON or hex. */
   plain?: LineOptions['plain'];
+  /** Withholds a likely credential until it is revealed. */
+  masksCredentials?: boolean;
 }
 
 const {
@@ -35,6 +37,7 @@ const {
   isInline = false,
   equalText,
   plain,
+  masksCredentials = false,
 }: Props = $props();
 const w = useMessages(valueMessages);
 
@@ -46,14 +49,14 @@ const diff = new Latest(() => {
     (side) => side && { ...side, decoder: decoderOf(client, side.clusterId) },
   );
   void [from?.decoder.settings, to?.decoder.settings];
-  return decodedDiff(from, to, { reveal, plain });
+  return decodedDiff(from, to, { reveal, plain, masksCredentials });
 });
 const isSensitive = $derived(reveal || diff.value?.sides.some((side) => side.isSensitive));
 </script>
 
 <div class="value-diff" class:inline={isInline}>
   <p class="counts sm">
-    {#if diff.value !== undefined}
+    {#if diff.value !== undefined && !diff.value.sides.some((side) => side.isCredential)}
       <span class="added">+{diff.value.added}</span>
       <span class="t-danger">−{diff.value.removed}</span>
     {/if}

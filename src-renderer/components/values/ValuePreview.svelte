@@ -16,7 +16,9 @@ const { client, clusterId, key, value }: Props = $props();
 
 const decoder = $derived(decoderOf(client, clusterId));
 const item = $derived({ key, value });
-const isPlain = $derived(!decoder.needs(key, value));
+const plain = $derived(decoder.needs(key, value) ? null : plainPreview(key, value));
+/** The main process can also preview compressed values and MessagePack. */
+const isPlain = $derived(plain !== null && plain.kind !== 'binary');
 let decoded = $state.raw<{ of: object; preview: ValuePreview } | null>(null);
 
 $effect(() => {
@@ -26,10 +28,10 @@ $effect(() => {
 });
 </script>
 
-{#if isPlain}
-  <PreviewText preview={plainPreview(key, value)} />
-{:else if decoded?.of === item}
+{#if !isPlain && decoded?.of === item}
   <PreviewText preview={decoded.preview} />
+{:else if plain !== null}
+  <PreviewText preview={plain} />
 {:else}
   <span class="faint">…</span>
 {/if}

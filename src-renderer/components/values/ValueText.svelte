@@ -16,10 +16,20 @@ interface Props {
   key: Uint8Array;
   value: Uint8Array;
   modRevision?: number | undefined;
+  /** Withholds a likely credential until it is revealed. */
+  masksCredentials?: boolean;
   testid?: string | undefined;
 }
 
-const { client, clusterId, key, value, modRevision, testid }: Props = $props();
+const {
+  client,
+  clusterId,
+  key,
+  value,
+  modRevision,
+  masksCredentials = false,
+  testid,
+}: Props = $props();
 const w = useMessages(valueMessages);
 
 const item = $derived({ key, value, modRevision });
@@ -28,7 +38,7 @@ const reveal = $derived(revealed === item);
 const shown = new Latest(() => {
   const decoder = decoderOf(client, clusterId);
   void decoder.settings;
-  return decodedLines(decoder, item, { reveal });
+  return decodedLines(decoder, item, { reveal, masksCredentials });
 });
 const text = $derived(shown.value?.lines.join('\n') ?? '');
 </script>
@@ -48,6 +58,8 @@ const text = $derived(shown.value?.lines.join('\n') ?? '');
   {/if}
   {#if text !== ''}
     <pre class="mono" data-testid={testid}><ExactText lines={text} /></pre>
+  {:else if shown.value.isCredential}
+    <p class="say sm dim">{w('maskedCredential')}</p>
   {:else if !shown.value.isWithheld}
     <p class="say sm faint">{w('emptyValue')}</p>
   {/if}

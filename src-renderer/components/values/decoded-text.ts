@@ -1,10 +1,14 @@
 // Turns values into the lines that a diff or a simple viewer shows.
+
+import { mayBeCredential } from '#contract/values/credentials.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
-import { wholeCharacters } from '#contract/values/preview.ts';
+import { textOf } from '#contract/values/encodings.ts';
+import { readableJson } from '#contract/values/json-strings.ts';
+import { isMaskedInLists, wholeCharacters } from '#contract/values/preview.ts';
 import { exposesSecrets } from '#contract/values/sensitive.ts';
-import { equalBytes, isPlainText, utf8Decode } from '#lib/bytes.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import { toHexText } from '#lib/text/hex.ts';
-import { formatJson } from '#lib/text/json-text.ts';
+import { indentJson } from '#lib/text/json-text.ts';
 import {
   compareLines,
   countChanged,
@@ -24,6 +28,8 @@ export interface DecodedLines {
   isSensitive: boolean;
   /** Whether the value is secret and cannot be masked in parts, so that it has no lines. */
   isWithheld: boolean;
+  /** Whether the value is withheld only because it looks like a credential. */
+  isCredential: boolean;
   isCut: boolean;
 }
 
@@ -32,25 +38,63 @@ export interface LineOptions extends DecodeOptions {
   plain?: ((value: Uint8Array) => Promise<string[]>) | undefined;
   /** Uses `plain` even for a value that could be decoded, unless that would expose masked data. */
   isRaw?: boolean | undefined;
+  /** Withholds a likely credential until it is revealed, as lists do. */
+  masksCredentials?: boolean | undefined;
 }
 
 export async function decodedLines(
   decoder: DecoderClient,
   item: StoredValue,
-  { plain, isRaw = false, ...options }: LineOptions = {},
+  { masksCredentials = false, ...options }: LineOptions = {},
+): Promise<DecodedLines> {
+  const shown = await unguardedLines(decoder, item, options);
+  if (!masksCredentials || options.reveal || shown.isSensitive) return shown;
+  if (!showsCredential(item, shown)) return shown;
+  return {
+    ...shown,
+    lines: [],
+    isSensitive: true,
+    isWithheld: true,
+    isCredential: true,
+    isCut: false,
+  };
+}
+
+function showsCredential({ key, value }: StoredValue, { lines, decoded }: DecodedLines): boolean {
+  if (value.length === 0) return false;
+  const text = lines.join('\n');
+  if (decoded === null) return isMaskedInLists(key, value) || mayBeCredential(key, text);
+  if (decoded.format !== 'kubernetes') return mayBeCredential(key, text);
+  // Most objects refer to a secret or a token by name, so only the entries of a ConfigMap are checked.
+  const dataAt = text.search(/^data:/m);
+  return mayBeCredential(key, dataAt < 0 ? '' : text.slice(dataAt));
+}
+
+async function unguardedLines(
+  decoder: DecoderClient,
+  item: StoredValue,
+  { plain, isRaw = false, ...options }: LineOptions,
 ): Promise<DecodedLines> {
   const decoded = await decoder.decode(item, options);
   const exposes = exposesSecrets(item, decoded);
   const mustMask = exposes && options.reveal !== true;
   const isSecret = exposes || decoded?.isSensitive === true;
-  const result = { decoded, isSensitive: isSecret, isWithheld: false, isCut: false };
+  const result = {
+    decoded,
+    isSensitive: isSecret,
+    isWithheld: false,
+    isCredential: false,
+    isCut: false,
+  };
   if (decoded?.text != null && (!isRaw || mustMask)) {
     return { ...result, lines: splitLines(decoded.text.replace(/\n$/, '')) };
   }
   if (mustMask) return { ...result, lines: [], isWithheld: true };
   if (plain !== undefined) return { ...result, lines: await plain(item.value) };
   const value = wholeCharacters(item.value, MAX_SHOWN_BYTES);
-  const text = isPlainText(value) ? formatJson(utf8Decode(value) ?? '') : toHexText(value);
+  const stored = textOf(value);
+  const json = stored === null ? null : indentJson(stored);
+  const text = json === null ? (stored ?? toHexText(value)) : readableJson(json);
   return { ...result, lines: splitLines(text), isCut: value.length < item.value.length };
 }
 
@@ -82,7 +126,9 @@ export async function decodedDiff(
   // If only one side has a message type, as when a snapshot is compared with its cluster, both sides use it.
   if (a?.decoded?.format === 'protobuf' && b?.decoded === null) b = await linesOf(after, before);
   if (b?.decoded?.format === 'protobuf' && a?.decoded === null) a = await linesOf(before, after);
-  const [from, to] = [a?.lines ?? [], b?.lines ?? []];
+  // The other side may be an earlier form of the same credential.
+  const isWithheld = a?.isCredential || b?.isCredential;
+  const [from, to] = isWithheld ? [[], []] : [a?.lines ?? [], b?.lines ?? []];
   const { hunks, gaveUp } = compareLines(from, to);
   const sides = [a, b].filter((side) => side != null);
   const none = new Uint8Array();

@@ -94,10 +94,15 @@ export class DecoderClient {
     return items.map((item) => byItem.get(item) ?? null);
   }
 
-  /** Returns for each value whether its decoded and masked text contains `text`. */
-  match(items: readonly StoredValue[], text: string): Promise<boolean[]> {
+  /** Returns for each value whether its readable text contains `text`, or null if that is unknown. */
+  match(items: readonly StoredValue[], text: string): Promise<(boolean | null)[]> {
     return inCalls(items, (part) =>
-      this.#client.call('values.match', { clusterId: this.#clusterId, items: part, text }),
+      this.#client.call('values.match', {
+        clusterId: this.#clusterId,
+        items: part,
+        text,
+        reportsGaps: true,
+      }),
     );
   }
 

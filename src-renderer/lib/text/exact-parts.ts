@@ -9,9 +9,11 @@ export interface ExactPart {
 const BACKSLASH = '\\x5c';
 const ESCAPES = String.raw`\\x5c|(?:\\x(?!5c)[0-9a-f]{2})+`;
 const SHORT: Readonly<Record<string, string>> = { '\\x0a': '\\n', '\\x09': '\\t', '\\x0d': '\\r' };
-const LINE = new RegExp(`${ESCAPES}|^[ \u3000]+|[ \u3000]+$|[ \u3000]{2,}`, 'g');
+/** Without the lookbehind, a long run of spaces in the middle of a line would take quadratic time. */
+const TRAILING = '(?<![ \u3000])[ \u3000]+$';
+const LINE = new RegExp(`${ESCAPES}|^[ \u3000]+|${TRAILING}|[ \u3000]{2,}`, 'g');
 /** In multi-line text only trailing spaces are marked, because other spaces are layout. */
-const LINES = new RegExp(`${ESCAPES}|[ \u3000]+$`, 'gm');
+const LINES = new RegExp(`${ESCAPES}|${TRAILING}`, 'gm');
 
 /** Splits a range of `displayBytes` output into ordinary and marked parts. An escape is never cut in two. */
 export function exactParts(shown: string, from = 0, to = shown.length): ExactPart[] {

@@ -2,10 +2,13 @@
  * Validates and formats JSON as text. Formatting changes only whitespace, because a round trip through JSON.parse would
  * round 64-bit IDs and drop duplicate names, and a viewer must show what is stored.
  */
+import { closingQuoteAt } from '#contract/values/json-strings.ts';
+
 export type JsonCheck = { ok: true } | { ok: false; message: string; line: number | null };
 
 const INDENT = '  ';
-const LEXEME = /\s+|"(?:[^"\\]|\\.)*"?|-?\d[\d.eE+-]*|[A-Za-z]+|[\s\S]/g;
+/** Indentation grows with the square of the nesting depth, so a small value could fill the memory. */
+const MAX_ADDED_CHARS = 8 * 1024 * 1024;
 
 /** Validates JSON. A failure has the parser's message and, if known, the line. */
 export function checkJson(text: string): JsonCheck {
@@ -26,41 +29,43 @@ function errorLine(message: string, text: string): number | null {
   return text.slice(0, Number(position)).split('\n').length;
 }
 
-/** Indents valid JSON by two spaces. Invalid JSON is returned unchanged. */
-export function formatJson(text: string): string {
-  if (!checkJson(text).ok) return text;
-  const lexemes = (text.match(LEXEME) ?? []).filter((lexeme) => !/^\s/.test(lexeme));
-  let depth = 0;
+/** Returns the tokens of valid JSON. A string is one token, however long it is. */
+function* tokensOf(text: string): Generator<string> {
+  const token = /[^\s"{}[\],:]+|\S/g;
+  for (let found = token.exec(text); found !== null; found = token.exec(text)) {
+    if (found[0] === '"') token.lastIndex = closingQuoteAt(text, found.index) + 1;
+    yield text.slice(found.index, token.lastIndex);
+  }
+}
+
+/** Indents JSON by two spaces. Returns null if it is invalid, or if the indentation would be excessive. */
+export function indentJson(text: string): string | null {
+  if (!checkJson(text).ok) return null;
   const out: string[] = [];
-  const breakLine = () => out.push('\n', INDENT.repeat(depth));
-  for (let i = 0; i < lexemes.length; i++) {
-    const lexeme = lexemes[i] as string;
-    if (lexeme === '{' || lexeme === '[') {
-      const closing = lexemes[i + 1];
-      if (closing === '}' || closing === ']') {
-        out.push(lexeme, closing);
-        i++;
-        continue;
-      }
-      depth++;
-      out.push(lexeme);
-      breakLine();
-    } else if (lexeme === '}' || lexeme === ']') {
-      depth--;
-      breakLine();
-      out.push(lexeme);
-    } else if (lexeme === ',') {
-      out.push(lexeme);
-      breakLine();
-    } else {
-      out.push(lexeme === ':' ? ': ' : lexeme);
+  let [depth, addedChars, last] = [0, 0, ''];
+  for (const token of tokensOf(text)) {
+    const follows = last === '{' || last === '[';
+    const closes = token === '}' || token === ']';
+    if (follows) depth++;
+    if (closes) depth--;
+    // An empty object or array stays on its line.
+    if (follows !== closes || last === ',') {
+      addedChars += 1 + depth * INDENT.length;
+      if (addedChars > MAX_ADDED_CHARS) return null;
+      out.push('\n', INDENT.repeat(depth));
     }
+    out.push(token === ':' ? ': ' : token);
+    last = token;
   }
   return out.join('');
 }
 
+/** Like `indentJson`, but returns the text unchanged if it cannot be indented. */
+export function formatJson(text: string): string {
+  return indentJson(text) ?? text;
+}
+
 /** Removes the whitespace between tokens. Invalid JSON is returned unchanged. */
 export function minifyJson(text: string): string {
-  if (!checkJson(text).ok) return text;
-  return (text.match(LEXEME) ?? []).filter((lexeme) => !/^\s/.test(lexeme)).join('');
+  return checkJson(text).ok ? [...tokensOf(text)].join('') : text;
 }

@@ -31,6 +31,11 @@ const held = $derived.by(() => {
     {/snippet}
   </Notice>
 {/if}
+{#if session.events.unsearched > 0}
+  <Notice tone="warn" isSpoken={false} testid="watch-unsearched">
+    {w('unsearched', { n: session.events.unsearched })}
+  </Notice>
+{/if}
 {#if session.replacedRevision > 0}
   <Notice tone="warn" testid="watch-replaced">
     {w('replaced', { revision: session.replacedRevision })}

@@ -4,6 +4,7 @@ import { until } from '#base/testing/wait.ts';
 import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { valueHandlers } from '#services/values/handlers.ts';
 import { secret } from '#services/values/testing/secrets.ts';
+import { SPELLINGS } from '#services/values/testing/spellings.ts';
 import { ValueDecoder } from '#services/values/value-decoder.ts';
 import { exportJsonLines } from './events/event-export.ts';
 import { EventList } from './events/event-list.svelte.ts';
@@ -20,12 +21,43 @@ function setup() {
   return { sizes, decoder: new DecoderClient({ call } as unknown as ContractClient, 'c1') };
 }
 
+function soon(run: () => void): () => void {
+  const timer = setImmediate(run);
+  return () => clearImmediate(timer);
+}
+
+async function filtered(decoder: DecoderClient, values: Uint8Array[], text: string) {
+  const list = new EventList(soon, undefined, 0, decoder);
+  const events = values.map((value, i) => event(i + 1, { value }));
+  list.push([{ batch: batchOf(...events), from: 0, pastTo: 0 }]);
+  list.narrow('all', text);
+  await until('the search ends', () => !list.isSearching);
+  return { matching: list.matching, unsearched: list.unsearched };
+}
+
+test.each(SPELLINGS)('the filter matches the readable text of %s', async (_, value, text) => {
+  const { decoder } = setup();
+  expect(await filtered(decoder, [value], text)).toEqual({ matching: 1, unsearched: 0 });
+  expect(await filtered(decoder, [value], `${text}?`)).toEqual({ matching: 0, unsearched: 0 });
+});
+
+test('the filter searches plain values without a call, and ignores the case of any letter', async () => {
+  const { decoder, sizes } = setup();
+  const { matching } = await filtered(decoder, [utf8('Müller'), utf8('{"a":"北京"}')], 'MÜLLER');
+  expect([matching, sizes]).toEqual([1, []]);
+});
+
+test('the filter counts the values that it could not search', async () => {
+  const zstd = Buffer.from('28b52ffd0000', 'hex');
+  const values = [zstd, secret({ a: 'db1' }), utf8('db1'), utf8('["\\u5317"]')];
+  expect(await filtered(setup().decoder, values, 'db1')).toEqual({ matching: 1, unsearched: 2 });
+  const call = () => Promise.reject(new Error('disconnected'));
+  const unreachable = new DecoderClient({ call } as unknown as ContractClient, 'c1');
+  expect(await filtered(unreachable, values, 'db1')).toEqual({ matching: 1, unsearched: 3 });
+});
+
 test('the filter and the export use decoded values, and never secret data', async () => {
   const { decoder } = setup();
-  const soon = (run: () => void) => {
-    const timer = setImmediate(run);
-    return () => clearImmediate(timer);
-  };
   const list = new EventList(soon, undefined, 0, decoder);
   const value = secret({ password: 'hunter2' });
   const events = Array.from({ length: 600 }, (_, i) =>

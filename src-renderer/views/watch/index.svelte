@@ -1,5 +1,6 @@
 <script lang="ts">
 import { tick, untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -186,12 +187,12 @@ async function copy(text: string): Promise<void> {
 async function exportEvents(session: WatchSession): Promise<void> {
   const target = targetText(session.target, '');
   const decoder = decoderOf(client, cluster.id);
-  try {
-    const { name, count } = await saveEvents(session.events.rows(), decoder, target, Date.now());
-    app.toasts.done(w('exported', { n: count, name }));
-  } catch (error) {
-    app.toasts.failed(errorText(error));
-  }
+  const call = new Call();
+  const saved = await call.read(() =>
+    saveEvents(session.events.rows(), decoder, target, Date.now()),
+  );
+  if (saved.ok) app.toasts.done(w('exported', { n: saved.value.count, name: saved.value.name }));
+  else app.toasts.failed(errorText(saved.error));
 }
 
 function menuOf(session: WatchSession): MenuItem[] {

@@ -139,6 +139,10 @@ const en = {
   searchLabel: 'Search the events',
   searchPlaceholder: 'key or value',
   searching: 'Searching',
+  unsearched: {
+    one: '1 hidden event may match, because its value is masked or could not be decoded.',
+    other: '{n} hidden events may match, because their values are masked or could not be decoded.',
+  },
   noneMatch: 'No matching events',
   noneMatchText: {
     one: 'Searched 1 event. New matches appear here.',
@@ -331,6 +335,7 @@ const zh: Translation<typeof en> = {
   searchLabel: '搜索事件',
   searchPlaceholder: '键或值',
   searching: '正在搜索',
+  unsearched: '有 {n} 个被隐藏的事件可能匹配，因为其值已遮盖或无法解码。',
   noneMatch: '没有匹配的事件',
   noneMatchText: '已搜索 {n} 个事件；新的匹配事件会显示在这里。',
   typeLabel: '事件类型',

@@ -165,13 +165,12 @@ test.describe('the key detail pane', () => {
     await expect(page.getByTestId('draft-issue')).toBeVisible();
     await page.getByTestId('review-back').click();
     await write(page, 'draft-input', 'a:   1\nb:\n    - y\n');
-    await page.getByTestId('draft-format').click();
-    await expect(input).toContainText('- y');
+    await expect(page.getByTestId('draft-format')).toHaveCount(0);
     await page.getByTestId('draft-save').click();
     await page.getByTestId('review-first').click();
     await page.getByTestId('draft-confirm').click();
     await expect(page.getByTestId('value-pane')).toBeVisible();
-    expect(await client.get('/e/app.yaml')).toBe('a: 1\nb:\n- y\n');
+    expect(await client.get('/e/app.yaml')).toBe('a:   1\nb:\n    - y\n');
 
     // The review is now skipped, and a single-line value stays on one line.
     await show(page, '/e/one-line.json');

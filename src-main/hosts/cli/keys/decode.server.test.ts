@@ -219,4 +219,11 @@ describe('raftdeck keys', () => {
     await etcd.compact({ revision: header?.revision ?? 0, physical: false });
     await expect(items.next()).rejects.toThrow('compacted its history during the export');
   });
+
+  it.each(['--values', '--decode=yaml'])('search %s finds escaped and GBK text', async (flag) => {
+    await put('/city/python', Buffer.from(String.raw`{"city": "\u5317\u4eac"}`));
+    await put('/city/gbk', Buffer.from('636974793db1b1bea9', 'hex'));
+    const lines = ['/city/gbk: city=北京', '/city/python: {"city": "北京"}', ''];
+    expect(await stdout('search', '北京', '/city/', flag)).toBe(lines.join('\n'));
+  });
 });

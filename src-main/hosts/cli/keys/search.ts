@@ -3,7 +3,6 @@ import { errorMessage } from '#base/errors.ts';
 import type { SearchHit } from '#contract/keys/search.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import { searchGapOf, type UnsearchedValues } from '#contract/values/decoded.ts';
-import { pageDecompressor } from '#services/values/compressed.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { formatBytes } from './escaping.ts';
@@ -78,18 +77,20 @@ function searchDecoded(
   const pattern = patternOf(text, flags);
   return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
     const { decoderFor, readPages } = await import('./decode.ts');
+    const { PageReader, searchableText } = await import('#services/values/searchable.ts');
     const decode = await decoderFor(target, { ...flags, fold: false });
     const outcome: Outcome = { ...NOTHING_FOUND };
     const { isPartial } = await readPages(target, input, async (rows) => {
       const values = await decode(rows);
-      const decompress = pageDecompressor(flags.reveal === true);
+      const reader = new PageReader(flags.reveal === true);
       const lines = rows.flatMap((row, i) => {
         const decoded = values[i] ?? null;
-        const plain = decoded === null ? decompress(row) : null;
-        const content = plain ? Buffer.from(plain.bytes).toString() : (decoded?.text ?? null);
-        const match = content === null ? null : pattern.exec(content);
+        const { bytes, readings, gap } =
+          decoded === null
+            ? reader.read(row)
+            : searchableText(decoded.text ?? '', searchGapOf(decoded));
+        const match = decoded?.text === null ? null : firstMatchIn([bytes, ...readings], pattern);
         if (match === null && !pattern.test(Buffer.from(row.key).toString())) {
-          const gap = plain?.gap ?? searchGapOf(decoded);
           if (gap !== null) outcome[gap] += 1;
           return [];
         }
@@ -145,6 +146,14 @@ function patternOf(text: string, { regex, ignoreCase }: SearchFlags): RegExp {
   } catch (error) {
     throw new UsageError(errorMessage(error), 'correct the expression, or remove --regex');
   }
+}
+
+function firstMatchIn(texts: readonly Uint8Array[], pattern: RegExp): RegExpExecArray | null {
+  for (const text of texts) {
+    const match = pattern.exec(Buffer.from(text).toString());
+    if (match !== null) return match;
+  }
+  return null;
 }
 
 /** Returns the match with the rest of its line. */

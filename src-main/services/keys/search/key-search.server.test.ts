@@ -5,6 +5,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { storedObjects } from '../../kubernetes-codec/testing/stored-objects.ts';
+import { SPELLINGS } from '../../values/testing/spellings.ts';
 import { ValueDecoder } from '../../values/value-decoder.ts';
 import { previewKeys } from '../key-previews.ts';
 import type { RangeReader } from '../paged-scan.ts';
@@ -228,6 +229,48 @@ describe('key search', () => {
     const { names, last } = await search({ ...all, text: '0005', order });
     expect([...names.slice(0, 2), last?.isCapped]).toEqual([name(57), name(10_005), false]);
   });
+
+  it.each(SPELLINGS)('finds and quotes the readable text of %s', async (name, value, text) => {
+    const below = `/spelled/${name}/`;
+    await etcd.put({ key: Buffer.from(`${below}k`), value });
+    for (const more of [
+      { text },
+      { text: text.toUpperCase().replace('SS', 'ß'), foldCase: true },
+    ]) {
+      const { hits, last } = await search(query({ below, inValues: true, ...more }));
+      expect([hits[0]?.inValue?.match, last?.unsearched]).toEqual([text, undefined]);
+    }
+  });
+
+  it('matches both spellings, and quotes the readable one only for a list', async () => {
+    await puts(1, () => ['/both/k', String.raw`{"city":"\u5317\u4eac"}`]);
+    const found = async (more: Partial<KeySearch>) =>
+      (await search(query({ below: '/both/', inValues: true, ...more }))).hits[0]?.inValue;
+    expect(await found({ text: 'city' })).toMatchObject({ after: String.raw`":"\u5317\u4eac"}` });
+    expect(await found({ text: 'city', isForList: true })).toMatchObject({ after: '":"北京"}' });
+    expect(await found({ text: 'u5317', isForList: true })).toMatchObject({ match: 'u5317' });
+    expect(await found({ text: '"北."', mode: 'regex' })).toMatchObject({ match: '"北京"' });
+    expect(await found({ text: '北京', also: ['u4eac'] })).toMatchObject({ match: '北京' });
+  });
+
+  const FILLER = 'name: shop\n'.repeat(300);
+  it.each([
+    [`${FILLER}host: db1 password: hunter2`, true],
+    [`${FILLER}token: ${'x'.repeat(500)}db1`, true],
+    [`${FILLER}-----BEGIN PRIVATE KEY-----\n${'MIIE\n'.repeat(500)}db1`, true],
+    [String.raw`${FILLER}{"pa\u0073sword":"db1"}`, true],
+    [`password: hunter2\n${FILLER}host: db1`, true],
+    [`${FILLER}host: db1\n${FILLER}password: hunter2`, false],
+  ])(
+    'masks the excerpt of case %# in a list only if it may be a credential',
+    async (value, isMasked) => {
+      await puts(1, () => ['/excerpt/k', value]);
+      const wanted = { below: '/excerpt/', text: 'db1', inValues: true, isForList: true };
+      const { hits } = await search(query(wanted));
+      const masked = { before: '', match: '', after: '', isMasked };
+      expect(hits[0]?.inValue).toMatchObject(isMasked ? masked : { match: 'db1' });
+    },
+  );
 
   it('searches and previews Kubernetes objects as decoded text, without their secrets', async () => {
     const objects = storedObjects();

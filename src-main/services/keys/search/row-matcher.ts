@@ -1,8 +1,11 @@
 import { startsWith } from '#base/bytes.ts';
-import type { SearchHit } from '#contract/keys/search.ts';
+import type { SearchHit, TextMatch } from '#contract/keys/search.ts';
+import { contextOfExcerpt, mayBeCredential } from '#contract/values/credentials.ts';
 import type { UnsearchedValues } from '#contract/values/decoded.ts';
+import { isMaskedInLists } from '#contract/values/preview.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { responseBytesOf } from '#remote/range-response.ts';
+import type { Searchable } from '../../values/searchable.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { createKeyMatcher, type KeyMatcher, type MatchQuery } from './key-matcher.ts';
 import { plainFilter } from './plain-filter.ts';
@@ -17,8 +20,11 @@ interface RowQuery extends Omit<MatchQuery, 'text'> {
   text?: string | undefined;
   also?: readonly string[] | undefined;
   inValues: boolean;
+  isForList?: boolean | undefined;
   exceptPrefix?: Uint8Array | undefined;
 }
+
+const MASKED: TextMatch = { before: '', match: '', after: '', isMasked: true };
 
 /** Finds the rows of a page in which every text of a query matches. The caller must close it. */
 export class RowMatcher {
@@ -44,23 +50,29 @@ export class RowMatcher {
 
   async match(rows: readonly KeyValue[]): Promise<Match[]> {
     if (await this.#cannotMatch(rows)) return [];
-    const { exceptPrefix, inValues } = this.#query;
+    const { exceptPrefix, isForList } = this.#query;
     const kvs = exceptPrefix ? rows.filter(({ key }) => !startsWith(key, exceptPrefix)) : rows;
     const decoded = await this.#values?.searchable([...kvs]);
     let left = kvs.map((kv, i) => {
       const match: Match = { kv, inKey: null, inValue: null };
-      return { match, value: decoded?.[i]?.bytes ?? kv.value, row: i };
+      return { match, texts: this.#textsOf(kv, decoded?.[i]), row: i };
     });
     for (const [index, term] of this.#terms.entries()) {
       if (left.length === 0) break;
       this.#matchers[index] ??= createKeyMatcher(term);
       const keys = left.map(({ match }) => match.kv.key);
-      const values = inValues ? left.map(({ value }) => value) : [];
+      const values = left.flatMap(({ texts }) => texts);
       const found = await this.#matchers[index].matchPage([...keys, ...values]);
-      left = left.filter(({ match }, i) => {
-        const [inKey, inValue] = [found[i], found[keys.length + i]];
+      let next = keys.length;
+      left = left.filter(({ match, texts }, i) => {
+        const inTexts = found.slice(next, next + texts.length);
+        next += texts.length;
+        const [inKey, inValue] = [found[i], inTexts.find((one) => one !== null)];
         if (inKey) match.inKey ??= inKey;
-        else if (inValue) match.inValue ??= inValue;
+        else if (inValue && match.inValue === null) {
+          const isMasked = isForList && showsCredential(match.kv.key, texts, inTexts);
+          match.inValue = isMasked ? MASKED : inValue;
+        }
         return Boolean(inKey ?? inValue);
       });
     }
@@ -77,10 +89,35 @@ export class RowMatcher {
     await Promise.all(this.#matchers.map((matcher) => matcher.close()));
   }
 
+  /** Returns the spellings of a value. The first one that matches is quoted. */
+  #textsOf({ value }: KeyValue, searchable: Searchable | undefined): Uint8Array[] {
+    if (!this.#query.inValues) return [];
+    const { bytes = value, readings = [] } = searchable ?? {};
+    return this.#query.isForList ? [...readings, bytes] : [bytes, ...readings];
+  }
+
   /** Checks the encoded response, which rules out most pages. Decoded text is not part of those bytes. */
   async #cannotMatch(rows: readonly KeyValue[]): Promise<boolean> {
     const encoded = responseBytesOf(rows);
     if (encoded === undefined || this.#filters.every((mayBeIn) => mayBeIn(encoded))) return false;
     return !(await this.#values?.decodesAny([...rows]));
   }
+}
+
+/** Returns whether a list would mask the start of the value, or the surroundings of its match in any spelling. */
+function showsCredential(
+  key: Uint8Array,
+  texts: readonly Uint8Array[],
+  matches: readonly (TextMatch | null)[],
+): boolean {
+  return texts.some((bytes, i) => {
+    if (isMaskedInLists(key, bytes)) return true;
+    const found = matches[i];
+    if (!found) return false;
+    const text = new TextDecoder().decode(bytes);
+    const from = text.indexOf(found.before + found.match);
+    const matchEnd = from + found.before.length + found.match.length;
+    const to = text.indexOf(found.after, matchEnd) + found.after.length;
+    return mayBeCredential(key, contextOfExcerpt(text, from, to));
+  });
 }

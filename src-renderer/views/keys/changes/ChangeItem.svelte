@@ -9,6 +9,7 @@ import { valueMessages } from '#components/values/messages.ts';
 import PreviewText from '#components/values/PreviewText.svelte';
 import RevealButton from '#components/values/RevealButton.svelte';
 import type { KeyPreview } from '#contract/keys/search.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { plainPreview } from '#contract/values/preview.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -19,7 +20,6 @@ import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import { kindLabel } from '../detail/kind-label.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
 import { TextIssue } from '../detail/text-issue.svelte.ts';
-import { maskCredentials } from '../list/mask-credentials.ts';
 import { keysMessages } from '../messages.ts';
 import { keyChangesMessages } from './messages.ts';
 
@@ -62,8 +62,7 @@ const replaced = $derived.by(() => {
 /** A deletion shows no diff, even in a conflict, because the user may never have opened the value. */
 const removed = $derived.by(() => {
   if (replaced === null) return deleted;
-  const preview = maskCredentials(draft.key, plainPreview(draft.key, replaced));
-  return { valueBytes: replaced.length, preview };
+  return { valueBytes: replaced.length, preview: plainPreview(draft.key, replaced) };
 });
 const rows = $derived.by(() => {
   if (kind === 'delete') return [];
@@ -88,7 +87,7 @@ const rows = $derived.by(() => {
       {viewMessages('discard')}
     </Button>
   </div>
-  {#if draft.lease !== undefined}<p class="dim">{viewMessages('lease')} {draft.lease}</p>{/if}
+  {#if draft.lease !== undefined}<p class="dim">{viewMessages('lease')} {formatLeaseId(draft.lease)}</p>{/if}
   {#if !access.canWrite(draft.key)}
     <p class="t-danger">{writeText('notAllowed', { user: access.user?.name ?? '' })}</p>
   {/if}

@@ -1,4 +1,6 @@
 <script lang="ts">
+import { untrack } from 'svelte';
+import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
@@ -17,18 +19,41 @@ interface Props {
   value: Uint8Array;
   kind: ViewKind;
   wrap: boolean;
-  onhex: () => void;
+  /** Chooses hex as the viewer. Without it, this pane shows the bytes itself. */
+  onhex?: (() => void) | undefined;
 }
 
 const { value, kind, wrap, onhex }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
-const now = $derived(renderNow(value, kind));
-const later = $derived(now === null ? render(value, kind) : null);
+let shownAsHex = $state.raw<Uint8Array | null>(null);
+const viewer = $derived(shownAsHex === value ? 'hex' : kind);
+const rendered = $derived.by(() => {
+  try {
+    return renderNow(value, viewer) ?? render(value, viewer);
+  } catch (error) {
+    return Promise.reject(error);
+  }
+});
+/** Clears an error of the editor, which otherwise outlasts the value that caused it. */
+let retry: (() => void) | null = null;
+
+$effect(() => {
+  void [value, viewer];
+  const reset = retry;
+  retry = null;
+  if (reset !== null) untrack(reset);
+});
+
+function showHex(): void {
+  if (onhex === undefined) shownAsHex = value;
+  else onhex();
+}
 
 function factText(fact: Fact): string {
   if (fact.kind === 'invalidJson') return w('factInvalidJson');
+  if (fact.kind === 'unescaped') return w('factUnescaped');
   const { from, bytes, as } = fact;
   return w('factUnpacked', { from, size: formatBytes(bytes), kind: kindLabel(w, as) });
 }
@@ -48,13 +73,15 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
       text={shown.reason === 'tooLarge' ? w('problemTooLargeText') : undefined}
       testid="value-problem"
     >
-      <Button onclick={onhex}>{w('showHex')}</Button>
+      <Button onclick={showHex}>{w('showHex')}</Button>
     </EmptyState>
   {:else}
     {#if shown.facts.length > 0}
       <p class="facts sm dim" data-testid="value-facts">
         <span class="ell" class:t-warn={shown.facts.some((fact) => fact.kind === 'invalidJson')}>{shown.facts.map(factText).join(' · ')}</span>
-        {#if shown.kind === 'text'}<CopyButton text={shown.text} label={viewMessages('copyValue')} />{/if}
+        {#if shown.kind === 'text' && shown.facts[0]?.kind !== 'unescaped'}
+          <CopyButton text={shown.escaped ?? shown.text} label={viewMessages('copyValue')} />
+        {/if}
       </p>
     {/if}
     {#if shown.kind === 'bytes'}
@@ -72,18 +99,28 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
   {/if}
 {/snippet}
 
-<div class="value" data-mode={kind} data-testid="value-pane">
-  {#if value.length === 0}
-    <p class="empty faint">{viewMessages('emptyValue')}</p>
-  {:else if now !== null}
-    {@render body(now)}
-  {:else if later !== null}
-    {#await later}
-      <Skeleton rows={6} columns={['60%']} />
-    {:then shown}
-      {@render body(shown)}
-    {/await}
-  {/if}
+{#snippet failure(error: unknown)}
+  <EmptyState title={w('problemFailed')} text={errorText(error)} testid="value-problem">
+    <Button onclick={showHex}>{w('showHex')}</Button>
+  </EmptyState>
+{/snippet}
+
+<div class="value" data-mode={viewer} data-testid="value-pane">
+  <svelte:boundary failed={failure} onerror={(_, reset) => (retry = reset)}>
+    {#if value.length === 0}
+      <p class="empty faint">{viewMessages('emptyValue')}</p>
+    {:else if rendered instanceof Promise}
+      {#await rendered}
+        <Skeleton rows={6} columns={['60%']} />
+      {:then shown}
+        {@render body(shown)}
+      {:catch error}
+        {@render failure(error)}
+      {/await}
+    {:else}
+      {@render body(rendered)}
+    {/if}
+  </svelte:boundary>
 </div>
 
 <style>

@@ -1,9 +1,13 @@
+import {
+  base64ContentOf,
+  type LegacyEncoding,
+  legacyEncodingsOf,
+  plainTextOf,
+} from '#contract/values/encodings.ts';
+import { messagePackText } from '#contract/values/message-pack.ts';
 import { type Packing, packingOf } from '#contract/values/packing.ts';
-import { fromBase64, isPlainText, utf8Decode } from '#lib/bytes.ts';
+import { looksLikeMessage } from '#contract/values/wire.ts';
 import { checkJson } from '#lib/text/json-text.ts';
-import { type LegacyEncoding, legacyEncodingOf } from './formats/legacy-text.ts';
-import { messagePackText } from './formats/message-pack.ts';
-import { looksLikeMessage } from './formats/wire.ts';
 
 /** The formats that the main process decodes: a Kubernetes object, or a protobuf message with a schema. */
 type DecodedKind = 'kubernetes' | 'message';
@@ -40,14 +44,12 @@ export interface Content {
   kinds: readonly ViewKind[];
 }
 
-/** Shorter texts are never treated as base64. */
-const MIN_BASE64_CHARS = 16;
 /** The number of lines inspected to detect YAML. */
 const MAX_YAML_LINES = 400;
 
 /** Detects the format of a value from its content. */
 export function inspectContent(value: Uint8Array): Content {
-  const text = isPlainText(value) ? utf8Decode(value) : null;
+  const text = plainTextOf(value);
   const packing = text === null ? packingOf(value) : null;
   const kinds = text === null ? binaryKinds(value, packing) : textKinds(text);
   return { text, lineEnding: lineEndingOf(text ?? ''), packing, best: kinds[0] ?? 'hex', kinds };
@@ -63,7 +65,7 @@ function textKinds(text: string): ViewKind[] {
   kinds.push('text');
   // Invalid JSON stays available as JSON, so that the viewer and the editor can report the error.
   if ((isJson || looksLikeJson(text)) && !kinds.includes('json')) kinds.push('json');
-  if (isBase64(text)) kinds.push('decoded');
+  if (base64ContentOf(text) !== null) kinds.push('decoded');
   kinds.push('hex', 'base64');
   return kinds;
 }
@@ -73,8 +75,7 @@ function binaryKinds(value: Uint8Array, packing: Packing | null): ViewKind[] {
   if (packing !== null) kinds.push('unpacked');
   else if (messagePackText(value) !== null) kinds.push('msgpack');
   else if (looksLikeMessage(value)) kinds.push('protobuf');
-  const encoding = packing === null ? legacyEncodingOf(value) : null;
-  if (encoding !== null) kinds.push(encoding);
+  if (packing === null) kinds.push(...legacyEncodingsOf(value));
   kinds.push('hex', 'base64');
   return kinds;
 }
@@ -128,13 +129,5 @@ export function looksLikeYaml(text: string): boolean {
     names++;
     inBlock = true;
   }
-  return names >= 2 || (names === 1 && (hasMarker || /:\s*\n\s+\S/.test(text)));
-}
-
-function isBase64(text: string): boolean {
-  const trimmed = text.trim();
-  if (trimmed.length < MIN_BASE64_CHARS || trimmed.length % 4 !== 0) return false;
-  // A long word or a string of hex digits is probably not base64.
-  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(trimmed) || /^[0-9a-f]+$/i.test(trimmed)) return false;
-  return /\d/.test(trimmed) && /[A-Z]/.test(trimmed) && fromBase64(trimmed) !== null;
+  return names >= 2 || (names === 1 && (hasMarker || /:[^\S\n]*\n\s+\S/.test(text)));
 }

@@ -5,7 +5,7 @@ import type { CallInput } from '#contract/calls.ts';
 import type { KeyDetail, KeyHistoryPage } from '#contract/keys/rows.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { check, format } from './code-editor/languages.ts';
+import { check } from './code-editor/languages.ts';
 import { MergeModel } from './conflicts/merge.svelte.ts';
 import { Draft, type DraftRecord } from './drafts/draft.svelte.ts';
 import { DraftJournal, MAX_JOURNAL_CHARS } from './drafts/draft-journal.ts';
@@ -357,7 +357,6 @@ describe('the history of a key', () => {
     expect(await history.restore(8, 9)).toBe(10);
     expect(store.puts).toEqual([[value(8), 9]]);
     await expect(history.restore(8, 4)).rejects.toMatchObject({ code: 'Conflict' });
-    expect(history.restoring).toBe(false);
   });
 });
 
@@ -414,17 +413,6 @@ describe('syntax support', () => {
 
   it('reports a JSON error without quoting the input', async () => {
     expect((await check('json', '{"a": }'))?.message).toBe("Unexpected token '}'");
-  });
-
-  it('formats YAML, XML and JSON without changing their content, and rejects invalid input', async () => {
-    expect(await format('yaml', '# top\na:   1\nb:\n    - x\n    - 0x1f  # hex\n')).toBe(
-      '# top\na: 1\nb:\n- x\n- 0x1f # hex\n',
-    );
-    expect(await format('yaml', 'id: 12345678901234567890\n')).toBe('id: 12345678901234567890\n');
-    expect(await format('yaml', 'a: [')).toBeNull();
-    expect(await format('xml', '<a><b>x</b><c/></a>')).toBe('<a>\n  <b>x</b>\n  <c/>\n</a>');
-    expect(await format('xml', '<a><b></a>')).toBeNull();
-    expect(await format('json', '{"a":[1]}')).toBe('{\n  "a": [\n    1\n  ]\n}');
   });
 });
 

@@ -13,6 +13,7 @@ const KEYS = {
   msgpack: 'kindMsgpack',
   gbk: 'kindGbk',
   latin1: 'kindLatin1',
+  utf16: 'kindUtf16',
   unpacked: 'kindUnpacked',
   decoded: 'kindDecoded',
   hex: 'kindHex',

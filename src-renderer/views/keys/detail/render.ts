@@ -1,18 +1,20 @@
 /** Renders a value for a viewer as text, as bytes, or as the reason that the viewer cannot show it. */
 
-import { MAX_UNPACKED_BYTES } from '#contract/values/packing.ts';
+import { decodeLegacy } from '#contract/values/encodings.ts';
+import { readableJson } from '#contract/values/json-strings.ts';
+import { messagePackText } from '#contract/values/message-pack.ts';
+import { MAX_LAYERS, MAX_UNPACKED_BYTES } from '#contract/values/packing.ts';
+import { decodeWire, printWire } from '#contract/values/wire.ts';
 import { fromBase64, toBase64, utf8Decode } from '#lib/bytes.ts';
 import { toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson } from '#lib/text/json-text.ts';
-import { format, type Language } from './code-editor/languages.ts';
+import type { Language } from './code-editor/languages.ts';
 import { inspectContent, type ViewKind } from './content.ts';
-import { decodeLegacy } from './formats/legacy-text.ts';
-import { messagePackText } from './formats/message-pack.ts';
 import { unpack } from './formats/unpack.ts';
-import { decodeWire, printWire } from './formats/wire.ts';
 
 export type Shown =
-  | { kind: 'text'; text: string; language: Language; facts: Fact[] }
+  /** `escaped` is the text with its stored escapes, if `text` shows them as characters. */
+  | { kind: 'text'; text: string; escaped?: string; language: Language; facts: Fact[] }
   | { kind: 'bytes'; bytes: Uint8Array; facts: Fact[] }
   | { kind: 'problem'; reason: 'tooLarge'; maxBytes: number }
   | { kind: 'problem'; reason: 'broken' | 'notMessage' };
@@ -20,10 +22,9 @@ export type Shown =
 /** Extra information shown above a value. */
 export type Fact =
   | { kind: 'invalidJson' }
+  | { kind: 'unescaped' }
   | { kind: 'unpacked'; from: 'gzip' | 'zlib' | 'base64'; bytes: number; as: ViewKind };
 
-/** The maximum number of nested compression and base64 layers to decode. */
-const MAX_LAYERS = 3;
 const BASE64_LINE_CHARS = 76;
 
 /** Renders a value synchronously, or returns null if the viewer needs asynchronous work. */
@@ -36,6 +37,7 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
     case 'json':
       return renderJson(textOf(value));
     case 'yaml':
+    case 'xml':
     case 'text':
       return asText(textOf(value), kind);
     case 'protobuf': {
@@ -49,7 +51,10 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
     }
     case 'gbk':
     case 'latin1':
-      return asText(decodeLegacy(value, kind), 'text');
+    case 'utf16': {
+      const text = decodeLegacy(value, kind);
+      return text === null ? { kind: 'problem', reason: 'broken' } : asText(text, 'text');
+    }
     default:
       return null;
   }
@@ -58,10 +63,6 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
 export async function render(value: Uint8Array, kind: ViewKind, layer = 0): Promise<Shown> {
   const now = renderNow(value, kind);
   if (now !== null) return now;
-  if (kind === 'xml') {
-    const text = textOf(value);
-    return asText((await format('xml', text)) ?? text, 'xml');
-  }
   if (kind === 'decoded') {
     const inner = fromBase64(textOf(value));
     return inner === null ? { kind: 'problem', reason: 'broken' } : layered(inner, 'base64', layer);
@@ -91,7 +92,17 @@ async function layered(
 }
 
 function renderJson(text: string): Shown {
-  return asText(formatJson(text), 'json', checkJson(text).ok ? [] : [{ kind: 'invalidJson' }]);
+  if (!checkJson(text).ok) return asText(text, 'json', [{ kind: 'invalidJson' }]);
+  const escaped = formatJson(text);
+  const readable = readableJson(escaped);
+  if (readable === escaped) return asText(escaped, 'json');
+  return {
+    kind: 'text',
+    text: readable,
+    escaped,
+    language: 'json',
+    facts: [{ kind: 'unescaped' }],
+  };
 }
 
 /** Returns the lines to diff: the viewer's text if it has any, otherwise a hex dump. */

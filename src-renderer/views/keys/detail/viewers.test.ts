@@ -1,10 +1,10 @@
 import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
 import { packingOf } from '#contract/values/packing.ts';
+import { decodeWire, guessOf, printWire } from '#contract/values/wire.ts';
 import { fromHex, utf8Encode } from '#lib/bytes.ts';
 import { inspectContent, looksLikeYaml } from './content.ts';
 import { unpack } from './formats/unpack.ts';
-import { decodeWire, guessOf, printWire } from './formats/wire.ts';
 import { renderNow } from './render.ts';
 import { folderOf, MAX_REMEMBERED, type TextStore, ViewerMemory } from './viewer-memory.ts';
 

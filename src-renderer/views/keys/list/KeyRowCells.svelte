@@ -11,7 +11,6 @@ import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { excerptOf } from '../search/query.ts';
 import type { Columns } from './list-mode.svelte.ts';
-import { maskCredentials } from './mask-credentials.ts';
 import RowBadges from './RowBadges.svelte';
 
 interface Props {
@@ -33,8 +32,10 @@ const { live } = $derived(model.browser);
 const item = $derived(live.current(row));
 const value = $derived(model.previews.of(item));
 const found = $derived(item === row ? inValue : null);
-/** An excerpt waits for the preview, because the start of the value can show that it is a credential. */
-const preview = $derived(value && maskCredentials(row.key, value.preview, found));
+const preview = $derived.by(() => {
+  if (value === null || !found?.isMasked) return value?.preview ?? null;
+  return { ...value.preview, kind: 'masked' as const, text: '' };
+});
 const text = $derived(name.shown);
 const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
 </script>

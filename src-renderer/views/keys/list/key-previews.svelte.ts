@@ -3,7 +3,6 @@ import type { ContractClient } from '#api/client.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { toHex } from '#lib/bytes.ts';
-import { maskCredentials } from './mask-credentials.ts';
 
 /** The pause after scrolling, so that rows that only pass by are not read. */
 const DELAY_MS = 60;
@@ -107,10 +106,9 @@ export class KeyPreviews {
     try {
       const { previews } = await this.#client.call('keys.previews', input, { signal });
       for (const [i, { key, modRevision }] of rows.entries()) {
-        const read = previews[i] ?? null;
-        const value = read && { ...read, preview: maskCredentials(key, read.preview) };
+        const value = previews[i] ?? null;
         this.#cache.set(toHex(key), { modRevision, value });
-        this.#nextAtMs += (read?.valueBytes ?? 0) / BYTES_PER_MS;
+        this.#nextAtMs += (value?.valueBytes ?? 0) / BYTES_PER_MS;
       }
     } catch {
       // The cells are left empty. Scrolling or refreshing retries, and opening a key shows the error.

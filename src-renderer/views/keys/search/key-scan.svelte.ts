@@ -90,6 +90,7 @@ export class KeyScan {
       revision: revision ?? undefined,
       also,
       inValues,
+      isForList: true,
       foldCase: foldsCase(plan, terms),
       mode: plan.isRegex ? ('regex' as const) : ('contains' as const),
     };

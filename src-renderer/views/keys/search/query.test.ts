@@ -54,3 +54,11 @@ test('an excerpt is one line that starts shortly before the match', () => {
     after: ' port: 80',
   });
 });
+
+test('an excerpt marks invisible and bidirectional characters', () => {
+  expect(excerptOf({ before: '\u202e', match: '北', after: '\u200b' })).toEqual({
+    before: String.raw`\xe2\x80\xae`,
+    match: '北',
+    after: String.raw`\xe2\x80\x8b`,
+  });
+});

@@ -1,6 +1,6 @@
 /** Interprets the text of the search box. */
 import type { TextMatch } from '#contract/keys/search.ts';
-import { typedBytes } from '#lib/bytes.ts';
+import { displayText, typedBytes } from '#lib/bytes.ts';
 import type { Span } from '#lib/text/key-parts.ts';
 import { type Listed, parseListed } from '../list/listed.ts';
 
@@ -82,14 +82,14 @@ export function matchSpans(shown: string, found: TextMatch | null): Span[] {
 /** The context before a match is short, so that the match stays visible in a narrow column. */
 const EXCERPT_LEAD_CHARS = 14;
 
-/** Returns a match with its context on one line. */
+/** Returns a match with its context on one line, and with invisible characters escaped. */
 export function excerptOf({ before, match, after }: TextMatch): TextMatch {
-  const oneLine = (text: string) => text.replace(/[\s\p{Cc}\p{Cf}]+/gu, ' ');
+  const oneLine = (text: string) => text.replace(/[ \t\r\n]+/g, ' ');
   const lead = [...oneLine(before).trimStart()];
   const isLong = lead.length > EXCERPT_LEAD_CHARS;
   return {
-    before: (isLong ? '…' : '') + lead.slice(-EXCERPT_LEAD_CHARS).join(''),
-    match: oneLine(match),
-    after: oneLine(after),
+    before: (isLong ? '…' : '') + displayText(lead.slice(-EXCERPT_LEAD_CHARS).join('')),
+    match: displayText(oneLine(match)),
+    after: displayText(oneLine(after)),
   };
 }

@@ -9,6 +9,7 @@ import Drawer from '#components/overlays/Drawer.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import ValueText from '#components/values/ValueText.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes, equalBytes, plainText } from '#lib/bytes.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
@@ -43,7 +44,7 @@ const facts = $derived([
   { label: w('version'), text: isPut ? formatVersion(event.version) : null },
   { label: w('size'), text: isPut ? formatBytes(value?.length ?? 0) : null },
   { label: w('received'), text: formatClockMs(event.receivedAtMs) },
-  { label: w('lease'), text: event.lease, isCode: true },
+  { label: w('lease'), text: event.lease && formatLeaseId(event.lease), isCode: true },
 ]);
 const read = $derived({
   kind: 'get' as const,
@@ -66,7 +67,7 @@ const read = $derived({
     </section>
   {/if}
   {#if isChange}
-    <ValueDiff {client} before={side(prevValue)} after={side(value)} label={w('changes')} isInline testid="watch-diff" />
+    <ValueDiff {client} before={side(prevValue)} after={side(value)} label={w('changes')} isInline masksCredentials testid="watch-diff" />
   {:else if shown !== null}
     <ValueText
       {client}
@@ -74,6 +75,7 @@ const read = $derived({
       key={event.key}
       value={shown}
       modRevision={isPut ? event.modRevision : undefined}
+      masksCredentials
       testid="watch-value"
     />
   {/if}

@@ -1,14 +1,20 @@
 import { utf8Encode } from '#lib/bytes.ts';
 
+const decoder = new TextDecoder();
+
 /**
- * Searches bytes for a text without decoding them, to keep up with thousands of events per second. Only ASCII letters
- * match case-insensitively.
+ * Searches bytes for a text without decoding them, to keep up with thousands of events per second. Case is ignored,
+ * which requires decoding only if the text has a non-ASCII letter with two cases.
  */
 export class ByteSearch {
   readonly #lower: Uint8Array;
   readonly #upper: Uint8Array;
+  /** The text in lower case, if comparing bytes cannot ignore its case. */
+  readonly #folded: string | null;
 
   constructor(text: string) {
+    const others = text.replace(/\p{ASCII}/gu, '');
+    this.#folded = others.toLowerCase() === others.toUpperCase() ? null : text.toLowerCase();
     this.#lower = utf8Encode(text).map(lower);
     this.#upper = this.#lower.map((byte) => (byte >= 0x61 && byte <= 0x7a ? byte - 0x20 : byte));
   }
@@ -18,6 +24,7 @@ export class ByteSearch {
   }
 
   isIn(bytes: Uint8Array): boolean {
+    if (this.#folded !== null) return decoder.decode(bytes).toLowerCase().includes(this.#folded);
     const last = bytes.length - this.#lower.length;
     const [first, other] = [this.#lower[0], this.#upper[0]];
     if (first === undefined) return true;

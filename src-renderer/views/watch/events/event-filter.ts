@@ -1,6 +1,7 @@
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import type { StoredValue } from '#contract/values/decoded.ts';
 import { isSensitive } from '#contract/values/sensitive.ts';
+import { isVerbatim } from '#contract/values/verbatim.ts';
 import type { EventBatch } from '#contract/watch/batch.ts';
 import { ByteSearch } from './byte-search.ts';
 import type { EventLog } from './event-log.ts';
@@ -27,10 +28,12 @@ export class EventFilter {
   /** The sequence numbers of the matches, ascending. Those before `#head` were evicted from the log. */
   #seqs: number[] = [];
   #head = 0;
+  /** The events that do not match, but whose values could not be searched completely, ascending. */
+  #unsearched: number[] = [];
   /** The last sequence number that was scanned. */
   #scannedTo = 0;
   /** The results for decoded values, by sequence number, until the scan reaches them. */
-  readonly #decoded = new Map<number, boolean>();
+  readonly #decoded = new Map<number, boolean | null>();
   /** Whether the scan has stopped at a value that needs `decodeNext`. */
   isWaiting = false;
 
@@ -48,6 +51,11 @@ export class EventFilter {
 
   get length(): number {
     return this.#seqs.length - this.#head;
+  }
+
+  /** The number of retained events that may match although they are not listed. */
+  get unsearched(): number {
+    return this.#unsearched.length;
   }
 
   /** Returns the sequence number of a row, or 0 if the row does not exist. */
@@ -77,7 +85,10 @@ export class EventFilter {
       if (run === undefined) break;
       const end = Math.min(log.lastSeq, run.baseSeq + run.batch.length - 1, seq + STRIDE);
       for (; seq <= end; seq++) {
-        const isShown = this.#decoded.get(seq) ?? this.#shows(run.batch, seq - run.baseSeq);
+        const decoded = this.#decoded.get(seq);
+        if (decoded === null) this.#unsearched.push(seq);
+        const isShown =
+          decoded === undefined ? this.#shows(run.batch, seq - run.baseSeq) : decoded === true;
         this.isWaiting = typeof isShown !== 'boolean';
         if (this.isWaiting) break;
         if (isShown) this.#seqs.push(seq);
@@ -100,8 +111,10 @@ export class EventFilter {
     const found = await this.#decoder?.match([...pending.values()], this.#text).catch(() => []);
     this.#decoded.clear();
     for (const [i, [seq, { key, value }]] of [...pending].entries()) {
-      // If the main process is unreachable, the stored bytes are the best that can be searched.
-      this.#decoded.set(seq, found?.[i] ?? (!isSensitive(key, value) && this.#search.isIn(value)));
+      const result = found?.[i];
+      if (result !== undefined) this.#decoded.set(seq, result);
+      // If the main process is unreachable, only a match in the stored bytes is certain.
+      else this.#decoded.set(seq, (!isSensitive(key, value) && this.#search.isIn(value)) || null);
     }
   }
 
@@ -116,11 +129,17 @@ export class EventFilter {
     if (this.#search.isEmpty || this.#search.isIn(key)) return true;
     const value = batch.value(index);
     if (value === null) return false;
-    if (!this.#decoder?.needs(key, value)) return this.#search.isIn(value);
+    if (!this.#decoder?.needs(key, value)) {
+      if (this.#search.isIn(value)) return true;
+      if (isVerbatim(value)) return false;
+    }
     return { key, value, modRevision: batch.modRevision(index) };
   }
 
   #drop(firstSeq: number): void {
+    if ((this.#unsearched[0] ?? firstSeq) < firstSeq) {
+      this.#unsearched = this.#unsearched.filter((seq) => seq >= firstSeq);
+    }
     while (this.#head < this.#seqs.length && (this.#seqs[this.#head] ?? 0) < firstSeq) this.#head++;
     if (this.#head < 1_024 || this.#head * 2 < this.#seqs.length) return;
     this.#seqs = this.#seqs.slice(this.#head);

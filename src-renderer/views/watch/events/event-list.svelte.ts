@@ -52,6 +52,12 @@ export class EventList {
     return this.length - this.#gapsKept;
   }
 
+  /** The number of events that the filter hides although it could not search their complete values. */
+  get unsearched(): number {
+    void this.#version;
+    return this.#filter.unsearched;
+  }
+
   /** The number of retained events, regardless of the filter. */
   get kept(): number {
     void this.#version;

@@ -2,7 +2,7 @@
 import { displayBytes } from '#contract/escapes.ts';
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportQuestion } from '#contract/keys/transfer.ts';
-import { isSensitive } from '#contract/values/sensitive.ts';
+import { isMaskedInLists } from '#contract/values/preview.ts';
 
 export const FORMAT_NAMES: Readonly<Record<ImportFormat, string>> = {
   jsonl: 'JSON with text keys and values',
@@ -30,7 +30,7 @@ export function questionText({ about, readings }: ImportQuestion, optionPrefix: 
       ...(faultCount > 0 ? [counted(faultCount, 'error')] : []),
     ];
     const keys = sample.map(({ key, value }) => {
-      const shown = isSensitive(key, value) ? '(masked)' : displayBytes(value);
+      const shown = isMaskedInLists(key, value) ? '(masked)' : displayBytes(value);
       return `      ${displayBytes(key)} = ${shown}`;
     });
     return [`  ${optionPrefix}${about} ${reading[about]} (${facts.join(', ')})`, ...keys];

@@ -60,8 +60,8 @@ const settings = $derived.by((): EditorSettings => {
 
 onMount(() => {
   let isGone = false;
-  void import('./code-editor.ts').then(
-    ({ CodeEditorView: View }) => {
+  void import('./code-editor.ts')
+    .then(({ CodeEditorView: View }) => {
       if (isGone || host === undefined) return;
       const root = host.attachShadow({ mode: 'open', delegatesFocus: true });
       view = new View(root, text, settings, {
@@ -70,11 +70,10 @@ onMount(() => {
       });
       if (autoselect) view.selectAll();
       if (autofocus) view.focus();
-    },
-    () => {
+    })
+    .catch(() => {
       failed = true;
-    },
-  );
+    });
   return () => {
     isGone = true;
     view?.dispose();

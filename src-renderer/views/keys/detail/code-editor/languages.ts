@@ -1,6 +1,6 @@
 /** Validation and formatting for the languages in which values are edited. */
 
-import { checkJson, formatJson } from '#lib/text/json-text.ts';
+import { checkJson, indentJson } from '#lib/text/json-text.ts';
 import { type Issue, lineOfOffset, offsetOfLine } from '../issue.ts';
 
 export type Language = 'json' | 'yaml' | 'xml' | 'text';
@@ -13,7 +13,13 @@ export async function check(language: Language, text: string): Promise<Issue | n
   if (language === 'text' || text.length > MAX_CHECKED_CHARS) return null;
   if (language === 'json') return checkJsonText(text);
   const { checkXml, checkYaml } = await import('../formats/parsers.ts');
-  return language === 'yaml' ? checkYaml(text) : checkXml(text);
+  try {
+    return language === 'yaml' ? checkYaml(text) : checkXml(text);
+  } catch (error) {
+    // A text that is nested too deeply for the parser is not validated, like one that is too long.
+    if (error instanceof RangeError) return null;
+    throw error;
+  }
 }
 
 /** Strips the source excerpt from V8's message, and locates the error when V8 gives no position. */
@@ -31,10 +37,11 @@ async function checkJsonText(text: string): Promise<Issue | null> {
   return { message, line: lineOfOffset(text, at), at };
 }
 
-/** Returns the formatted text, or null if the text is invalid, is too long or would change its meaning. */
-export async function format(language: Language, text: string): Promise<string | null> {
-  if (language === 'text' || text.length > MAX_CHECKED_CHARS) return null;
-  if (language === 'json') return checkJson(text).ok ? formatJson(text) : null;
-  const { formatXml, formatYaml } = await import('../formats/parsers.ts');
-  return language === 'yaml' ? formatYaml(text) : formatXml(text);
+/**
+ * Returns indented JSON with its final newline, or null if the text is invalid or too large. YAML and XML cannot be
+ * formatted, because their whitespace and the spelling of their values can have a meaning.
+ */
+export function formatJsonDraft(text: string): string | null {
+  const indented = text.length > MAX_CHECKED_CHARS ? null : indentJson(text);
+  return indented !== null && text.endsWith('\n') ? `${indented}\n` : indented;
 }

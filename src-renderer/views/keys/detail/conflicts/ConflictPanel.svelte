@@ -26,7 +26,7 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
 {#snippet side(title: string, value: Uint8Array, testid: string)}
   <section data-testid={testid}>
     <h4>{title}</h4>
-    <ValuePane {value} kind={inspectContent(value).best} wrap onhex={() => {}} />
+    <ValuePane {value} kind={inspectContent(value).best} wrap />
   </section>
 {/snippet}
 

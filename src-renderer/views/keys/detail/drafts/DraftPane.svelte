@@ -17,7 +17,7 @@ import CodeEditor from '../code-editor/CodeEditor.svelte';
 import { kindLabel } from '../kind-label.ts';
 import { keyDetailMessages } from '../messages.ts';
 import { TextIssue } from '../text-issue.svelte.ts';
-import type { Draft } from './draft.svelte.ts';
+import type { Draft, DraftLineEnding } from './draft.svelte.ts';
 
 interface Props {
   draft: Draft;
@@ -85,7 +85,6 @@ const hint = $derived.by(() => {
     return draft.note === 'cannotShow' ? viewMessages('cannotShow') : w('formatRefused');
   if (draft.hasSecrets) return w('secretNotKept');
   if (draft.isTooLargeToStore) return w('notKept');
-  if (draft.mode === 'hex' && draft.lineEnding === 'mixed') return viewMessages('mixedLines');
   return null;
 });
 const isReview = $derived(draft.stage === 'review' && draft.baseText !== null);
@@ -123,7 +122,8 @@ $effect(() =>
       label: () => w('format'),
       group: () => viewMessages('title'),
       inFields: true,
-      run: () => void draft.reformat(),
+      when: () => draft.mode === 'json',
+      run: () => draft.reformat(),
     },
     {
       keys: 'escape',
@@ -136,6 +136,11 @@ $effect(() =>
   ]),
 );
 
+function editAsText(ending: DraftLineEnding): void {
+  draft.editAsText(ending);
+  editor?.focus();
+}
+
 export function focus(): void {
   editor?.focus();
 }
@@ -144,7 +149,7 @@ export function focus(): void {
 {#if isReview && change !== null}
   <div class="modes">
     <span class="med" role="status" data-testid="review-count">
-      {changedCount === 0 ? w('reviewNothing') : w('changedLines', { n: changedCount })}
+      {changedCount === 0 && !draft.changesLineEndings ? w('reviewNothing') : w('changedLines', { n: changedCount })}
     </span>
     <span class="t-put">+{change.added}</span>
     <span class="t-danger">−{change.removed}</span>
@@ -182,6 +187,21 @@ export function focus(): void {
   {#if hint !== null}
     <p class="under sm dim" role="status" data-testid="draft-hint">{hint}</p>
   {/if}
+  {#if draft.hasMixedLines}
+    <div class="under mixed sm dim" data-testid="draft-mixed">
+      <p role="status">{viewMessages('mixedLines')}</p>
+      {#each ['lf', 'crlf'] as const as ending (ending)}
+        <Button size="sm" testid="draft-text-{ending}" onclick={() => editAsText(ending)}>
+          {w('editWithEnding', { ending: ending.toUpperCase() })}
+        </Button>
+      {/each}
+    </div>
+  {/if}
+{/if}
+{#if draft.changesLineEndings}
+  <p class="under sm t-warn" role="status" data-testid="draft-endings">
+    {w('endingsUnified', { ending: draft.lineEnding.toUpperCase() })}
+  </p>
 {/if}
 {#if problem !== null}
   <p class="under sm t-danger" role="alert" data-testid="draft-problem">{problem}</p>
@@ -279,6 +299,13 @@ export function focus(): void {
     padding: var(--s-1) var(--gutter);
     border-top: 1px solid var(--line-1);
     overflow-wrap: anywhere;
+  }
+  .mixed {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s-1) var(--s-2);
+    max-height: none;
   }
   .save {
     flex-wrap: wrap;

@@ -18,26 +18,25 @@ const MODES: readonly DraftMode[] = ['text', 'json', 'yaml', 'xml', 'hex', 'base
     <Checkbox bind:checked={draft.oneLine} testid="draft-oneline">{w('oneLine')}</Checkbox>
   </span>
 {/if}
-{#if draft.language !== 'text'}
+{#if draft.mode === 'json'}
   <Button
     variant="quiet"
     size="sm"
     title={w('formatShortcut')}
     testid="draft-format"
-    onclick={() => void draft.reformat()}
+    onclick={() => draft.reformat()}
   >{w('format')}</Button>
 {/if}
 {#if draft.message !== null}
   <span class="sm dim ell" data-testid="draft-type">{draft.message.type}</span>
 {:else}
   <Select
-    value={draft.mode}
+    bind:value={() => draft.mode, (mode) => draft.setMode(mode)}
     label={w('viewAs')}
     hideLabel
     size="sm"
     width="168px"
     options={MODES.map((mode) => ({ value: mode, label: kindLabel(w, mode) }))}
     testid="draft-mode"
-    onchange={(mode) => draft.setMode(mode)}
   />
 {/if}

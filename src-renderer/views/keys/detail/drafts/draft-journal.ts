@@ -59,7 +59,7 @@ function jsonOf(record: DraftRecord): Record<string, unknown> {
 
 function recordOf(value: unknown): DraftRecord | undefined {
   const { key, baseValue, baseModRevision, mode, text, oneLine } = Object(value);
-  const { message, lease, deleteAt, mayBeSaved } = Object(value);
+  const { message, lease, deleteAt, mayBeSaved, lineEnding } = Object(value);
   if (typeof key !== 'string' || typeof baseValue !== 'string' || typeof text !== 'string') {
     return undefined;
   }
@@ -77,6 +77,7 @@ function recordOf(value: unknown): DraftRecord | undefined {
   if (typeof lease === 'string') record.lease = lease;
   if (Number.isSafeInteger(deleteAt)) record.deleteAt = deleteAt;
   if (mayBeSaved === true) record.mayBeSaved = true;
+  if (lineEnding === 'lf' || lineEnding === 'crlf') record.lineEnding = lineEnding;
   if (message == null) return record;
   const stored = fromBase64(String(message.stored));
   return stored === null

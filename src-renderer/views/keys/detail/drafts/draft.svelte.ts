@@ -5,12 +5,14 @@ import { equalBytes, fromBase64, toBase64, utf8Encode } from '#lib/bytes.ts';
 import { parseHexText, toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson, minifyJson } from '#lib/text/json-text.ts';
 import { countChanged, diffLines, splitLines } from '#lib/text/line-diff.ts';
-import { format, type Language } from '../code-editor/languages.ts';
+import { formatJsonDraft, type Language } from '../code-editor/languages.ts';
 import { MergeModel } from '../conflicts/merge.svelte.ts';
 import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
 
 /** The notations in which a value can be edited. */
 export type DraftMode = Language | 'hex' | 'base64';
+
+export type DraftLineEnding = Exclude<LineEnding, 'mixed'>;
 
 export type DraftProblem =
   | { kind: 'hexDigit'; found: string; at: number }
@@ -47,6 +49,8 @@ export interface DraftRecord {
   mode: DraftMode;
   text: string;
   oneLine: boolean;
+  /** Absent if it is the line ending of the base value. */
+  lineEnding?: DraftLineEnding;
   message?: DraftMessage;
   lease?: string | undefined;
   deleteAt?: number | undefined;
@@ -59,14 +63,14 @@ const MIN_ONE_LINE_CHARS = 60;
 const MAX_ONE_LINE_CHARS = 256 * 1024;
 
 const MAX_COUNTED_LINES = 5_000;
+const LF = 0x0a;
+const CR = 0x0d;
 
 export type ChangeKind = 'edit' | 'create' | 'delete';
 
 /** An unsaved change to a key, with the value and revision that it is based on. */
 export class Draft {
   readonly key: Uint8Array;
-  /** The editor uses LF only, so CRLF is restored on save. Values with mixed line endings are edited as hex. */
-  readonly lineEnding: LineEnding;
   readonly #wasJson: boolean;
   readonly #merges = new WeakMap<SaveState, MergeModel>();
   /** The value that the draft is based on. */
@@ -78,6 +82,8 @@ export class Draft {
   message = $state.raw<DraftMessage | null>(null);
   mode = $state<DraftMode>('text');
   text = $state('');
+  /** The editor uses LF only, so CRLF is restored on save. A value with mixed line endings starts as hex. */
+  lineEnding = $state<LineEnding>('lf');
   /** Whether JSON is indented for editing and minified again on save. */
   oneLine = $state(false);
   /** Whether the `oneLine` option is offered. */
@@ -137,6 +143,7 @@ export class Draft {
     draft.deleteAt = record.deleteAt;
     draft.mayBeSaved = record.mayBeSaved === true;
     draft.mode = record.mode;
+    draft.lineEnding = record.lineEnding ?? draft.lineEnding;
     draft.oneLine = record.oneLine;
     draft.canBeOneLine ||= record.oneLine;
     draft.text = record.text;
@@ -160,6 +167,19 @@ export class Draft {
     const values = [baseValue, bytes.ok ? bytes.bytes : undefined, theirs];
     return values.some((value) => value !== undefined && isSensitive(key, value));
   });
+  readonly #baseLineEnding: LineEnding = $derived(inspectContent(this.baseValue).lineEnding);
+  /** Whether the bytes, which are edited as hex or base64, are text with mixed line endings. */
+  readonly hasMixedLines: boolean = $derived(
+    !isLanguage(this.mode) &&
+      this.bytes.ok &&
+      inspectContent(this.bytes.bytes).lineEnding === 'mixed',
+  );
+  /** Whether a save replaces the line endings of the base value, which a diff of lines does not show. */
+  readonly changesLineEndings: boolean = $derived(
+    isLanguage(this.mode) &&
+      this.lineEnding !== this.#baseLineEnding &&
+      this.baseValue.some((byte) => byte === LF || byte === CR),
+  );
   /** The language used for validation, highlighting and formatting. */
   readonly language: Language = $derived(
     this.mode === 'hex' || this.mode === 'base64' ? 'text' : this.mode,
@@ -192,6 +212,9 @@ export class Draft {
     if (save.kind !== 'conflict' || save.theirs === null) return null;
     const theirText = this.mode === 'base64' ? null : this.shownAs(save.theirs.value);
     if (theirText === null || baseText === null) return null;
+    // A merged text has one line ending, so it would change lines that neither side has edited.
+    const isMixed = inspectContent(save.theirs.value).lineEnding === 'mixed';
+    if (isMixed && isLanguage(this.mode) && !this.changesLineEndings) return null;
     const model = this.#merges.get(save) ?? new MergeModel(baseText, theirText, this.text);
     this.#merges.set(save, model);
     return { theirs: save.theirs, model };
@@ -209,6 +232,9 @@ export class Draft {
       lease,
       deleteAt,
     };
+    const { lineEnding } = this;
+    if (lineEnding !== 'mixed' && lineEnding !== this.#baseLineEnding)
+      record.lineEnding = lineEnding;
     // A window that closes during a save never learns its outcome.
     if (this.mayBeSaved || this.save.kind === 'saving') record.mayBeSaved = true;
     return message === null ? record : { ...record, message };
@@ -224,9 +250,17 @@ export class Draft {
       return;
     }
     this.text = text;
+    if (theirs !== null) this.#adoptLineEnding(theirs.value);
     this.message &&= { ...this.message, stored };
     this.baseValue = theirs?.value ?? new Uint8Array();
     this.baseModRevision = theirs?.modRevision ?? 0;
+  }
+
+  /** Keeps another client's change of the line ending, unless the user has chosen one. */
+  #adoptLineEnding(theirs: Uint8Array): void {
+    const { text, lineEnding } = inspectContent(theirs);
+    if (this.changesLineEndings || lineEnding === 'mixed' || !text?.includes('\n')) return;
+    this.lineEnding = lineEnding;
   }
 
   type(text: string): void {
@@ -235,14 +269,21 @@ export class Draft {
     if (this.save.kind === 'invalid') this.save = { kind: 'idle' };
   }
 
-  /** Formats the text, unless formatting would change its meaning. */
-  async reformat(): Promise<void> {
-    const { language, text } = this;
-    if (language === 'text') return;
-    const formatted = await format(language, text);
-    if (this.text !== text) return;
+  /** Indents JSON. No other notation can be formatted without the risk of changing its meaning. */
+  reformat(): void {
+    if (this.mode !== 'json') return;
+    const formatted = formatJsonDraft(this.text);
     this.note = formatted === null ? 'formatRefused' : null;
     if (formatted !== null) this.text = formatted;
+  }
+
+  /** Switches from hex or base64 to text, and gives every line the same ending. */
+  editAsText(lineEnding: DraftLineEnding): void {
+    const text = this.bytes.ok ? decode(this.bytes.bytes, 'text', false) : null;
+    if (text === null) return;
+    this.lineEnding = lineEnding;
+    this.mode = 'text';
+    this.type(text);
   }
 
   /** Switches to another notation. Returns false if that notation cannot represent the current bytes. */
@@ -266,8 +307,10 @@ export class Draft {
     if (!current.ok) return false;
     const text = decode(current.bytes, mode, false);
     if (text === null) return false;
-    const back = encode(text, mode, this.lineEnding, false);
+    const { lineEnding } = inspectContent(current.bytes);
+    const back = encode(text, mode, lineEnding, false);
     if (!back.ok || !equalBytes(back.bytes, current.bytes)) return false;
+    this.lineEnding = lineEnding;
     this.text = text;
     this.oneLine = false;
     this.canBeOneLine = false;
@@ -305,7 +348,7 @@ function decode(bytes: Uint8Array, mode: DraftMode, oneLine: boolean): string | 
   if (mode === 'base64') return toBase64(bytes);
   const { text } = inspectContent(bytes);
   if (text === null) return null;
-  const lines = text.replaceAll('\r\n', '\n');
+  const lines = text.replace(/\r\n?/g, '\n');
   return oneLine ? formatJson(lines) : lines;
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { checkYaml, formatYaml } from './parsers.ts';
+import { checkYaml } from './parsers.ts';
 
 it.each([
   'a: 1\nb: 2\n"a": 3',
@@ -19,5 +19,4 @@ it.each([
   const [error] = documents.flatMap(({ errors }) => errors);
   const issue = checkYaml(text);
   expect([issue?.message, issue?.at]).toEqual([error?.message, error?.pos[0]]);
-  if (error !== undefined) expect(formatYaml(text)).toBeNull();
 });

@@ -1,14 +1,11 @@
-/** The JSON, YAML and XML parsers. They are loaded lazily, when a value is validated or formatted. */
+/** The JSON, YAML and XML parsers. They are loaded lazily, when a value is validated. */
 import { jsonLanguage } from '@codemirror/lang-json';
 import { xmlLanguage } from '@codemirror/lang-xml';
-import formatXmlText from 'xml-formatter';
 import { type Document, isMap, isPair, isScalar, parseAllDocuments } from 'yaml';
 import { DUPLICATE_KEY, duplicateKeyAt } from '#base/yaml-keys.ts';
 import { type Issue, lineOfOffset } from '../issue.ts';
 import { PARSER_ERRORS } from './parser-errors.ts';
 
-/** Limits alias expansion, to guard against "billion laughs" documents. */
-const MAX_ALIASES = 100;
 /** `firstError` finds duplicate keys, because the library's check is quadratic. */
 const YAML_OPTIONS = { uniqueKeys: false, prettyErrors: false, logLevel: 'silent' } as const;
 
@@ -40,38 +37,6 @@ function firstError({ contents, errors: [error] }: Document): Omit<Issue, 'line'
   return error === undefined ? null : { message: error.message, at: error.pos[0] };
 }
 
-/**
- * Re-indents YAML and keeps comments, order and scalar styles. Parses the result again, and returns null if its meaning
- * has changed.
- */
-export function formatYaml(text: string): string | null {
-  const documents = parseAllDocuments(text, { ...YAML_OPTIONS, intAsBigInt: true });
-  if (!Array.isArray(documents) || documents.some((document) => firstError(document) !== null)) {
-    return null;
-  }
-  const out = documents
-    .map((document) => document.toString({ lineWidth: 0, indentSeq: false }))
-    .join('');
-  const formatted = text.endsWith('\n') ? out : out.replace(/\n$/, '');
-  return sameYaml(text, formatted) ? formatted : null;
-}
-
-function sameYaml(a: string, b: string): boolean {
-  return meaning(a) === meaning(b);
-}
-
-function meaning(text: string): string {
-  const documents = parseAllDocuments(text, { ...YAML_OPTIONS, intAsBigInt: true });
-  if (!Array.isArray(documents)) return '';
-  return documents
-    .map((document) =>
-      JSON.stringify(document.toJS({ maxAliasCount: MAX_ALIASES }), (_, value: unknown) =>
-        typeof value === 'bigint' ? `${value}n` : value,
-      ),
-    )
-    .join('\n');
-}
-
 /** Returns the first mismatched tag or broken markup that CodeMirror's parser finds. */
 export function checkXml(text: string): Issue | null {
   let issue: Issue | null = null;
@@ -92,18 +57,4 @@ function xmlProblem(name: string, isError: boolean, source: string): string | nu
     return PARSER_ERRORS.xmlMismatch.en.replace('{found}', () => source);
   if (name === 'MissingCloseTag') return PARSER_ERRORS.xmlUnclosed.en;
   return isError ? PARSER_ERRORS.xmlMalformed.en : null;
-}
-
-export function formatXml(text: string): string | null {
-  if (checkXml(text) !== null) return null;
-  try {
-    return formatXmlText(text, {
-      indentation: '  ',
-      lineSeparator: '\n',
-      collapseContent: true,
-      whiteSpaceAtEndOfSelfclosingTag: false,
-    });
-  } catch {
-    return null;
-  }
 }

@@ -12,7 +12,8 @@ import {
   VARINT,
   type WireField,
 } from '#base/protobuf-fields.ts';
-import { isPlainText, toHex, utf8Decode } from '#lib/bytes.ts';
+import { toHex } from '../bytes.ts';
+import { plainTextOf } from './encodings.ts';
 
 export type Guess =
   | { kind: 'message'; fields: WireField[] }
@@ -39,14 +40,14 @@ function overflows(field: WireField): boolean {
 /** Guesses the type of a length-delimited field. */
 export function guessOf(bytes: Uint8Array, depth = 0): Guess {
   if (bytes.length === 0) return { kind: 'text', text: '' };
-  const isText = isPlainText(bytes);
+  const text = plainTextOf(bytes);
   // The tags of low field numbers are control characters, so a message is rarely plain text. The exception is field 1,
   // whose tag is a line feed, but text seldom starts with a line feed.
-  if (!isText || bytes[0] === LINE_FEED) {
+  if (text === null || bytes[0] === LINE_FEED) {
     const fields = depth < MAX_DEPTH ? decodeWire(bytes) : null;
     if (fields !== null) return { kind: 'message', fields };
   }
-  return isText ? { kind: 'text', text: utf8Decode(bytes) ?? '' } : { kind: 'bytes' };
+  return text === null ? { kind: 'bytes' } : { kind: 'text', text };
 }
 
 /** Returns whether a value of unknown type is probably a protobuf message. */

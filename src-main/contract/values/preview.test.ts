@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import { isMaskedInLists, plainPreview } from './preview.ts';
+
+const shown = (key: string, value: string | Buffer) =>
+  plainPreview(Buffer.from(key), Buffer.from(value)).text;
+
+it.each([
+  ['/app/DB_PASSWORD', 'hunter2'],
+  ['/secrets/mail', 'hunter2'],
+  ['/app/apiKey', 'hunter2'],
+  ['/app/db', '{"user": "shop", "password": "hunter2"}'],
+  ['/app/url', 'redis://:hunter2@cache:6379'],
+  ['/app/tls', '-----BEGIN EC PRIVATE KEY----- MHc'],
+  ['/app/env', 'DB_HOST=db DB_PASS=hunter2'],
+  ['/app/STRIPE_KEY', 'hunter2'],
+  ['/app/header', 'Bearer hunter2hunter2'],
+  ['/app/stripe', `sk_live_${'x'.repeat(12)}`],
+  ['/app/github', `ghp_${'x'.repeat(12)}`],
+  ['/app/alerts', 'https://hooks.slack.com/services/T0/B0/x'],
+  ['/app/nested', '{"config":"{\\"password\\":\\"hunter2\\"}"}'],
+  ['/app/escaped', String.raw`{"pa\u0073sword":"hunter2"}`],
+  ['/app/php', String.raw`{"dsn":"mysql:\/\/shop:hunter2@db"}`],
+  ['/app/long', `${'x'.repeat(130)} redis://shop:${'hunter2'.repeat(9)}@cache`],
+  ['/apisix/consumers/jack', '{"plugins":{"key-auth":{"key":"hunter2"}}}'],
+])('masks %s = %s', (key, text) => expect(shown(key, text)).toBe(''));
+
+it.each([
+  ['/app/url', 'postgres://shop@db:5432/shop'],
+  ['/cache/key', 'on'],
+  ['/cache/bypass', 'Reset your password here'],
+  ['/cache/rule', '{"bypass": true, "key": "path", "author": "tom"}'],
+])('shows %s = %s', (key, text) => expect(shown(key, text)).toBe(text));
+
+it.each([
+  [Buffer.from(String.raw`{"city": "\u5317\u4eac"}`), '{"city": "北京"}'],
+  [Buffer.from(`["${'\\u5317'.repeat(900)}"]`), `["${'北'.repeat(158)}`],
+  [Buffer.from(`61${'b1b1'.repeat(2_000)}`, 'hex'), `a${'北'.repeat(159)}`],
+  [Buffer.from('Grüße aus Köln', 'latin1'), 'Grüße aus Köln'],
+  [Buffer.from('\ufeffhost=db1', 'utf16le'), 'host=db1'],
+  [Buffer.from(String.raw`C:\new\u5317`), String.raw`C:\new\u5317`],
+])('previews the readable text of case %#', (value, text) => expect(shown('/k', value)).toBe(text));
+
+it('masks a credential in another encoding, or beside binary data', () => {
+  expect(shown('/k', Buffer.from('\ufeffpassword=hunter2', 'utf16le'))).toBe('');
+  const isMasked = (value: string) => isMaskedInLists(Buffer.from('/k'), Buffer.from(value));
+  expect(['\0password=hunter2', '\0host=db1'].map(isMasked)).toEqual([true, false]);
+});

@@ -7,13 +7,10 @@ import type { TemporaryNode } from './node.ts';
 
 type Reason = `flag${'Port' | 'Own' | 'Tls' | 'PeerTls' | 'Shared' | 'Seed' | 'Managed'}`;
 
-/** Release 0.3 started a usable cluster with these flags, so they are errors only with `strictFlags`. */
-const TOLERATED: readonly Reason[] = ['flagTls', 'flagPeerTls', 'flagSeed', 'flagManaged'];
-
-const OWN = new Set([
-  ...['name', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster', 'config-file'],
-  ...['experimental-lease-pause-file', 'experimental-control-dir', 'help', 'h', 'version'],
-]);
+/** No cluster can start with these flags. */
+const OWN = /^(experimental-(lease-pause-file|control-dir)|help|h|version)$/;
+/** A single node can start with these flags, but several nodes cannot share their value. */
+const IDENTITY = /^(name|data-dir|(listen|initial-advertise)-peer-urls|config-file)$/;
 const CLIENT_TLS =
   /^((cert|key|trusted-ca|client-crl)-file|client-cert-(auth|allowed-.*)|auto-tls)$/;
 const PEER_TLS = /^peer-(.*-file|client-cert-auth|cert-allowed-.*|auto-tls)$/;
@@ -40,7 +37,8 @@ export class NodeFlags {
       const reason = this.#objection(name, options);
       if (reason === undefined) continue;
       const message = failuresMessage(reason, { flag: `--${name}` });
-      if (options.strictFlags || !TOLERATED.includes(reason)) {
+      // Release 0.3 passed every flag on, so a flag is rejected only if the cluster cannot start with it.
+      if (options.strictFlags || reason === 'flagOwn') {
         throw new CodedError('InvalidArgument', message);
       }
       warn(`${message}`);
@@ -77,11 +75,12 @@ export class NodeFlags {
   #objection(name: string, { nodes = 1, tls, seed }: ClusterOptions): Reason | undefined {
     const isSet = this.isSet(name);
     if (name === 'listen-client-urls') return 'flagPort';
-    if (OWN.has(name)) return 'flagOwn';
+    if (OWN.test(name)) return 'flagOwn';
     if (name === 'experimental-fault-lab') return isSet ? undefined : 'flagManaged';
-    if (name === 'data-dir') return nodes > 1 ? 'flagOwn' : 'flagManaged';
+    if (IDENTITY.test(name)) return nodes > 1 ? 'flagOwn' : 'flagManaged';
+    if (name === 'initial-cluster') return 'flagManaged';
     if (!isSet) return undefined;
-    if (name === 'initial-cluster-state' && this.#values.get(name) !== 'new') return 'flagOwn';
+    if (name === 'initial-cluster-state' && this.#values.get(name) !== 'new') return 'flagManaged';
     if (name === 'force-new-cluster' || name === 'database-url') return 'flagManaged';
     if (name === 'advertise-client-urls' && nodes > 1) return 'flagManaged';
     if (name === 'experimental-restore-from' && seed !== undefined) return 'flagSeed';

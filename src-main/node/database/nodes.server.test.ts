@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { until } from '#base/testing/wait.ts';
 import type { RangeResponse, TxnRequest, TxnResponse } from '#proto/etcd/rpc.ts';
@@ -222,6 +222,19 @@ describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
       const left = await node(1).leaseTimeToLive(77n);
       expect(left?.ttl).toBeGreaterThan(30);
       expect(left?.ttl).toBeLessThanOrEqual(60);
+    });
+
+    test('report a negative TTL for an expired lease until it is revoked', async () => {
+      await node(0).propose({ $case: 'leaseGrant', value: { TTL: 60, ID: 79n } });
+      // No node sweeps while the last sweep is in the future, which delays the revocation as a backlog would.
+      database.sql(
+        "UPDATE sweep SET at = now() + interval '1 hour', since = now() - interval '10 seconds'",
+      );
+      onTestFinished(() => void database.sql('UPDATE sweep SET at = now()'));
+      database.sql(
+        "UPDATE lease SET ending = true, expires = now() - interval '5 seconds', ttl = 1 WHERE id = 79",
+      );
+      expect((await node(1).leaseTimeToLive(79n))?.ttl).toBeLessThanOrEqual(-5);
     });
 
     test('refuse to renew an expired lease only after its keys are deleted', async () => {

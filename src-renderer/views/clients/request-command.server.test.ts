@@ -1,6 +1,8 @@
 /** Checks that the command shown for a recorded request makes etcdctl send the same request again. */
+
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { leaseCommand } from '#lib/code/etcdctl.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { requestsOf } from '#services/clients/recorded-request.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
@@ -46,6 +48,8 @@ describe.skipIf(!has('etcdctl'))('the command of a request', () => {
     'del --prev-kv a c',
     'lease grant 60',
     'lease timetolive --keys abc',
+    'lease timetolive --keys -- -abc',
+    'put --lease=-abc k v',
     'role get none',
     `txn <<< $'mod("k") > "7"\\nvalue("\\\\xff") != "v"\\n\\nput k "x y"\\n\\ndel --prefix k\\nget k\\n\\n'`,
   ])('repeats etcdctl %s', async (args) => {
@@ -53,6 +57,13 @@ describe.skipIf(!has('etcdctl'))('the command of a request', () => {
     expect(first.method).not.toBe('');
     const command = requestCommand(first.method, first.request, { endpoints: [member.clientUrl] });
     expect(await sentBy(command?.('bash') ?? 'false')).toEqual(first);
+  });
+
+  it('names a negative lease as the Leases view does', async () => {
+    const reach = { endpoints: [member.clientUrl] };
+    const id = 'fffffffffffff544';
+    const sent = await sentBy(leaseCommand(reach, id, 'revoke')('bash') ?? 'false');
+    expect(sent).toEqual({ method: 'LeaseRevoke', request: { ID: id } });
   });
 
   it('is absent if etcdctl would send something else', () => {

@@ -280,7 +280,9 @@ describe('bulk operations', () => {
   it('fail instead of skipping every key if the lease does not exist', async () => {
     const revision = await put('a/1', 'v');
     const action = { kind: 'lease', lease: leaseToHex(0x77n) } as const;
-    await expect(run(below('a/'), action, revision)).rejects.toThrow('lease 77 does not exist');
+    await expect(run(below('a/'), action, revision)).rejects.toThrow(
+      'lease 0000000000000077 does not exist',
+    );
     expect(await contents()).toEqual({ 'a/1': 'v' });
   });
 });

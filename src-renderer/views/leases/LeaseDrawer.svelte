@@ -172,7 +172,7 @@ function openKey(index: number): void {
             <Button
               size="sm"
               icon="plus"
-              disabled={refusal !== ''}
+              disabled={refusal !== '' || overdueSeconds !== null}
               title={refusal}
               testid="lease-attach"
               onclick={() => app.navigate('keys', { lease: id })}

@@ -8,6 +8,7 @@ import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
+import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { plainText } from '#lib/bytes.ts';
 import { deleteIf } from '#lib/code/actions.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -94,7 +95,7 @@ $effect(() => {
   next.begin(untrack(() => detail?.leaseTtl ?? null));
   clock = next;
   void next.read();
-  const timer = setInterval(() => void (isOver ? onexpired() : next.read()), READ_EVERY_MS);
+  const timer = setInterval(refresh, READ_EVERY_MS);
   return () => {
     clearInterval(timer);
     next.dispose();
@@ -102,13 +103,21 @@ $effect(() => {
 });
 $effect(() => {
   if (!isOver) return;
-  const timer = setTimeout(() => untrack(onexpired), GRACE_MS);
+  const timer = setTimeout(refresh, GRACE_MS);
   return () => clearTimeout(timer);
 });
 
+/** Reads the lease again, and also the key once the countdown is over. The lease may be renewed, overdue or gone. */
+function refresh(): void {
+  void clock?.read();
+  if (isOver) onexpired();
+}
+
 const leaseText = $derived.by(() => {
   if (isPast) return '';
-  if (clock === null || isOver) return w('leaseEnded');
+  if (clock === null || clock.hasEnded) return w('leaseEnded');
+  const overdue = clock.secondsOverdue(app.nowMs);
+  if (overdue !== null) return w('leaseOverdue', { time: formatTtl(overdue, app.i18n.language) });
   if (left === null) return '';
   const time = formatTtl(left, app.i18n.language);
   const granted = clock.grantedTtl;
@@ -221,7 +230,7 @@ const leaseText = $derived.by(() => {
             type="button"
             class="link mono"
             onclick={() => app.navigate('leases', { id: lease })}
-          >{lease}</button>
+          >{formatLeaseId(lease)}</button>
           <span
             class={left !== null && left < EXPIRING_SECONDS ? 't-danger' : 'faint'}
             data-testid="key-lease-left"

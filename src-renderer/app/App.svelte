@@ -13,6 +13,7 @@ import { registerAll, setAppContext } from '#lib/context.ts';
 import { acceptFiles, refuseFiles } from '#lib/file-drop.ts';
 import { leaveToInputMethod, type Shortcut } from '#lib/keyboard.ts';
 import { keepFocus } from '#lib/lost-focus.ts';
+import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { resumeWatches } from '#views/watch/watch-host.svelte.ts';
 import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
 import ConnectionNotice from './ConnectionNotice.svelte';
@@ -25,6 +26,7 @@ import ConnectionDialog from './clusters/ConnectionDialog.svelte';
 import DatabaseDialog from './clusters/DatabaseDialog.svelte';
 import GuardDialog from './clusters/GuardDialog.svelte';
 import IdentityNotice from './clusters/IdentityNotice.svelte';
+import LeftoverNotice from './clusters/LeftoverNotice.svelte';
 import RemoveClusterDialog from './clusters/RemoveClusterDialog.svelte';
 import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
 import StopClusterDialog from './clusters/StopClusterDialog.svelte';
@@ -115,8 +117,14 @@ $effect(() => {
 });
 
 const isDesktop = $derived(app.info?.host === 'electron');
-// Commands come from the native menus and from `raftdeck open`.
 const isConnected = $derived(app.connection.state === 'open');
+const storageIds = $derived(app.clusters.list.map(storageIdOf).sort().join());
+// This follows the effect that releases the view state, which stores the drafts once more.
+$effect(() => {
+  void storageIds;
+  if (isConnected && app.clusters.loaded) untrack(() => void app.leftovers.sweep());
+});
+// Commands come from the native menus and from `raftdeck open`.
 $effect(() => {
   if (!isConnected) return;
   const onItems = (commands: readonly AppCommand[]) => {
@@ -256,6 +264,7 @@ onMount(() => {
       <ConnectionNotice {app} />
     {/if}
     <LostSnapshots {app} />
+    <LeftoverNotice leftovers={app.leftovers} />
     {#if cluster !== null && route.kind === 'cluster'}
       <IdentityNotice {app} {cluster} />
       {#if view !== 'users'}<LoginNotice {cluster} text={app.i18n.t('login.staleText')} />{/if}
@@ -273,7 +282,7 @@ onMount(() => {
       {:else if view !== null && (cluster !== null || route.kind === 'notes')}
         <!-- Views read the workspace when they are created. -->
         {#if app.workspace.isLoaded}
-          {#key `${cluster?.id ?? ''}/${view}/${cluster?.databaseUrl ?? ''}`}
+          {#key `${cluster === null ? '' : storageIdOf(cluster)}/${view}/${cluster?.databaseUrl ?? ''}`}
             <ViewHost
               {app}
               {cluster}

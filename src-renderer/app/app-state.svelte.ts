@@ -2,20 +2,17 @@ import { untrack } from 'svelte';
 import { Call, type Write } from '#api/call.svelte.ts';
 import { type ContractClient, errorText, isPortTaken } from '#api/client.ts';
 import type { AppCommand, AppInfo } from '#contract/app/app.ts';
-import { can } from '#contract/clusters/capabilities.ts';
 import type { SecretsState } from '#contract/clusters/secrets.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { NodeFaults } from '#contract/raft/raft.ts';
 import type { Shell } from '#contract/shell/command.ts';
-import { clusterLabel } from '#lib/cluster-label.ts';
 import { shellOf } from '#lib/code/command.ts';
 import type { AppContext, FirstSteps, PaletteAction, RetainedState } from '#lib/context.ts';
-import { findingTexts, quorumOf } from '#lib/health.ts';
 import { I18n, resolveLanguage } from '#lib/i18n/i18n.svelte.ts';
 import { Shortcuts } from '#lib/keyboard.ts';
-import type { TextStorage } from '#lib/text-storage.ts';
 import { Toasts } from '#lib/toasts.svelte.ts';
 import type { ViewParams } from '#lib/view.ts';
+import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { ClustersStore } from '#stores/clusters.svelte.ts';
 import { ConnectionStore } from '#stores/connection.svelte.ts';
 import { FaultsStore } from '#stores/faults.svelte.ts';
@@ -23,12 +20,16 @@ import { OverviewStore } from '#stores/overview.svelte.ts';
 import { isViewName, Router, type RouterHost, type ViewName } from '#stores/router.svelte.ts';
 import { SettingsStore } from '#stores/settings.svelte.ts';
 import { WorkspaceStore } from '#stores/workspace.svelte.ts';
+import { BrowserDraftStore } from '#views/keys/detail/drafts/draft-store.ts';
+import { BrowserData, type WebStorage } from './clusters/browser-data.ts';
 import { Guard } from './clusters/guard.svelte.ts';
+import { Leftovers } from './clusters/leftovers.svelte.ts';
+import { removeRecent } from './palette/recents.ts';
 import { viewOf } from './sections.ts';
-import { aboutAppMessages } from './settings/messages.ts';
 import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
 import { SnapshotRestorer } from './snapshots/snapshot-restorer.svelte.ts';
 import { TroubleNotifier } from './trouble-notifier.ts';
+import { troubleMessages } from './trouble-texts.ts';
 
 /** Stands for the cluster ID in the state of a view that is shown without a cluster. */
 export const NO_CLUSTER = '';
@@ -37,7 +38,8 @@ const ROW_PX = { compact: 26, comfortable: 32 } as const;
 
 /** The parts of `window` that the app uses. */
 export interface AppHost extends RouterHost {
-  localStorage: TextStorage;
+  localStorage: WebStorage;
+  sessionStorage: WebStorage;
   navigator: { platform: string; languages: readonly string[] };
 }
 
@@ -58,6 +60,12 @@ export type OpenDialog =
   | 'snapshot'
   | null;
 
+/** Returns whether a dialog is independent of the cluster in which it was opened. */
+function isAppDialog(dialog: OpenDialog): boolean {
+  const dialogs = ['palette', 'shortcuts', 'settings', 'diagnostics', 'about', 'snapshot'];
+  return dialogs.includes(dialog ?? '');
+}
+
 /** The state of the shell, and the context of every component in it. */
 export class AppState implements AppContext {
   readonly client: ContractClient;
@@ -72,6 +80,8 @@ export class AppState implements AppContext {
   readonly injected: FaultsStore;
   readonly connection: ConnectionStore;
   readonly guard = new Guard();
+  readonly browserData: BrowserData;
+  readonly leftovers: Leftovers;
   readonly snapshotOpener: SnapshotOpener;
   readonly snapshotRestorer: SnapshotRestorer;
   readonly isMac: boolean;
@@ -82,6 +92,8 @@ export class AppState implements AppContext {
   #address = { text: '', name: '' };
   #field: 'metrics' | null = null;
   #pendingAction: string | null = null;
+  /** The ids of the clusters at the last `releaseRemoved`, by storage id. */
+  #listed: ReadonlyMap<string, string> = new Map();
 
   info = $state.raw<AppInfo | null>(null);
   /** How passwords and keys are stored. Null until the main process has reported it. */
@@ -104,7 +116,7 @@ export class AppState implements AppContext {
   clockMs = $state(Date.now());
   /** View state that outlives its view, by view and cluster. */
   #kept = $state.raw<
-    ReadonlyMap<string, { clusterId: string; kept: RetainedState; end: () => void }>
+    ReadonlyMap<string, { storageId: string; kept: RetainedState; end: () => void }>
   >(new Map());
   #offers = $state.raw<readonly (() => readonly PaletteAction[])[]>([]);
 
@@ -143,6 +155,12 @@ export class AppState implements AppContext {
       this.toasts.failed(errorText(error)),
     );
     this.clusters = new ClustersStore(client);
+    this.browserData = new BrowserData(
+      host.localStorage,
+      host.sessionStorage,
+      new BrowserDraftStore(),
+    );
+    this.leftovers = new Leftovers(client, this.browserData);
     this.overview = new OverviewStore(client);
     this.injected = new FaultsStore(client);
     this.connection = new ConnectionStore(client, () => Date.now());
@@ -150,34 +168,10 @@ export class AppState implements AppContext {
       if (this.dialog === 'snapshot') this.dialog = null;
       this.goTo(id, 'overview');
     });
-    const w = this.i18n.messages(aboutAppMessages);
-    this.trouble = new TroubleNotifier(
-      {
-        title: ({ kind, cluster, node }) => {
-          const name = clusterLabel(cluster, this.i18n);
-          if (kind === 'finding') return w('critical', { name });
-          if (kind === 'crash') return w('crashed', { name, node });
-          if (!can(cluster, 'raft')) return w('lostDatabase', { name });
-          if (cluster.isLeaderUnknown) return w('notResponding', { name });
-          return can(cluster, 'processes') ? w('lostQuorum', { name }) : w('lostLeader', { name });
-        },
-        body: ({ kind, cluster }) => {
-          if (kind === 'crash') return w('crashedText');
-          if (kind === 'finding') return findingTexts(cluster, this.i18n).join('\n');
-          if (!can(cluster, 'raft')) return w('lostDatabaseText');
-          if (cluster.isLeaderUnknown) return w('notRespondingText');
-          // With a majority up, the cause is something else, such as a partition.
-          const hasMajority = cluster.upCount >= quorumOf(cluster.nodeCount);
-          if (!can(cluster, 'processes')) return w('lostLeaderText');
-          if (hasMajority) return w('lostProgressText');
-          return w('lostQuorumText', { up: cluster.upCount, n: cluster.nodeCount });
-        },
-      },
-      ({ cluster }) => {
-        void client.call('app.showWindow', {}).catch(() => {});
-        this.goTo(cluster.id, 'overview');
-      },
-    );
+    this.trouble = new TroubleNotifier(troubleMessages(this.i18n), ({ cluster }) => {
+      void client.call('app.showWindow', {}).catch(() => {});
+      this.goTo(cluster.id, 'overview');
+    });
   }
 
   get dialog(): OpenDialog {
@@ -268,7 +262,8 @@ export class AppState implements AppContext {
   }
 
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T {
-    const key = `${view} ${clusterId}`;
+    const storageId = untrack(() => this.#storageIdOf(clusterId));
+    const key = `${view} ${storageId}`;
     const there = untrack(() => this.#kept.get(key));
     // Each view uses its own key, so the cast is safe.
     if (there !== undefined) return there.kept as T;
@@ -283,26 +278,42 @@ export class AppState implements AppContext {
       endRoot();
     };
     untrack(() => {
-      this.#kept = new Map(this.#kept).set(key, { clusterId, kept: made, end });
+      this.#kept = new Map(this.#kept).set(key, { storageId, kept: made, end });
     });
     return made;
   }
 
   /** Returns a view's retained state, or undefined if the view has not been opened. */
   keptOf(clusterId: string, view: string): RetainedState | undefined {
-    return this.#kept.get(`${view} ${clusterId}`)?.kept;
+    return this.#kept.get(`${view} ${this.#storageIdOf(clusterId)}`)?.kept;
   }
 
-  /** Disposes the view state of removed clusters. */
+  #storageIdOf(clusterId: string): string {
+    return storageIdOf(this.clusters.byId(clusterId) ?? { id: clusterId });
+  }
+
+  /** Disposes the view state of removed clusters, even if a new cluster already has the same id. */
   releaseRemoved(): void {
     if (!this.clusters.loaded) return;
-    for (const [key, { clusterId, end }] of this.#kept) {
-      if (clusterId === NO_CLUSTER || this.clusters.byId(clusterId) !== null) continue;
+    const listed = new Map(this.clusters.list.map((one) => [storageIdOf(one), one.id]));
+    for (const [key, { storageId, end }] of this.#kept) {
+      if (storageId === NO_CLUSTER || listed.has(storageId)) continue;
       end();
       const rest = new Map(this.#kept);
       rest.delete(key);
       this.#kept = rest;
     }
+    for (const [storageId, id] of this.#listed) if (!listed.has(storageId)) this.#forget(id);
+    this.#listed = listed;
+  }
+
+  #forget(clusterId: string): void {
+    this.router.forget(clusterId);
+    removeRecent(this.workspace.shared, `switch-${clusterId}`);
+    this.#powerCalls.delete(clusterId);
+    if (this.loginClusterId === clusterId) this.loginClusterId = null;
+    // Otherwise the dialog would reappear for a new cluster with this id.
+    if (this.#opened.clusterId === clusterId && !isAppDialog(this.dialog)) this.dialog = null;
   }
 
   /** Redirects from the home route to the last visited view, the first cluster, or the form that adds a cluster. */

@@ -1,19 +1,11 @@
 import { expect, test } from 'vitest';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { AppState } from './app-state.svelte.ts';
+import { fakeHost } from './testing/host.ts';
 
 test('a dialog stays bound to the cluster that it was opened for after navigation', () => {
   const fake = new FakeClient();
-  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
-  const host = {
-    location: { hash: '#/c/copy/overview' },
-    addEventListener: () => {},
-    removeEventListener: () => {},
-    localStorage: storage,
-    history: { replaceState: () => {} },
-    navigator: { platform: 'Linux', languages: ['en'] },
-  };
-  const app = new AppState(fake.client, host, null);
+  const app = new AppState(fake.client, fakeHost('#/c/copy/overview'), null);
   const clusters = ['dev', 'copy'].map((id) => summary({ id, name: id, throwAway: id === 'dev' }));
   fake.lastStream('clusters.follow').push(clusters);
 

@@ -29,6 +29,8 @@ export interface PaletteAction {
 export interface RetainedState {
   /** Shown next to the view's name in the navigation, unless it is ''. */
   readonly navCount?: string;
+  /** The keys, in hex, whose unsaved changes would be lost with the cluster. */
+  readonly unsavedKeys?: readonly string[];
   dispose(): void;
 }
 

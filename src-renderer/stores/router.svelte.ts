@@ -147,6 +147,11 @@ export class Router {
     this.#read();
   }
 
+  /** Forgets the places in a removed cluster, because a new cluster may get its id. */
+  forget(clusterId: string): void {
+    for (const view of VIEWS) this.#places.delete(`${clusterId}/${view}`);
+  }
+
   dispose(): void {
     this.#host.removeEventListener('hashchange', this.#onHashChange);
   }

@@ -47,8 +47,11 @@ export class WorkspaceStore {
   }
 
   /** Returns a cluster's entries. A test cluster is not saved, so its entries stay in the browser. */
-  of({ id, kind }: Pick<ClusterSummary, 'id' | 'kind'>): TextStorage {
-    return kind === 'test' ? this.#browser : this.#storageOf(id);
+  of({ id, kind, storageId }: Pick<ClusterSummary, 'id' | 'kind' | 'storageId'>): TextStorage {
+    if (kind === 'test') return this.#browser;
+    if (storageId === undefined) return this.#storageOf(id);
+    // This cluster is too new to have entries in the browser. Those with its id belong to an earlier cluster.
+    return { ...this.#storageOf(id), getItem: (name) => this.#peek(idOf({ clusterId: id, name })) };
   }
 
   #storageOf(clusterId: string): TextStorage {

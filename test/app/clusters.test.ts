@@ -226,6 +226,7 @@ describe('raftdeck clusters, while no app runs', () => {
     expect(await json(dir, 'clusters', 'remove', 'dev', '--yes')).toEqual({
       removed: 'dev',
       dataDeleted: true,
+      undoOperations: 0,
     });
     expect(await alive(made)).toEqual([false]);
     await expect(stat(join(dir, 'clusters', 'dev'))).rejects.toThrow('ENOENT');

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, inCluster, nodeName, none } from '../fields.ts';
 import { clusterName, requiresFreeName } from './local.ts';
+import { REMOVAL_CALLS } from './removal.ts';
 import type { ClusterSummary, ProtectedCluster } from './summary.ts';
 
 export const MAX_DISTINCT_FROM = 200;
@@ -88,6 +89,7 @@ export const CLUSTER_CALLS = {
     output: gives<Removal>(),
     effect: 'destroy',
   },
+  ...REMOVAL_CALLS,
   'clusters.start': {
     /** `otherPorts` moves nodes whose ports are in use to free ones. */
     input: inCluster({ otherPorts: z.boolean().optional() }),

@@ -61,6 +61,15 @@ export class ClusterAppearances {
     });
   }
 
+  /** Deletes a removed cluster's appearance and position. Throws DataDir. */
+  forget(id: string): Promise<void> {
+    return this.#queue.take(async () => {
+      const appearances = new Map(this.#appearances);
+      const order = this.#order.filter((other) => other !== id);
+      if (appearances.delete(id) || this.#order.includes(id)) await this.#save(appearances, order);
+    });
+  }
+
   arranged<C extends { id: string }>(clusters: readonly C[]): C[] {
     const positions = new Map(this.#order.map((id, position) => [id, position]));
     const positionOf = ({ id }: C) => positions.get(id) ?? positions.size;

@@ -6,11 +6,13 @@ import type { Engine } from '#supervisor/definition.ts';
 import type { Launcher } from '#supervisor/launcher.ts';
 import type { ClusterRegistry } from '#supervisor/registry.ts';
 import { backupRecordFile } from '../backups/backup-record.ts';
+import { schemaFile } from '../values/schema-store.ts';
 import type { Times } from './cluster.ts';
 import type { ClusterLogins } from './cluster-logins.ts';
 import type { ClusterPreferences } from './cluster-preferences.ts';
 import { type ClusterSet, type Connection, clusterNotFound } from './cluster-set.ts';
 import type { RemoteProfiles } from './connections/profiles.ts';
+import type { StorageIds } from './storage-ids.ts';
 
 export interface ClusterEnvironment {
   registry: ClusterRegistry;
@@ -27,6 +29,7 @@ export interface ClusterContext extends ClusterEnvironment {
   preferences: ClusterPreferences;
   profiles: RemoteProfiles;
   logins: ClusterLogins;
+  storageIds: StorageIds;
   /**
    * Sequences the changes of the cluster list, so that a name is still free when it is saved, and a new cluster cannot
    * take the id of a removed one before the cleanup ends.
@@ -39,17 +42,31 @@ export function operationsDir({ dataDir }: ClusterRegistry, id: string): string 
   return join(dataDir, 'operations', id);
 }
 
-/** Deletes the journals, which contain the cluster's values and must not pass to a new cluster with the same id. */
-export function deleteOperations(registry: ClusterRegistry, id: string): Promise<void> {
-  return discard(operationsDir(registry, id));
+/** Deletes what the data folder stores under a cluster's id, apart from its definition or profile. */
+export async function deleteClusterData(
+  { registry, profiles, preferences }: ClusterContext,
+  id: string,
+): Promise<void> {
+  await discard(operationsDir(registry, id));
+  await cleanUp(backupRecordFile(registry.dataDir, id));
+  await cleanUp(schemaFile(registry.dataDir, id));
+  await profiles.secrets.forget(id);
+  await preferences.forget(id);
+}
+
+/** Keeps a new local cluster from inheriting the data of an earlier one with its id, whose cleanup may be incomplete. */
+export async function claimId(context: ClusterContext, id: string): Promise<void> {
+  await context.storageIds.assign(id);
+  await deleteClusterData(context, id);
 }
 
 /** Removes a cluster from the app. `deleteStored` deletes its definition or profile. Throws NotFound. */
 export function removeCluster(
-  { clusters, registry, preferences, idLock }: ClusterContext,
+  context: ClusterContext,
   cluster: Connection,
   deleteStored: () => Promise<void>,
 ): Promise<void> {
+  const { clusters, storageIds, idLock } = context;
   const { id } = cluster;
   return idLock.take(async () => {
     // Another removal came first, and a new cluster may have the id by now.
@@ -57,9 +74,8 @@ export function removeCluster(
     await deleteStored();
     clusters.delete(id);
     cluster.dispose();
-    await deleteOperations(registry, id);
-    await cleanUp(backupRecordFile(registry.dataDir, id));
+    if (cluster.kind !== 'test') await storageIds.recordRemoval(id);
     await cluster.values.setSchemas([], []).catch((error: unknown) => warnOfLeftover(id, error));
-    await preferences.forget(id);
+    await deleteClusterData(context, id);
   });
 }

@@ -88,7 +88,7 @@ export class ClusterPreferences {
     await this.#marks.readOnly.set(id, false);
     await this.#marks.guarded.set(id, false);
     await this.#marks.distinct.set(id, false);
-    await this.#appearances.set(id, { color: null, group: null });
+    await this.#appearances.forget(id);
     await this.workspace.forget(id);
   }
 }

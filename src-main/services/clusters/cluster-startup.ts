@@ -4,7 +4,7 @@ import type { Settings } from '#contract/app/app.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { DEFAULT_NODES } from '#supervisor/limits.ts';
 import { toContractError } from '../shared/errors.ts';
-import type { ClusterContext } from './cluster-context.ts';
+import { type ClusterContext, claimId } from './cluster-context.ts';
 import type { LocalClusters } from './local-clusters.ts';
 import type { RunState } from './run-state.ts';
 
@@ -60,6 +60,7 @@ export class ClusterStartup {
         ? await registry.createDefault()
         : await registry.create({ name: 'dev', nodes: DEFAULT_NODES, engine });
     if (definition === null) return;
+    await claimId(this.#context, definition.id);
     await this.#runState.set(definition.id, true);
     await this.#local.open(definition);
   }

@@ -10,6 +10,7 @@ import { failure } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterAppearances } from './cluster-appearances.ts';
 import type { ClusterContext, ClusterEnvironment } from './cluster-context.ts';
+import { ClusterData } from './cluster-data.ts';
 import { ClusterIds } from './cluster-ids.ts';
 import { ClusterLogins } from './cluster-logins.ts';
 import { ClusterPreferences, type Marks } from './cluster-preferences.ts';
@@ -23,6 +24,7 @@ import type { ProtectedElsewhere } from './protected-clusters.ts';
 import { RemoteClusters } from './remote-clusters.ts';
 import { RunState } from './run-state.ts';
 import type { ProfileSecrets, SecretsOptions } from './secrets/profile-secrets.ts';
+import { StorageIds } from './storage-ids.ts';
 import { StoreConnection } from './store-connection.ts';
 import { TestClusters } from './test-clusters.ts';
 import type { Workspace } from './workspace.ts';
@@ -40,6 +42,7 @@ export class ClustersService {
   readonly remote: RemoteClusters;
   readonly snapshots: OpenedSnapshots;
   readonly tests: TestClusters;
+  readonly data: ClusterData;
   readonly startup: ClusterStartup;
   readonly preferences: ClusterPreferences;
   readonly logins: ClusterLogins;
@@ -54,6 +57,7 @@ export class ClustersService {
     profiles: RemoteProfiles,
     clusterIds: ClusterIds,
     runState: RunState,
+    storageIds: StorageIds,
   ) {
     const clusters = new ClusterSet(options.appearances);
     const preferences = new ClusterPreferences(
@@ -65,11 +69,20 @@ export class ClustersService {
     );
     const logins = new ClusterLogins(profiles, (id) => clusters.get(id));
     const idLock = new Sequencer();
-    const context: ClusterContext = { ...options, clusters, preferences, profiles, logins, idLock };
+    const context: ClusterContext = {
+      ...options,
+      clusters,
+      preferences,
+      profiles,
+      logins,
+      storageIds,
+      idLock,
+    };
     this.local = new LocalClusters(context, runState);
     this.remote = new RemoteClusters(context, clusterIds);
     this.snapshots = new OpenedSnapshots(context);
     this.tests = new TestClusters(context);
+    this.data = new ClusterData(context, this.tests);
     this.startup = new ClusterStartup(context, this.local, runState);
     this.preferences = preferences;
     this.logins = logins;
@@ -86,7 +99,8 @@ export class ClustersService {
     const profiles = await RemoteProfiles.open(registry.dataDir, logger, { ...options, ssh });
     const clusterIds = await ClusterIds.open(registry.dataDir, logger);
     const runState = await RunState.open(registry.dataDir, logger);
-    const service = new ClustersService(options, ssh, profiles, clusterIds, runState);
+    const storageIds = await StorageIds.open(registry.dataDir, logger);
+    const service = new ClustersService(options, ssh, profiles, clusterIds, runState, storageIds);
     await service.local.load();
     service.remote.load();
     const ids = service.list().map(({ id }) => id);

@@ -58,6 +58,10 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'clusters.protected': () => listProtected(clusters.all()),
       'clusters.unguard': (input) => preferences.mark(input.clusterId, 'guarded', false),
       'clusters.remove': (input) => clusters.remove(input.clusterId, input.deleteData),
+      'clusters.undoData': async ({ clusterId }) => ({
+        operations: await clusters.data.countOperations(clusterId),
+      }),
+      'clusters.checkStorageIds': (input) => clusters.data.checkStorageIds(input.storageIds),
       'clusters.testEndpoints': (input) => remote.testEndpoints(input),
       'clusters.discover': async ({ domain, name }) => ({
         endpoints: await discover(domain, name),

@@ -15,7 +15,8 @@ import { Cluster } from './cluster.ts';
 import { cloneOf, deleteUnusedSnapshots, newSnapshotPath, saveSnapshot } from './cluster-clone.ts';
 import {
   type ClusterContext,
-  deleteOperations,
+  claimId,
+  deleteClusterData,
   operationsDir,
   removeCluster,
 } from './cluster-context.ts';
@@ -90,6 +91,7 @@ export class LocalClusters {
         securing,
         ...clientSettingsFor(certificates, profiles.localSettings(id).user?.name),
         ...preferences.of(id),
+        storageId: this.#context.storageIds.of(id),
         isLeaseExpiryPaused:
           isLeaseExpiryPaused(leasePauseFile(supervisor.clusterDir)) || undefined,
         startFailure: this.#runState.failures.get(id),
@@ -222,6 +224,7 @@ export class LocalClusters {
     const { registry, profiles, idLock } = this.#context;
     const definition = await idLock.take(() => registry.create(settings));
     const { id } = definition;
+    await claimId(this.#context, id);
     if (shouldStart) await this.#runState.set(id, true);
     try {
       await restoreWithEtcd(definition, registry.clusterDir(id), this.#closing.signal);
@@ -304,7 +307,8 @@ export class LocalClusters {
   }
 
   async #deleteTemporary(id: string): Promise<void> {
-    await deleteOperations(this.#context.registry, id);
+    await this.#context.storageIds.recordRemoval(id);
+    await deleteClusterData(this.#context, id);
     await this.#context.registry.delete(id, { deleteData: true });
   }
 

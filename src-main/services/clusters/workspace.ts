@@ -5,6 +5,7 @@ import { Emitter } from '#base/emitter.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { WorkspaceEntry } from '#contract/app/app.ts';
+import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import { JsonFile } from '../shared/json-file.ts';
 
 const FILE = 'workspace.json';
@@ -53,7 +54,10 @@ export class Workspace {
 
   /** Deletes the entries of a removed cluster, because a new cluster may get its id. */
   forget(clusterId: string): Promise<void> {
-    return this.#replace((entry) => entry.clusterId === clusterId, []);
+    // The last route is shared by all clusters, and may name a key.
+    const isRoute = (entry: WorkspaceEntry) =>
+      entry.clusterId === SHARED_WORKSPACE && entry.value.startsWith(`#/c/${clusterId}/`);
+    return this.#replace((entry) => entry.clusterId === clusterId || isRoute(entry), []);
   }
 
   #replace(isReplaced: (entry: WorkspaceEntry) => boolean, added: Entries): Promise<void> {

@@ -11,6 +11,7 @@ import { useMessages, useT } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { localClusterMessages } from './local-messages.ts';
+import RemovedData from './RemovedData.svelte';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
@@ -98,6 +99,7 @@ async function remove(): Promise<void> {
     {/if}
     <dt>{t('cluster.removeData')}</dt>
     <dd class:t-warn={hasProcesses && deleteData} data-testid="remove-data-text">{dataText}</dd>
+    <RemovedData {app} {cluster} />
   </dl>
   {#if hasProcesses && !cluster.throwAway && !isOnDatabase}
     <Checkbox bind:checked={deleteData} testid="remove-delete-data">

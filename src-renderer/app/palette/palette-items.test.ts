@@ -2,21 +2,13 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Language } from '#lib/format.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { AppState } from '../app-state.svelte.ts';
+import { fakeHost } from '../testing/host.ts';
 import { KeySearch, search } from './palette.svelte.ts';
 import { paletteItems } from './palette-items.ts';
 
 function openPalette(language: Language) {
   const fake = new FakeClient();
-  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
-  const host = {
-    location: { hash: '#/c/c1/overview' },
-    addEventListener: () => {},
-    removeEventListener: () => {},
-    localStorage: storage,
-    history: { replaceState: () => {} },
-    navigator: { platform: 'Linux', languages: [language] },
-  };
-  const app = new AppState(fake.client, host, null);
+  const app = new AppState(fake.client, fakeHost('#/c/c1/overview', language), null);
   app.i18n.language = language;
   fake.lastStream('clusters.follow').push([summary({ id: 'c1' })]);
   const find = (query: string) =>

@@ -18,7 +18,15 @@ export function loadRecents(store: Store): string[] {
 /** Records a command. Keys are cluster data, so they are not recorded. */
 export function addRecent(store: Store, id: string): void {
   if (id.startsWith('key-')) return;
-  const list = [id, ...loadRecents(store).filter((other) => other !== id)];
+  save(store, [id, ...loadRecents(store).filter((other) => other !== id)]);
+}
+
+export function removeRecent(store: Store, id: string): void {
+  const others = loadRecents(store).filter((other) => other !== id);
+  save(store, others);
+}
+
+function save(store: Store, list: readonly string[]): void {
   try {
     store.setItem(SLOT, JSON.stringify(list.slice(0, MAX_RECENTS)));
   } catch {

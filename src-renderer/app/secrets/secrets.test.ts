@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { SecretsState } from '#contract/clusters/secrets.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { AppState } from '../app-state.svelte.ts';
+import { fakeHost } from '../testing/host.ts';
 
 const locked: SecretsState = {
   keeping: 'passphrase',
@@ -11,16 +12,7 @@ const locked: SecretsState = {
 };
 
 function openWindow(): AppState {
-  const storage = { getItem: () => null, setItem: () => {}, removeItem: () => {} };
-  const host = {
-    location: { hash: '' },
-    addEventListener: () => {},
-    removeEventListener: () => {},
-    localStorage: storage,
-    history: { replaceState: () => {} },
-    navigator: { platform: 'Linux', languages: ['en'] },
-  };
-  return new AppState(new FakeClient().client, host, null);
+  return new AppState(new FakeClient().client, fakeHost(), null);
 }
 
 it('prompts for a login only after the secrets are unlocked', () => {

@@ -141,7 +141,7 @@ export const en = {
   'cluster.removeTitle': 'Remove {name}',
   'cluster.removeLocalIntro': 'Its nodes will be stopped first. Nothing has been changed yet.',
   'cluster.removeRemoteIntro':
-    'Only the saved connection will be removed. Nothing has been changed yet.',
+    'The saved connection will be removed. Nothing has been changed yet.',
   'cluster.removeNodes': 'Nodes',
   'cluster.removeNodesRunning': {
     one: '{n} running node will stop; clients on {endpoints} will be disconnected',

@@ -136,7 +136,7 @@ export const zh: Translation<typeof en> = {
   'cluster.remove': '移除集群…',
   'cluster.removeTitle': '移除 {name}',
   'cluster.removeLocalIntro': '会先停止其节点。目前尚未做任何更改。',
-  'cluster.removeRemoteIntro': '只会移除已保存的连接。目前尚未做任何更改。',
+  'cluster.removeRemoteIntro': '将移除已保存的连接。目前尚未做任何更改。',
   'cluster.removeNodes': '节点',
   'cluster.removeNodesRunning': '停止 {n} 个运行中的节点；{endpoints} 上的客户端会断开',
   'cluster.removeNodesStopped': '没有节点在运行',

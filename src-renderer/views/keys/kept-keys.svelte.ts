@@ -2,8 +2,10 @@ import { on } from 'svelte/events';
 import type { ContractClient } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
+import { toHex } from '#lib/bytes.ts';
 import type { AppContext, RetainedState } from '#lib/context.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
+import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { StoredDrafts } from './changes/stored-drafts.svelte.ts';
 import { keyDetailMessages } from './detail/messages.ts';
 import { KeysModel } from './keys-model.svelte.ts';
@@ -42,11 +44,11 @@ export function keepKeys(
     name,
     () => new KeptKeys(client, cluster, app.workspace.of(cluster)),
   );
-  const drafts = app.keep(cluster.id, 'drafts', () => storeDrafts(cluster.id));
+  const drafts = app.keep(cluster.id, 'drafts', () => storeDrafts(storageIdOf(cluster)));
   void drafts.attach(kept.model.browser.editor).then((n) => {
     if (n > 0) app.toasts.done(app.i18n.messages(keyDetailMessages)('restoredDrafts', { n }));
   });
-  const last = app.keep(cluster.id, 'last keys', () => new LastShown());
+  const last = app.keep(cluster.id, 'keys', () => new LastShown());
   if (last.model !== null && last.user !== cluster.user) kept.model.takeFormsOf(last.model);
   last.model = kept.model;
   last.user = cluster.user;
@@ -58,12 +60,16 @@ class LastShown implements RetainedState {
   model: KeysModel | null = null;
   user: string | undefined;
 
+  get unsavedKeys(): string[] {
+    return this.model?.browser.editor.changed.map(({ key }) => toHex(key)) ?? [];
+  }
+
   dispose(): void {}
 }
 
 /** Its effects outlast the view, because a save can finish after the user has left. */
-function storeDrafts(clusterId: string): StoredDrafts {
-  const drafts = new StoredDrafts(clusterId);
+function storeDrafts(storageId: string): StoredDrafts {
+  const drafts = new StoredDrafts(storageId);
   $effect.pre(() => drafts.persist());
   $effect.pre(() => on(window, 'pagehide', () => drafts.dispose()));
   return drafts;

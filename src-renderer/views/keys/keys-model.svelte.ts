@@ -7,6 +7,7 @@ import { spansWith } from '#contract/users/spans.ts';
 import { UserAccess } from '#lib/access.svelte.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
+import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { type BulkKind, BulkModel } from './bulk/bulk-model.svelte.ts';
 import { folderAround } from './bulk/common-folder.ts';
 import { ChangeReview } from './changes/change-review.svelte.ts';
@@ -115,7 +116,7 @@ export class KeysModel {
       can(cluster(), 'etcd'),
     );
     // Transactions contain values, which do not belong in the data folder.
-    this.recentTxns = new RecentTxns(browserStorage(), id);
+    this.recentTxns = new RecentTxns(browserStorage(), storageIdOf(cluster()));
   }
 
   /** The cluster's outage state. `stale` means that there is no quorum, but a member can still serve its local data. */

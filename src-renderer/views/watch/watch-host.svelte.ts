@@ -2,6 +2,7 @@ import type { ContractClient } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { AppContext, RetainedState } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
+import { storageIdOf } from '#lib/workspace/storage-id.ts';
 import { frameSchedule } from './frame-schedule.ts';
 import { watchMessages } from './messages.ts';
 import { DesktopNotifier } from './notifications/desktop-notifier.ts';
@@ -53,6 +54,7 @@ function createWatchHost(
   cluster: ClusterSummary,
 ): WatchHost {
   const clusterId = cluster.id;
+  const storageId = storageIdOf(cluster);
   const workspace = app.workspace.of(cluster);
   const w = app.i18n.messages(watchMessages);
   const messages = {
@@ -75,7 +77,7 @@ function createWatchHost(
     notifier,
   });
   for (const rule of loadRules(workspace, clusterId)) board.rules.add(rule);
-  const interrupted = takeWatches(sessionStorage, localStorage, clusterId, MAX_SESSIONS);
+  const interrupted = takeWatches(sessionStorage, localStorage, storageId, MAX_SESSIONS);
   const listed = loadWatchList(workspace, clusterId, MAX_SESSIONS);
   board.restore(withListed(interrupted, listed));
   let restored = board.sessions;
@@ -92,10 +94,10 @@ function createWatchHost(
   const unlisten = client.onState((connection) => {
     const isOpen = connection === 'open';
     if (isOpen) board.resumeLost();
-    saveWatches(localStorage, clusterId, isOpen ? NO_WATCHES : board.saved());
+    saveWatches(localStorage, storageId, isOpen ? NO_WATCHES : board.saved());
   });
   const timer = setInterval(() => board.tick(), TICK_MS);
-  const save = () => saveWatches(sessionStorage, clusterId, board.saved());
+  const save = () => saveWatches(sessionStorage, storageId, board.saved());
   window.addEventListener('pagehide', save);
   return {
     board,

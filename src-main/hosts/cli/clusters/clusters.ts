@@ -12,6 +12,7 @@ import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import type { CredentialFlags } from '../keys/target/credentials.ts';
 import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
+import { removedData } from '../removed-data.ts';
 import {
   examined,
   findCluster,
@@ -228,6 +229,7 @@ export async function removeCluster(
     const { id, engine } = await findLocal(client, wanted);
     const isOnDatabase = engine === 'database';
     const deleteData = options.keepData !== true && !isOnDatabase;
+    const { undoOperations, text } = await removedData(client, id);
     if (options.yes !== true) {
       const { nodes } = await overviewOf(client, id);
       const running = nodes.filter(({ process }) => process?.pid != null).length;
@@ -235,7 +237,7 @@ export async function removeCluster(
       const what = deleteData
         ? `deletes the data of ${countNodes(nodes.length)}`
         : `keeps its data${isOnDatabase ? ' in the database' : ''}`;
-      const message = `removing ${id} ${stops}removes it from the list and ${what}`;
+      const message = `removing ${id} ${stops}removes it from the list and ${what}; it also deletes ${text}`;
       const hint = deleteData
         ? 'add --yes to confirm, and --keep-data to keep the files'
         : 'add --yes to confirm';
@@ -249,8 +251,14 @@ export async function removeCluster(
       outcome = ', but not all of its files';
       output.err(`Warning: files remain in ${leftover}. Raftdeck retries at its next start.\n`);
     }
-    const result = { removed: id, dataDeleted: deleteData && leftover === undefined, leftover };
+    const result = {
+      removed: id,
+      dataDeleted: deleteData && leftover === undefined,
+      leftover,
+      undoOperations,
+    };
     output.out(options.json ? jsonLine(result) : `Removed ${id}${outcome}\n`);
+    if (!options.json) output.err(`Also deleted: ${text}.\n`);
     return EXIT_OK;
   });
 }

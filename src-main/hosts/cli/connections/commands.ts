@@ -7,6 +7,7 @@ import { jsonLine } from '../keys/read.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { table } from '../output/table.ts';
+import { removedData } from '../removed-data.ts';
 import { accessOf, describe, findSaved, testAccess, withProfile } from './saved.ts';
 import { readTextFile } from './text-file.ts';
 
@@ -65,12 +66,15 @@ export function remove(wanted: string, flags: RemoveFlags, output: Output): Prom
       const hint = `first run: raftdeck connections edit ${shellQuote(wanted)} --no-read-only`;
       throw new CodedError('ReadOnly', `${name} is marked read-only`, { hint });
     }
+    const { undoOperations, text } = await removedData(client, id);
     if (!flags.yes) {
-      const message = `the connection ${name} would be removed, with its secrets and undo data`;
+      const message = `the connection ${name} would be removed with its secrets; that also deletes ${text}`;
       throw new UsageError(message, 'add --yes to confirm');
     }
     await client.call('clusters.remove', { clusterId: id, deleteData: false });
-    output.out(flags.json ? jsonLine({ removed: id }) : `Removed the connection ${name}\n`);
+    const result = { removed: id, undoOperations };
+    output.out(flags.json ? jsonLine(result) : `Removed the connection ${name}\n`);
+    if (!flags.json) output.err(`Also deleted: ${text}.\n`);
     return EXIT_OK;
   });
 }

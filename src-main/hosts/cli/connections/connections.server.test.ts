@@ -81,8 +81,10 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     });
     await run('connections edit --cluster near --no-read-only');
     expect((await run('keys put k v --cluster near')).code).toBe(0);
-    expect((await run('connections remove near')).code).toBe(2);
-    expect((await run('connections remove near --yes')).code).toBe(0);
+    const undoData = expect.stringContaining('the undo data of 1 operation and any unsaved');
+    await run('keys delete k --prefix --yes --cluster near');
+    expect(await run('connections remove near')).toMatchObject({ code: 2, stderr: undoData });
+    expect(await run('connections remove near --yes')).toMatchObject({ code: 0, stderr: undoData });
     expect((await run('connections')).stdout).toBe('');
   });
 

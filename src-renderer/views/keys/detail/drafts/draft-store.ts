@@ -18,6 +18,14 @@ export interface DraftStore {
   write(clusterId: string, changes: ReadonlyMap<string, DraftRecord | null>): Promise<void>;
 }
 
+/** Lists and deletes stored drafts without reading their values. */
+export interface DraftIndex {
+  clusterIds(): Promise<string[]>;
+  /** Returns the keys, in hex, of a cluster's drafts. */
+  names(clusterId: string): Promise<string[]>;
+  clear(clusterId: string): Promise<void>;
+}
+
 /** Compares the open drafts with the stored ones and writes the difference, debounced. */
 export class DraftPersister {
   readonly #store: DraftStore;
@@ -126,6 +134,7 @@ function sameRecord(a: DraftRecord, b: DraftRecord | undefined): boolean {
     b !== undefined &&
     a.text === b.text &&
     a.mode === b.mode &&
+    a.lineEnding === b.lineEnding &&
     a.lease === b.lease &&
     a.deleteAt === b.deleteAt &&
     a.mayBeSaved === b.mayBeSaved &&
@@ -135,14 +144,31 @@ function sameRecord(a: DraftRecord, b: DraftRecord | undefined): boolean {
 }
 
 /** Stores each draft as one IndexedDB object, keyed by cluster and key. */
-export class BrowserDraftStore implements DraftStore {
+export class BrowserDraftStore implements DraftStore, DraftIndex {
   #opening: Promise<IDBDatabase> | null = null;
 
   async load(clusterId: string): Promise<DraftRecord[]> {
     const database = await this.#open();
-    const range = IDBKeyRange.bound([clusterId, ''], [clusterId, '\uffff']);
     const store = database.transaction(STORE).objectStore(STORE);
-    return done(store.getAll(range)) as Promise<DraftRecord[]>;
+    return done(store.getAll(rangeOf(clusterId))) as Promise<DraftRecord[]>;
+  }
+
+  async clusterIds(): Promise<string[]> {
+    return (await this.#keys()).map(([clusterId]) => clusterId);
+  }
+
+  async names(clusterId: string): Promise<string[]> {
+    return (await this.#keys(rangeOf(clusterId))).map(([, name]) => name);
+  }
+
+  async clear(clusterId: string): Promise<void> {
+    const names = await this.names(clusterId);
+    await this.write(clusterId, new Map(names.map((name) => [name, null])));
+  }
+
+  async #keys(range?: IDBKeyRange): Promise<[clusterId: string, name: string][]> {
+    const store = (await this.#open()).transaction(STORE).objectStore(STORE);
+    return done(store.getAllKeys(range)) as Promise<[string, string][]>;
   }
 
   async write(clusterId: string, changes: ReadonlyMap<string, DraftRecord | null>): Promise<void> {
@@ -169,6 +195,10 @@ export class BrowserDraftStore implements DraftStore {
     }
     return this.#opening;
   }
+}
+
+function rangeOf(clusterId: string): IDBKeyRange {
+  return IDBKeyRange.bound([clusterId, ''], [clusterId, '\uffff']);
 }
 
 /** Copies the bytes, because storing a view into a response would store the response's entire buffer. */

@@ -2,6 +2,7 @@
 import { onMount, tick, untrack } from 'svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import { formatLeaseId, leaseIdReadings, parseLeaseId } from '#contract/leases/lease-id.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -38,10 +39,17 @@ const isListed = $derived(value === '' || leases.some(({ id }) => id === value))
 const options = $derived([
   { value: '', label: none },
   // A lease preselected by another view may not be in the list, or the list may still be loading.
-  ...(isTyped || isListed ? [] : [{ value, label: value }]),
+  ...(isTyped || isListed ? [] : [{ value, label: formatLeaseId(parseLeaseId(value) ?? '0') }]),
   ...leases.map((lease) => ({ value: lease.id, label: nameOf(lease) })),
   { value: TYPED, label: w('leaseById') },
 ]);
+
+/** A short number could be decimal, as `etcdctl -w json` prints it, so the field shows how it is read. */
+const hexHint = $derived.by(() => {
+  const [hex, decimal] = leaseIdReadings(value);
+  if (hex === undefined || decimal === undefined) return '';
+  return w('leaseReadAsHex', { id: formatLeaseId(decimal) });
+});
 
 onMount(() => {
   // A user without permission to list leases can still type an ID.
@@ -54,8 +62,11 @@ onMount(() => {
 });
 
 /** Labels a lease by its attached keys, which are easier to recognise than its ID. */
-function nameOf({ id, ttl, keys, keyCount }: LeaseChoice): string {
-  const left = formatTtl(ttl, app.i18n.language);
+function nameOf(lease: LeaseChoice): string {
+  const { ttl, overdueSeconds, keys, keyCount } = lease;
+  const id = formatLeaseId(lease.id);
+  const time = formatTtl(overdueSeconds ?? ttl, app.i18n.language);
+  const left = w(overdueSeconds === undefined ? 'leaseLeft' : 'leaseOverdue', { time });
   if (keys.length === 0) {
     return keyCount === 0
       ? w('leaseWithoutKeys', { id, left })
@@ -87,6 +98,7 @@ function choose(next: string): void {
       bind:value
       bind:element={field}
       label={w('leaseId')}
+      hint={hexHint}
       mono
       width="240px"
       {error}

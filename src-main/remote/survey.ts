@@ -20,8 +20,9 @@ interface Report {
 export async function surveyAddresses(
   urls: readonly string[],
   access: Access = new Access(),
+  baseTimeoutMs: number = TIMEOUT_MS,
 ): Promise<Survey> {
-  const timeoutMs = TIMEOUT_MS * access.timeoutFactor;
+  const timeoutMs = baseTimeoutMs * access.timeoutFactor;
   const channels = urls.map((url) => new EndpointChannel(parseEndpoint(url), access));
   try {
     const reports = await identifyAll(channels, timeoutMs, access.clock);

@@ -100,7 +100,10 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
     await run(`connections add far ${at} --ssh bastion`);
     const stderr = expect.stringContaining('same cluster ID as prod');
     expect(await etcdctl('put k v')).toMatchObject({ code: 125, stderr });
-    expect((await etcdctl('put k v', '--confirm prod ')).stdout).toBe('OK\n');
+    expect(await etcdctl('put k v', '--confirm prod ')).toMatchObject({
+      stdout: 'OK\n',
+      stderr: '',
+    });
   });
 
   it('verifies the server name, passes the login to the command, and removes the key file', async () => {

@@ -106,6 +106,16 @@ describe.runIf(hasEtcd)('raftdeck exec', () => {
     await protect();
     expect(await exec()).toMatchObject(outcome(REFUSED, 'add --confirm staging'));
     expect((await exec(' --confirm staging')).code).toBe(STARTED);
+    expect((await exec(' --confirm prod')).code).toBe(STARTED);
+  });
+
+  it('waits for a slow server if a protection depends on its ID', inFull, async () => {
+    const [forward] = await setUp('closed');
+    await protect();
+    forward.redirect(prod.clientUrl);
+    // The first survey gets no response.
+    forward.muteNextConnection();
+    expect(await exec(' --confirm staging')).toMatchObject(outcome(REFUSED, 'ID as prod'));
   });
 
   it('starts the program with a warning if one address hangs', inFull, async () => {

@@ -72,8 +72,8 @@ function requireConfirmation(
   requireOwnConfirmation(saved, flags, isUnknown ? saved.server === 'kine' : found.isKine);
   // The program may retry until a server responds. The ports of running local nodes cannot lead elsewhere.
   const [other] = others;
-  if (!isUnknown || other === undefined || saved.kind !== 'remote' || flags.confirm === name)
-    return;
+  if (!isUnknown || other === undefined || saved.kind !== 'remote') return;
+  if ([saved, ...others].some((one) => one.name === flags.confirm)) return;
   const message = `no address of ${name} reported its cluster ID, so it may lead to a protected cluster such as ${other.name}`;
   throw unconfirmed(message, name);
 }

@@ -266,11 +266,8 @@ export class Cluster implements Disposable {
   }
 
   /** Identifies each address over a new connection, and records a changed ID as a call to that address would. */
-  async survey(): Promise<Survey> {
-    const { endpoints, via } = this.lender();
-    // Opening a tunnel can take longer than the survey waits.
-    if (via !== undefined) await this.etcd.identify();
-    const survey = await surveyAddresses(endpoints, this.#access);
+  async survey(timeoutMs?: number): Promise<Survey> {
+    const survey = await surveyAddresses(this.lender().endpoints, this.#access, timeoutMs);
     const named = [...survey.clusterIds].filter(([, id]) => id !== 0n);
     await Promise.allSettled(named.map(([url, id]) => this.#identity.admit(url, id)));
     return survey;

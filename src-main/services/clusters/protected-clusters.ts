@@ -3,6 +3,7 @@ import { idToHex } from '#base/bytes.ts';
 import type { Identification } from '#contract/clusters/clusters.ts';
 import { isDistinctFrom } from '#contract/clusters/distinct.ts';
 import type { ProtectedCluster } from '#contract/clusters/summary.ts';
+import { DEFAULT_TIMEOUT_MS } from '#remote/access.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { KINE_CLUSTER_ID } from '#remote/kine/kine.ts';
 import type { Cluster } from './cluster.ts';
@@ -46,10 +47,16 @@ export async function identifyAddresses(
   clusters: readonly Cluster[],
   elsewhere?: ProtectedElsewhere,
 ): Promise<Identification> {
-  const [{ clusterIds, conflict }, others] = await Promise.all([
-    cluster.survey(),
+  const [first, others] = await Promise.all([
+    // Opening a tunnel can take longer than a survey waits.
+    cluster.description.via
+      ? cluster.etcd.identify().then(() => cluster.survey())
+      : cluster.survey(),
     elsewhere?.() ?? listProtected(protectedOthers(cluster, clusters)),
   ]);
+  // A slow server gets the full request timeout, but only if a protection depends on its response.
+  const isRetried = first.clusterIds.size === 0 && others.length > 0;
+  const { clusterIds, conflict } = isRetried ? await cluster.survey(DEFAULT_TIMEOUT_MS) : first;
   const ids = [...new Set(clusterIds.values())].filter((id) => id !== 0n);
   return {
     etcdIds: ids.map(idToHex),

@@ -7,6 +7,7 @@ export class Cable {
   #port: number;
   #isMute = false;
   #isBroken = false;
+  #mutesNext = false;
 
   constructor(url: string) {
     this.#port = Number(new URL(url).port);
@@ -24,6 +25,10 @@ export class Cable {
 
   mute(): void {
     this.#isMute = true;
+  }
+
+  muteNextConnection(): void {
+    this.#mutesNext = true;
   }
 
   /** Simulates waking from sleep: existing connections are dead but not closed, and new ones work. */
@@ -63,6 +68,8 @@ export class Cable {
       });
     }
     near.on('data', (bytes) => far.write(bytes));
-    far.on('data', (bytes) => this.#isMute || near.write(bytes));
+    const isMute = this.#mutesNext;
+    this.#mutesNext = false;
+    far.on('data', (bytes) => this.#isMute || isMute || near.write(bytes));
   }
 }

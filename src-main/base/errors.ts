@@ -49,3 +49,8 @@ export function systemErrorCode(error: unknown): string | undefined {
   const hasCode = error instanceof Error && 'code' in error;
   return hasCode && typeof error.code === 'string' ? error.code : undefined;
 }
+
+/** Returns whether a write failed for lack of space, or on a quota or a file size limit. */
+export function isDiskFull(error: unknown): boolean {
+  return ['ENOSPC', 'EDQUOT', 'EFBIG'].includes(systemErrorCode(error) ?? '');
+}

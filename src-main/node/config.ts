@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { standardOutput } from '#base/standard-stream.ts';
 import type { AuthToken } from './config/auth-token.ts';
 import { checkDatabaseUrl } from './config/database-url.ts';
 import { ConfigError } from './config/errors.ts';
@@ -135,7 +136,7 @@ export function parseNodeFlags(
   if (line.wants !== 'run') {
     // Scripts for Raftdeck read the first line, and scripts for etcd search for the second.
     const version = `${NODE_VERSION}\netcd Version: ${ETCD_RELEASE}\n`;
-    process.stdout.write(line.wants === 'help' ? helpText() : version);
+    standardOutput().send(line.wants === 'help' ? helpText() : version);
     return undefined;
   }
   try {

@@ -4,6 +4,7 @@ import { syncFolder } from '#base/fs/sync-folder.ts';
 import { NEVER_PAUSED } from '#base/lease-pause.ts';
 import type { Logger } from '#base/logger.ts';
 import { SNAPSHOT_MODE } from '#base/snapshot-reports.ts';
+import { standardOutput } from '#base/standard-stream.ts';
 import { TEMPORARY_MODE } from '#base/temporary-node.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { openSecrets } from './auth/secrets.ts';
@@ -54,7 +55,7 @@ export async function runNode(
   let logger: Logger;
   try {
     config = await loadConfig(args, process.env);
-    if (config === undefined) return EXIT_OK;
+    if (config === undefined) return await flushHelp();
     logger = createNodeLogger(config.name, config.logLevel, config.logOutputs);
     warnOfIgnored(config, logger);
   } catch (error) {
@@ -67,6 +68,16 @@ export async function runNode(
     logger.error('node cannot start', { reason: errorMessage(error) });
     printError(error);
     return error instanceof CodedError ? EXIT_USAGE : EXIT_FAILURE;
+  }
+}
+
+async function flushHelp(): Promise<number> {
+  try {
+    await standardOutput().flush();
+    return EXIT_OK;
+  } catch (error) {
+    printError(error);
+    return EXIT_FAILURE;
   }
 }
 

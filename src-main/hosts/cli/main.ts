@@ -4,6 +4,7 @@ import { BUNDLED_NODE_ENTRY } from '#supervisor/launcher.ts';
 import { replaceWithNode } from '#supervisor/node-runtime.ts';
 import { requestsJson, withCommandFirst } from './conventions.ts';
 import { escaped } from './output/escaped-output.ts';
+import { LostOutputCheck } from './output/lost-output.ts';
 import { markable } from './output/marked-output.ts';
 import {
   EXIT_FAILURE,
@@ -19,7 +20,12 @@ import { buildProgram } from './program.ts';
 /** Runs one command line, given without the program name. Resolves with the exit code and never throws. */
 export async function run(given: string[], plain: Output = processOutput()): Promise<number> {
   const args = withCommandFirst(given);
-  const output = escaped(plain, requestsJson(args));
+  const check = new LostOutputCheck(escaped(plain, requestsJson(args)));
+  return check.finish(await runCommand(args, check));
+}
+
+async function runCommand(args: string[], check: LostOutputCheck): Promise<number> {
+  const { output } = check;
   try {
     // A node parses its own etcd-style flags, and starts without loading the rest of the command line.
     if (args[0] === 'node') {
@@ -32,6 +38,7 @@ export async function run(given: string[], plain: Output = processOutput()): Pro
     const program = buildProgram(args, marked.output, (code) => {
       exitCode = code;
     });
+    program.hook('preAction', (_program, command) => check.starts(command));
     await program.parseAsync(args, { from: 'user' });
     return marked.exitCode(exitCode);
   } catch (error) {

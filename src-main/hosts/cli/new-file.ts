@@ -1,11 +1,11 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { CodedError, errorMessage, isDiskFull } from '#base/errors.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 
 /**
  * Creates and fills a file. It never overwrites an existing file, and removes an incomplete one. Throws AlreadyExists,
- * and whatever `fill` throws.
+ * FailedPrecondition for a full disk, and whatever `fill` throws.
  */
 export async function withNewFile<T>(
   path: string,
@@ -22,8 +22,12 @@ export async function withNewFile<T>(
     await file.close();
     return result;
   } catch (error) {
-    await file.close();
+    // Closing can report the same failure again.
+    await file.close().catch(() => {});
     await cleanUp(path);
-    throw error;
+    if (!isDiskFull(error)) throw error;
+    const message = `cannot write to ${path}: ${errorMessage(error)}`;
+    const hint = 'the incomplete file was removed; free some space or choose another folder';
+    throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
   }
 }

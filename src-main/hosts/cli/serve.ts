@@ -28,7 +28,11 @@ export async function runServe(options: ServeOptions, output: Output): Promise<n
   try {
     const host = await startOrFind(options, shutdown, output);
     if (typeof host === 'number') return host;
-    output.out(`Raftdeck is at ${host.url}\n`);
+    // Without the token in this address, nobody could use the app.
+    await output.write(`Raftdeck is at ${host.url}\n`).catch(async (error: unknown) => {
+      await host.close();
+      throw error;
+    });
     output.err('Press Ctrl-C to stop.\n');
     await shutdown.requested;
     const closed = host.close().then(() => true);

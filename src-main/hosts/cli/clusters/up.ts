@@ -80,7 +80,7 @@ async function superviseUntilStopped(
     if (overview !== null) {
       const tookMs = performance.now() - startedAtMs;
       const certificates = localCertificates(supervisor);
-      output.out(
+      await output.write(
         options.json
           ? `${JSON.stringify({ ...summary(supervisor.snapshot().nodes), certificates })}\n`
           : readyText(supervisor, overview, tookMs, options.throwAway === true),

@@ -87,7 +87,8 @@ export async function exportManifests(
         if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
         return report;
       };
-      const file = flags.output === undefined ? undefined : resolve(flags.output);
+      const { output: name = '-' } = flags;
+      const file = name === '-' ? undefined : resolve(name);
       const report = await (file === undefined
         ? exportTo((text) => output.write(text))
         : withNewFile(file, (handle) =>

@@ -1,4 +1,5 @@
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { StandardStream, standardOutput } from '#base/standard-stream.ts';
 import { shownName } from '#contract/escapes.ts';
 
 export const EXIT_OK = 0;
@@ -9,10 +10,18 @@ export const EXIT_WARNING = 3;
 
 /** The output of a command. Results go to `out`, and all other messages to `err`. */
 export interface Output {
+  /** Prints a result. If that fails, the command runs to its end and then fails; see lost-output.ts. */
   out(text: string): void;
   err(text: string): void;
-  /** Writes part of a long result, with backpressure. Resolves with false once the reader has gone. */
+  /**
+   * Writes a result that the rest of the command depends on, or part of a long one, with backpressure. Resolves with
+   * false once the reader has gone. Throws OutputError.
+   */
   write(data: string | Uint8Array): Promise<boolean>;
+  /** Resolves once all results are written, and synced if they go to a file. Throws OutputError. */
+  flush?(): Promise<void>;
+  /** Resolves with whether a message for `err` could not be written. */
+  hasLostMessages?(): Promise<boolean>;
   /** Replaces the progress line on a terminal. An empty text removes it. */
   progress?(text: string): void;
   /** Receives the error that ends the command, after it has been printed. */
@@ -22,18 +31,19 @@ export interface Output {
 }
 
 export function processOutput(): Output {
-  for (const stream of [process.stdout, process.stderr]) {
-    // A closed pipe (`| head`) must not crash the process while it runs nodes.
-    stream.on('error', () => {});
-  }
+  // The logger of a command's own app writes to stderr directly, and must not crash the process if that fails.
+  process.stderr.on('error', () => {});
+  return streamOutput(standardOutput(), new StandardStream('standard error', process.stderr));
+}
+
+export function streamOutput(stdout: StandardStream, stderr: StandardStream): Output {
   return {
-    out: (text) => void process.stdout.write(text),
-    err: (text) => void process.stderr.write(text),
-    progress: (text) => void process.stderr.write(`\r\x1b[K${text}`),
-    write: (data) =>
-      new Promise((resolve) => {
-        process.stdout.write(data, (error) => resolve(error == null));
-      }),
+    out: (text) => stdout.send(text),
+    err: (text) => stderr.send(text),
+    progress: (text) => stderr.send(`\r\x1b[K${text}`),
+    write: (data) => stdout.write(data),
+    flush: () => stdout.flush(),
+    hasLostMessages: () => stderr.hasFailed(),
   };
 }
 

@@ -20,7 +20,9 @@ describe.each(RELEASES)('the transcripts of release %s', (release) => {
   const used = scripts
     .flatMap(([name]) => readRecording(release, name).steps)
     .filter(({ code }) => code !== EXIT_USAGE)
-    .map(({ line }) => `${parseStep(line).words.join(' ').replaceAll('=', ' ')} `);
+    .map(({ line }) => `${parseStep(line).words.join(' ').replaceAll('=', ' ')} `)
+    // `raftdeck run` may start a second command.
+    .flatMap((line) => line.replace('$RAFTDECK', '\nraftdeck').split('\n'));
   const unused = (command: string, parts: string[]) =>
     parts
       .filter(

@@ -6,11 +6,15 @@ const TYPE_ONLY = [
   /Ms$|^(pid|token|expiration|startTime|uptime|ttl|TTL|\w+RequestCnt)$/,
   /^(cluster_id|member_id|ID|memberId|clusterIdHex|etcdClusterId)$/,
   /^(raft_term|raftTerm|term|(raft|raftApplied|commit|applied|last)Index)$/,
-  /^(bytes|(max|total|free|overhead)Bytes|dbSize\w*|blob|remaining_bytes|hash|sha256)$/,
+  /^(bytes|(max|total|free|overhead|before|after)Bytes|dbSize\w*|blob|remaining_bytes|hash|sha256)$/,
   /^(commit|applied|progress|memstats|file_descriptor_limit)$/,
 ];
 /** `raftdeck nodes` prints the status immediately, so these fields may not have settled yet. */
 const WHILE_STARTING = /^(health|leader|upCount|term|revision|role|version|error)$/;
+/** The commands that print a diagnosis. */
+const DIAGNOSES = /^raftdeck (doctor|clusters|nodes) /;
+/** The checks that can run depend on the number of samples, and the texts of a finding are for people. */
+const IN_DIAGNOSIS = /^(checks|skipped|title|summary|consequence|advice)$/;
 /** Rates are null until the cluster has been observed for some time. */
 const RATE = /^(observedMs|writesPerMinute)$/;
 /** Member, cluster and lease IDs, in decimal or hexadecimal. */
@@ -21,6 +25,7 @@ export function withoutVolatile<T extends Outcome>(line: string, outcome: T): T 
   const text = JSON.stringify(outcome, (name, value) => {
     if (RATE.test(name) || (mayBeStarting && WHILE_STARTING.test(name))) return '<any>';
     if (value === null || (typeof value === 'string' && /^<\w+>$/.test(value))) return value;
+    if (DIAGNOSES.test(line) && IN_DIAGNOSIS.test(name)) return `<${typeof value}>`;
     if (TYPE_ONLY.some((names) => names.test(name))) return `<${typeof value}>`;
     if (typeof value === 'string' && value.startsWith('# Kubernetes objects')) {
       return value.replace(/^(#.*)?\n/gm, '');
@@ -35,6 +40,7 @@ export function withoutVolatile<T extends Outcome>(line: string, outcome: T): T 
     text
       .replace(/[0-9a-f]{8}-\d{8}T[\d.]+Z/g, '<id>-<time>')
       .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '<time>')
+      .replace(/\br-[0-9a-f]{12}\b/g, '<id>')
       .replace(/<masked \w+>/g, '<masked>')
       .replace(/token=[\w-]+/g, 'token=<token>'),
   );

@@ -15,7 +15,7 @@ export const CLUSTERS: Record<string, Script> = {
     isInGate: true,
     steps: `
       raftdeck --version
-      differs from 1 2 3 in stdout: the first three releases all printed 0.1.0
+      differs from 1 2 3 4 in stdout: the version has changed
       raftdeck clusters create dev --nodes 1 --base-port $PORT0 ${COMMON}
       ${VERSION}
       observe $URL0
@@ -115,9 +115,12 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck fault heal ${BY_FLAG}
       ${each(['status', 'secure --yes', 'unsecure --yes', 'stop', 'start'], (command) => `raftdeck clusters ${command} ${BY_FLAG}`)}
       ${each(['pause', 'resume', 'restart', 'stop', 'start', 'kill'], (command) => `raftdeck nodes ${command} n1 ${BY_FLAG}`)}
-      raftdeck clusters recover --node n1 --yes ${BY_FLAG}
       raftdeck clusters remove --yes ${BY_FLAG}
-      raftdeck up --nodes 1 --base-port $PORT2 --throw-away --write-out json &
+      raftdeck clusters create dev --base-port $PORT4
+      raftdeck nodes kill dev n2
+      raftdeck nodes kill dev n3
+      raftdeck clusters recover --node n1 --yes ${BY_FLAG}
+      raftdeck up --nodes 1 --base-port $PORT2 --data-dir .up --write-out json &
       stop
       raftdeck completion bash
       raftdeck __complete keys ge`,

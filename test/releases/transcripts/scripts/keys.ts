@@ -140,7 +140,7 @@ export const KEYS: Record<string, Script> = {
           'history /app/a',
           'export',
           'usage',
-          'manifests --namespace shop',
+          'manifests --namespace shop -o shop.yaml',
           'diff /app/a --to-cluster dev',
           'copy /app/a --to /old --to-cluster dev --allow-damaged',
         ],

@@ -5,9 +5,10 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import type { AppOptions } from '#services/app/app.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
-import { type ContractClient, clientOf, connectToApp } from '../control/client.ts';
+import { type ContractClient, clientOf } from '../control/client.ts';
 import { ControlServer } from '../control/server.ts';
 import { lineLogger } from '../security/logger.ts';
+import { connectToCurrentApp } from './app-version.ts';
 
 /** A starting app or one other command releases the folder or accepts connections within this time. */
 const IN_USE_WAIT_MS = 10_000;
@@ -26,13 +27,15 @@ export interface DataFolderOptions extends Pick<AppOptions, 'protectedElsewhere'
   keepsSecrets?: boolean;
   /** A long command serves other commands while it runs, so that they do not have to wait. */
   isLong?: boolean;
+  /** The oldest version of an open app that has all calls of the command. Default: this version. */
+  oldestApp?: string;
   /** Sets up an app that this process starts, before other commands can connect to it. */
   prepare?: (client: ContractClient) => Promise<void>;
 }
 
 /**
  * Runs `work` with a client of the app that holds the folder. If no app does, this process acts as the app until `work`
- * finishes, and leaves the nodes running. Throws DataDir*.
+ * finishes, and leaves the nodes running. Throws DataDir*, or FailedPrecondition if the app is too old.
  */
 export async function withDataFolder<T>(
   options: DataFolderOptions,
@@ -63,13 +66,14 @@ async function open({
   dataDir = defaultDataDir(),
   keepsSecrets,
   isLong,
+  oldestApp,
   prepare,
   protectedElsewhere,
 }: DataFolderOptions): Promise<Opened> {
   let deadlineMs = 0;
   let holder = '';
   for (;;) {
-    const running = await connectToApp(dataDir);
+    const running = await connectToCurrentApp(dataDir, oldestApp);
     if (running !== null) return { client: running, isOwn: false, close: async () => {} };
     try {
       // Imported lazily, because it is not needed if an app is running.

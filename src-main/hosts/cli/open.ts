@@ -6,8 +6,9 @@ import { expandHome } from '#base/fs/home.ts';
 import { openFile } from '#services/snapshots/files.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import { openAppWindow } from '../browser/app-window.ts';
-import { connectToApp, runningAddress } from '../control/client.ts';
+import { runningAddress } from '../control/client.ts';
 import { type AppOptions, runApp } from './app.ts';
+import { connectToCurrentApp } from './app-version.ts';
 import { hasDisplay } from './display.ts';
 import { openSnapshotFile, type SnapshotFlags } from './keys/target/snapshot.ts';
 import { EXIT_OK, type Output, printError } from './output/output.ts';
@@ -50,7 +51,7 @@ async function showInApp(
   dataDir: string,
   output: Output,
 ): Promise<boolean> {
-  const client = await connectToApp(dataDir);
+  const client = await connectToCurrentApp(dataDir);
   if (client === null) return false;
   try {
     if ((await client.call('app.info', {})).host === 'cli') return false;

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent, request as httpsRequest } from 'node:https';
+import { isNewer } from '#base/version.ts';
 import type { NewVersion } from '#contract/app/app.ts';
 import { clientTlsContext } from '#remote/tls/tls-context.ts';
 
@@ -27,8 +28,4 @@ export async function findNewer(releases: string, version: string): Promise<NewV
   const newest = /\/releases\/tag\/v(\d+\.\d+\.\d+)$/.exec(headers.location ?? '')?.[1];
   if (newest === undefined || !isNewer(newest, version)) return null;
   return { version: newest, url: releases };
-}
-
-function isNewer(version: string, than: string): boolean {
-  return version.localeCompare(than, 'en', { numeric: true }) > 0;
 }

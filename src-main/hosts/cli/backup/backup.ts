@@ -30,6 +30,9 @@ import {
 /** The overview has the ID of a cluster that responds within this time. */
 const ID_WAIT_MS = 3_000;
 
+/** A schedule continues after an upgrade, even before the open app is restarted. Older apps cannot verify the quorum. */
+const OLDEST_APP = '0.4.0';
+
 export interface BackupFlags extends ClusterFlags {
   /** An absolute path. */
   to: string;
@@ -87,8 +90,9 @@ export async function runBackup(flags: BackupFlags, output: Output): Promise<num
     const recent = schedule && (await recentBackup(target, series.folder, schedule));
     return recent ? { recent } : backUp(target, series, flags, signal);
   };
+  const connection = { ...flags, isLong: true, onSaved, oldestApp: OLDEST_APP };
   try {
-    const outcome = await withCluster({ ...flags, isLong: true, onSaved }, output, (target) =>
+    const outcome = await withCluster(connection, output, (target) =>
       withinTimeout(target, flags.timeout, (signal) => backUpIfDue(target, signal)),
     );
     if ('recent' in outcome) return reportNotDue(outcome.recent, flags, output);

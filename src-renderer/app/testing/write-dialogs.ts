@@ -5,7 +5,7 @@ import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import type { CallName } from '#contract/calls.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import type { MemberTable } from '#contract/members/members.ts';
-import type { StorageView } from '#contract/storage/storage.ts';
+import type { StorageView } from '#contract/storage/view.ts';
 import type { StreamName } from '#contract/streams.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { utf8Encode } from '#lib/bytes.ts';
@@ -315,7 +315,12 @@ const KEY_DIALOGS: readonly WriteDialogCase[] = [
         },
         choice: {
           to: 'right',
-          selection: { kind: 'all' },
+          selection: {
+            filter: { kinds: ['changed'], text: '' },
+            isAll: true,
+            folders: [],
+            indexes: [],
+          },
           effects: { overwrite: true },
           includesLeased: false,
         },

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { asCallError, errorText } from '#api/client.ts';
+import { asCallError, errorText, writeErrorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import DiffView from '#components/DiffView.svelte';
@@ -215,9 +215,10 @@ export function focus(): void {
   </Notice>
 {/if}
 {#if draft.save.kind === 'failed'}
+  {@const error = asCallError(draft.save.error)}
   <Notice tone="danger" testid="draft-failed">
-    {viewMessages('saveFailed', { error: errorText(draft.save.error) })}
-    {#if asCallError(draft.save.error).code !== 'PermissionDenied'}{viewMessages('saveUnknown')}{/if}
+    {viewMessages('saveFailed', { error: writeErrorText(error) })}
+    {#if error.outcome !== 'notApplied'}{viewMessages('saveUnknown')}{/if}
   </Notice>
 {/if}
 <KubernetesWriteWarning places={[{ key: draft.key, isPrefix: false }]} />

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, leaseId } from '../fields.ts';
+import type { LeaseTime } from './lease-time.ts';
 import type { LockList } from './locks.ts';
 
 /** The maximum number of leases in one `leases.look`. It exceeds what any window can show. */
@@ -104,15 +105,6 @@ export const LEASE_STREAMS = {
     needs: 'leases',
   },
 } as const satisfies Calls;
-
-/** The times of an existing lease, in seconds. */
-export interface LeaseTime {
-  /** The time left; 0 if the lease is overdue. */
-  ttl: number;
-  grantedTtl: number;
-  /** Present if the lease expired this long ago, but the server has not yet revoked it and deleted its keys. */
-  overdueSeconds?: number;
-}
 
 export interface LeaseRow extends LeaseTime {
   id: string;

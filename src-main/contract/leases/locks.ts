@@ -1,7 +1,7 @@
 /** The locks and elections of a cluster, as etcd's clients write them. */
 
 import type { ValuePreview } from '../values/preview.ts';
-import type { LeaseTime } from './leases.ts';
+import type { LeaseTime } from './lease-time.ts';
 
 export interface LockList {
   /** Sorted by name. */

@@ -3,7 +3,7 @@
 import { startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
-import type { LeaseTime } from '#contract/leases/leases.ts';
+import type { LeaseTime } from '#contract/leases/lease-time.ts';
 import type { Lock, LockList } from '#contract/leases/locks.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { inParallel } from '#services/shared/parallel.ts';

@@ -1,5 +1,5 @@
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
-import type { LeaseTime } from '#contract/leases/leases.ts';
+import type { LeaseTime } from '#contract/leases/lease-time.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { LeaseTimeToLiveResponse } from '#proto/etcd/rpc.ts';
 import { failure } from './errors.ts';

@@ -1,4 +1,4 @@
-import type { LeaseTime } from '#contract/leases/leases.ts';
+import type { LeaseTime } from '#contract/leases/lease-time.ts';
 
 /** Below this remaining time a lease counts as expiring, and its meter turns red. */
 export const EXPIRING_MS = 5_000;

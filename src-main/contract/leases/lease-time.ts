@@ -1,0 +1,8 @@
+/** The times of an existing lease, in seconds. */
+export interface LeaseTime {
+  /** The time left; 0 if the lease is overdue. */
+  ttl: number;
+  grantedTtl: number;
+  /** Present if the lease expired this long ago, but the server has not yet revoked it and deleted its keys. */
+  overdueSeconds?: number;
+}

@@ -121,7 +121,7 @@ export function addStorage(program: Command, output: Output, report: Report): vo
     .option('--keep-revisions <n>', 'keep the history of the last n revisions', revisions, 0)
     .option('--dry-run', 'show the steps, without writing')
     .option('--yes', 'do not prompt on a terminal')
-    .option('--force', 'defragment even if the other members are not a working quorum')
+    .option('--force', 'proceed without a spare member, or with an unchecked one')
     .option('--json', 'print the result as one line of JSON')
     .addHelpText('after', RECLAIM_HELP)
     .action(async (flags: ReclaimFlags) => {

@@ -8,7 +8,7 @@ const MAX_DECLARED_ITEMS = 32 * 1024 * 1024;
 
 /** Returns a MessagePack map or array as JSON, or null if the bytes are invalid or may match by accident. */
 export function messagePackText(value: Uint8Array): string | null {
-  if (!isOpening(value[0] ?? 0) || value.length > MAX_BYTES) return null;
+  if (!mayBeMessagePack(value) || value.length > MAX_BYTES) return null;
   if (declaredItems(value) > MAX_DECLARED_ITEMS) return null;
   try {
     const options = { useBigInt64: true, maxArrayLength: value.length };
@@ -32,8 +32,8 @@ function declaredItems(value: Uint8Array): number {
   return total;
 }
 
-/** Returns whether a byte starts a map or an array. */
-function isOpening(byte: number): boolean {
+/** Returns whether the first byte starts a map or an array. */
+export function mayBeMessagePack([byte = 0]: Uint8Array): boolean {
   return (byte >= 0x80 && byte <= 0x9f) || (byte >= 0xdc && byte <= 0xdf);
 }
 

@@ -1,5 +1,7 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
+import { mayBeMessagePack } from '#contract/values/message-pack.ts';
+import { packingOf } from '#contract/values/packing.ts';
 import { plainPreview, type ValuePreview } from '#contract/values/preview.ts';
 import { decoderOf } from './decoder-client.svelte.ts';
 import PreviewText from './PreviewText.svelte';
@@ -18,7 +20,8 @@ const decoder = $derived(decoderOf(client, clusterId));
 const item = $derived({ key, value });
 const plain = $derived(decoder.needs(key, value) ? null : plainPreview(key, value));
 /** The main process can also preview compressed values and MessagePack. */
-const isPlain = $derived(plain !== null && plain.kind !== 'binary');
+const isPacked = $derived(packingOf(value) !== null || mayBeMessagePack(value));
+const isPlain = $derived(plain !== null && !(plain.kind === 'binary' && isPacked));
 let decoded = $state.raw<{ of: object; preview: ValuePreview } | null>(null);
 
 $effect(() => {

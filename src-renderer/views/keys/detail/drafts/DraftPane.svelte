@@ -81,8 +81,9 @@ const problem = $derived.by(() => {
   return viewMessages('tooLarge', { size: found.bytes, max: found.maxBytes });
 });
 const hint = $derived.by(() => {
-  if (draft.note !== null)
-    return draft.note === 'cannotShow' ? viewMessages('cannotShow') : w('formatRefused');
+  if (draft.note === 'formatRefused') return w('formatRefused');
+  // Mixed line endings have their own explanation.
+  if (draft.note === 'cannotShow' && !draft.hasMixedLines) return viewMessages('cannotShow');
   if (draft.hasSecrets) return w('secretNotKept');
   if (draft.isTooLargeToStore) return w('notKept');
   return null;

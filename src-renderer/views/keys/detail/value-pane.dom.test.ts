@@ -26,6 +26,16 @@ test.each<[ViewKind, string, string]>([
   expect(await shownText(view)).toBe(shown);
 });
 
+test.each([
+  [1_000, true],
+  [1_100_000, false],
+])('a line of %i characters is wrapped: %s', async (length, isWrapped) => {
+  const value = utf8Encode('x'.repeat(length));
+  const { view } = renderInApp(ValuePane, { value, kind: 'text', wrap: true });
+  const host = await until(() => view.querySelector<HTMLElement>('.code[data-ready=true]'));
+  expect(editorViewIn(host).contentDOM.classList.contains('cm-lineWrapping')).toBe(isWrapped);
+});
+
 test('copying decompressed JSON gives its stored escapes', async () => {
   const writeText = vi.spyOn(navigator.clipboard, 'writeText').mockResolvedValue();
   onTestFinished(() => writeText.mockRestore());

@@ -53,9 +53,26 @@ let view = $state.raw<CodeEditorView | null>(null);
 let failed = $state(false);
 let heightPx = $state(0);
 
+/** CodeMirror lays out all of a wrapped line once, which blocks the window for about a second per megabyte. */
+const MAX_WRAPPED_CHARS = 1024 * 1024;
+const canWrap = $derived(
+  text.length <= MAX_WRAPPED_CHARS ||
+    text.split('\n').every(({ length }) => length <= MAX_WRAPPED_CHARS),
+);
+
 const settings = $derived.by((): EditorSettings => {
   const phrases = editorPhrases(w);
-  return { language, notation, readOnly, wrap, label, testid, baseline, tabLeaves, phrases };
+  return {
+    language,
+    notation,
+    readOnly,
+    wrap: wrap && canWrap,
+    label,
+    testid,
+    baseline,
+    tabLeaves,
+    phrases,
+  };
 });
 
 onMount(() => {

@@ -36,6 +36,7 @@ import { SNAPSHOT_CALLS } from './snapshots/snapshots.ts';
 import { STORAGE_CALLS } from './storage/storage.ts';
 import { USER_CALLS } from './users/users.ts';
 import { VALUE_CALLS } from './values/values.ts';
+import { WATCH_CALLS } from './watch/watch.ts';
 
 export const CALLS = {
   ...APP_CALLS,
@@ -63,6 +64,7 @@ export const CALLS = {
   ...HISTORY_CALLS,
   ...KUBERNETES_STORE_CALLS,
   ...CLIENT_CALLS,
+  ...WATCH_CALLS,
   ...LEASE_CALLS,
   ...LOG_CALLS,
   ...MEMBER_CALLS,

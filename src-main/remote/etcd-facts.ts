@@ -46,6 +46,14 @@ export const ETCD_FACTS = {
     ],
     workaround: 'With every version, the client logs in again once after that error.',
   },
+  progressOvertakesEvents: {
+    behaviour: 'The response to a progress request can arrive before events that it covers.',
+    versions: [
+      ['0.0.0', '3.4.30'],
+      ['3.5.0', '3.5.12'],
+    ],
+    workaround: 'The response counts only once further round trips have brought no event.',
+  },
   learnerUpdateMakesVoter: {
     behaviour: 'A learner whose peer URLs change looks like a voter and can never be promoted.',
     versions: [

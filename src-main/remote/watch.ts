@@ -15,6 +15,7 @@ import { isStaleToken, mayBeStaleToken } from './auth-token.ts';
 import type { EndpointChannel } from './channel.ts';
 import type { EtcdConnection } from './connection.ts';
 import { type RemoteError, toRemoteError } from './errors.ts';
+import { ProgressRequests } from './watch-progress.ts';
 import { readInFragments } from './watch-responses.ts';
 
 export interface WatchOptions {
@@ -26,6 +27,8 @@ export interface WatchOptions {
   prevKv: boolean;
   /** A server-side filter for the event type. The default is both types. */
   only?: 'put' | 'delete' | undefined;
+  /** Called when the watch advances without an event. All events up to this revision have been reported. */
+  onProgress?: ((revision: number) => void) | undefined;
 }
 
 export type WatchReport =
@@ -75,6 +78,8 @@ export class WatchSubscription implements Disposable {
   /** The number of events that the resumed stream repeats and that must be dropped. */
   #toSkip = 0;
   #stream: ClientDuplexStream<WatchRequest, WatchResponse> | null = null;
+  /** Null until the current stream has opened. */
+  #progress: ProgressRequests | null = null;
   #failures = 0;
   /** The cluster ID, or 0 until the first stream reports it. */
   #clusterId = 0n;
@@ -109,6 +114,14 @@ export class WatchSubscription implements Disposable {
   resume(): void {
     this.#paused = false;
     this.#stream?.resume();
+  }
+
+  /** Asks the server how far the watch has come. `onProgress` receives the response, if there is one. */
+  async requestProgress(): Promise<void> {
+    const progress = this.#progress;
+    if (progress === null || this.#paused) return;
+    const mayOvertake = await this.#connection.mayBe('progressOvertakesEvents').catch(() => true);
+    if (this.#progress === progress) progress.request(mayOvertake);
   }
 
   dispose(): void {
@@ -156,11 +169,18 @@ export class WatchSubscription implements Disposable {
 
   #onResponse(channel: EndpointChannel, response: WatchResponse): void {
     const { header = ResponseHeader.create(), canceled, created, events } = response;
+    if (this.#progress?.take(response)) return;
     if (canceled) this.#onCanceled(channel, response);
     else if (created) this.#onCreated(channel, header);
     else if (events.length > 0) this.#onEvents(events, response.fragment);
     // A progress notification means that all events up to this revision were sent.
-    else this.#advance(header.revision + 1);
+    else this.#onProgress(header.revision);
+  }
+
+  #onProgress(revision: number): void {
+    if (revision < this.#nextRevision) return;
+    this.#advance(revision + 1);
+    this.#options.onProgress?.(revision);
   }
 
   #onCreated(channel: EndpointChannel, { clusterId, revision }: ResponseHeader): void {
@@ -179,6 +199,15 @@ export class WatchSubscription implements Disposable {
     this.#wasDenied = false;
     this.#connection.report(channel, true);
     if (this.#nextRevision === 0) this.#nextRevision = revision + 1;
+    this.#progress = new ProgressRequests(
+      {
+        key: this.#options.key,
+        send: (request) => void this.#stream?.write(request),
+        isAhead: (reached) => reached >= this.#nextRevision,
+        onProgress: (reached) => this.#onProgress(reached),
+      },
+      this.#clock,
+    );
     this.#onReport({
       kind: 'opened',
       revision,
@@ -300,6 +329,8 @@ export class WatchSubscription implements Disposable {
 
   #dropStream(): void {
     this.#clearTimer();
+    this.#progress?.dispose();
+    this.#progress = null;
     const stream = this.#stream;
     this.#stream = null;
     if (stream === null) return;

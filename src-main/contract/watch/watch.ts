@@ -1,6 +1,30 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, revision } from '../fields.ts';
+import type { SnapshotOrigin } from '../storage/storage.ts';
+
+export const WATCH_CALLS = {
+  /** Reads what identifies the history of a range up to a revision. */
+  'watch.evidence': {
+    input: inCluster({
+      key: keyBytes,
+      rangeEnd: keyBytes.optional(),
+      revision,
+      /** A key of the range, whose version at that revision is returned too. */
+      witness: keyBytes.optional(),
+    }),
+    output: gives<HistoryEvidence>(),
+    effect: 'read',
+    needs: 'watch',
+  },
+  /** Requests progress for the cluster's watches that report it. Returns the current revision, read with this range. */
+  'watch.requestProgress': {
+    input: inCluster({ key: keyBytes, rangeEnd: keyBytes.optional() }),
+    output: gives<{ revision: number }>(),
+    effect: 'read',
+    needs: 'watch',
+  },
+} as const satisfies Calls;
 
 export const WATCH_STREAMS = {
   'watch.open': {
@@ -14,12 +38,35 @@ export const WATCH_STREAMS = {
       only: z.enum(['put', 'delete']).optional(),
       /** Sends `batch` items, which combine several responses, instead of `events`. */
       packed: z.boolean().default(false),
+      /** Requests progress from the server every second, and sends `progress` items. */
+      progress: z.boolean().optional(),
     }),
     output: gives<WatchItem>(),
     effect: 'read',
     needs: 'watch',
   },
 } as const satisfies Calls;
+
+export interface KeyVersion {
+  key: Uint8Array;
+  modRevision: number;
+  valueHash: string;
+}
+
+export interface RangeState {
+  /** Null if the server cannot count at a revision. */
+  count: number | null;
+  /** The key that was changed last. Null if the range is empty, or too large to sort. */
+  newest: KeyVersion | null;
+  witness: KeyVersion | null;
+}
+
+export interface HistoryEvidence {
+  /** Null if the revision has been compacted. */
+  state: RangeState | null;
+  /** The current term and processes, if they can be read. */
+  origin?: SnapshotOrigin | undefined;
+}
 
 export interface WatchEventView {
   type: 'put' | 'delete';
@@ -39,6 +86,8 @@ export type WatchItem =
   | { kind: 'events'; events: WatchEventView[]; isFragment?: true }
   /** Packed events (see batch.ts), if the watch was opened with `packed`. */
   | { kind: 'batch'; count: number; bytes: Uint8Array }
+  /** All events up to this revision have been sent, if the watch was opened with `progress`. */
+  | { kind: 'progress'; revision: number }
   /** The stream was interrupted and resumes at `nextRevision`. No events are lost unless `compacted` follows. */
   | { kind: 'reconnecting'; nextRevision: number; error: string }
   | { kind: 'compacted'; compactRevision: number }

@@ -9,13 +9,7 @@ import {
   tempDir,
 } from '#test/support/cluster.ts';
 import { run } from './main.ts';
-
-/** Signals only the command, and not the test runner. */
-function hangUp(others: readonly unknown[]): void {
-  for (const listener of process.listeners('SIGHUP')) {
-    if (!others.includes(listener)) listener('SIGHUP');
-  }
-}
+import { signalForLaterCommands } from './testing/signal.ts';
 
 describe('raftdeck requests', () => {
   const dir = tempDir();
@@ -98,11 +92,11 @@ describe('raftdeck requests', () => {
   });
 
   it('prints the requests that preceded a signal before it exits', async () => {
-    const others = process.listeners('SIGHUP');
+    const hangUp = signalForLaterCommands();
     const { isRecording, ended } = requests(member.clientUrl, '--json', 'never printed');
     await isRecording();
     await member.client.put('/last', '1');
-    hangUp(others);
+    hangUp();
     const { code, stdout, stderr } = await ended;
     expect(code).toBe(0);
     // An overloaded machine may exceed the time that the command waits.
@@ -120,10 +114,10 @@ describe('raftdeck requests', () => {
   });
 
   it('warns about a method that does not exist', async () => {
-    const others = process.listeners('SIGHUP');
+    const hangUp = signalForLaterCommands();
     const { isRecording, ended } = requests(member.clientUrl, '--method putt', 'never printed');
     await isRecording();
-    hangUp(others);
+    hangUp();
     const { stderr } = await ended;
     expect(stderr).toContain('no method of etcd starts with "putt"');
   });

@@ -93,6 +93,13 @@ it.each<[string, object]>([
     { args: ['etcdctl', '--user', 'u'], cluster: 'keys' },
   ],
   ['--data-dir /d', { dataDir: '/d' }],
+  ['keys watch /a --prefix -- sh -c x', { args: [], prefix: ['/a'], program: ['sh', '-c', 'x'] }],
+  ['keys watch --prefix /a -- x --all', { prefix: ['/a'], program: ['x', '--all'] }],
+  ['keys watch --all -- x', { args: [], program: ['x'] }],
+  ['keys watch --start a --end b -- x', { args: [], program: ['x'] }],
+  ['keys watch --rev 3 --decode yaml -- -a', { args: ['-a'] }],
+  ['keys watch --prefix --json -- -a', { prefix: ['-a'] }],
+  ['keys watch --prefix -- -a', { prefix: ['-a'] }],
   ['keys put -- --ttl --json', { args: ['--ttl', '--json'] }],
   ['run --nodes 3 make --seed --nodes', { args: ['make', '--seed', '--nodes'], nodes: 3 }],
 ])('parses %s', (line, expected) => {

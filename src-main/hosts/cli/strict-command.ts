@@ -8,6 +8,7 @@ const OPTION = /^(--[a-z]|-[a-z](=|$))/i;
 
 export class StrictCommand extends Command {
   #passesThrough = false;
+  #takesProgram = false;
 
   override createCommand(name?: string): Command {
     return new StrictCommand(name);
@@ -18,9 +19,16 @@ export class StrictCommand extends Command {
     return super.passThroughOptions(passesThrough);
   }
 
+  /** Passes the arguments after `--` as the option `program`, if the keys are selected before it. */
+  allowProgram(): this {
+    this.#takesProgram = true;
+    return this;
+  }
+
   /** Throws UsageError. */
-  override parseOptions(given: string[]): ParseOptionsResult {
-    if (this.commands.length > 0) return super.parseOptions(given);
+  override parseOptions(typed: string[]): ParseOptionsResult {
+    if (this.commands.length > 0) return super.parseOptions(typed);
+    const given = this.#takesProgram ? this.#withoutProgram(typed) : typed;
     if (this.#takesKeys) this.#rejectTypographicDashes(given);
     const { rest: args, prefix: ownPrefix } = this.#withoutPrefixValue(given);
     const switches = this.#checkValues(args);
@@ -47,6 +55,25 @@ export class StrictCommand extends Command {
 
   get #takesKeys(): boolean {
     return this.registeredArguments.at(-1)?.name() === 'keys';
+  }
+
+  #withoutProgram(args: string[]): string[] {
+    const at = args.indexOf('--');
+    const [own, program] = [args.slice(0, at), args.slice(at + 1)];
+    if (at < 0 || program.length === 0 || !this.#selectsKeys(own)) return args;
+    if (program[0] === '')
+      throw new UsageError('the name of the program is empty', 'check for an unset variable');
+    this.setOptionValue('program', program);
+    return own;
+  }
+
+  #selectsKeys(args: readonly string[]): boolean {
+    return args.some((arg, i) => {
+      const before = this.#find(args[i - 1] ?? '');
+      if (before?.required)
+        return before.long === '--start' || (before.long === PREFIX && !OPTION.test(arg));
+      return arg.startsWith('-') ? /^--(all$|start=|prefix=)/.test(arg) : !before?.optional;
+    });
   }
 
   /** If --prefix is a switch for the last argument, a value that is given with it becomes that argument. */

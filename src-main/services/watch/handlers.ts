@@ -1,17 +1,31 @@
 import type { Clock } from '#base/clock.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { toRange } from '../keys/keys.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import { openWatch, sizeOfWatchItem } from './watch.ts';
+import { readEvidence } from './history-evidence.ts';
+import { type OpenWatch, openWatch, sizeOfWatchItem } from './watch.ts';
 
 export function watchHandlers(
   clusterOf: ClusterLookup<{
     etcd: EtcdConnection;
+    monitor: ClusterMonitor;
     times: { clock: Clock };
     nodeName(endpoint: string): string;
   }>,
 ): FeatureHandlers<`watch.${string}`> {
+  /** The watches that report progress, with the IDs of their clusters. */
+  const reporting = new Map<OpenWatch, string>();
   return {
-    calls: {},
+    calls: {
+      'watch.evidence': (input) => readEvidence(clusterOf(input), input),
+      'watch.requestProgress': async (input) => {
+        const { key } = toRange(input);
+        const { header } = await clusterOf(input).etcd.range({ key, countOnly: true });
+        for (const [watch, id] of reporting) if (id === input.clusterId) watch.requestProgress();
+        return { revision: header?.revision ?? 0 };
+      },
+    },
     streams: {
       'watch.open': {
         mode: 'queue',
@@ -19,7 +33,15 @@ export function watchHandlers(
         open: (input, sink) => {
           const cluster = clusterOf(input);
           const nodeName = (endpoint: string) => cluster.nodeName(endpoint);
-          return openWatch(cluster.etcd, input, sink, nodeName, cluster.times.clock);
+          const watch = openWatch(cluster.etcd, input, sink, nodeName, cluster.times.clock);
+          if (input.progress) reporting.set(watch, input.clusterId);
+          return {
+            ...watch,
+            dispose() {
+              reporting.delete(watch);
+              watch.dispose();
+            },
+          };
         },
       },
     },

@@ -9,16 +9,27 @@ import type { ItemSize, StreamSink, StreamSource } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { WatchBatcher } from './watch-batcher.ts';
 
+/** How often a watch that reports progress requests it. */
+const PROGRESS_INTERVAL_MS = 1_000;
+
+export interface OpenWatch extends StreamSource {
+  requestProgress(): void;
+}
+
 export function openWatch(
   etcd: EtcdConnection,
   input: StreamParsed<'watch.open'>,
   sink: StreamSink<WatchItem>,
   nodeName: (endpoint: string) => string,
   clock: Clock,
-): StreamSource {
+): OpenWatch {
   const batcher = input.packed
     ? new WatchBatcher(clock, (count, bytes) => sink.push({ kind: 'batch', count, bytes }))
     : null;
+  const onProgress = (revision: number): void => {
+    batcher?.flush();
+    sink.push({ kind: 'progress', revision });
+  };
   const subscription = new WatchSubscription(
     etcd,
     {
@@ -26,6 +37,7 @@ export function openWatch(
       startRevision: input.startRevision ?? 0,
       prevKv: input.prevValue,
       only: input.only,
+      onProgress: input.progress ? onProgress : undefined,
     },
     (report) => {
       const item = toItem(report, nodeName);
@@ -40,10 +52,18 @@ export function openWatch(
     },
     clock,
   );
+  let cancelTimer = (): void => {};
+  const requestPeriodically = (): void => {
+    void subscription.requestProgress();
+    cancelTimer = clock.setTimer(PROGRESS_INTERVAL_MS, requestPeriodically);
+  };
+  if (input.progress) requestPeriodically();
   return {
+    requestProgress: () => void subscription.requestProgress(),
     pause: () => subscription.pause(),
     resume: () => subscription.resume(),
     dispose() {
+      cancelTimer();
       batcher?.dispose();
       subscription.dispose();
     },

@@ -292,7 +292,8 @@ export class WatchSession {
         this.#arrived(new EventBatch(item.bytes));
         return;
       case 'events':
-        // This view requests only packed events.
+      case 'progress':
+        // This view requests packed events, and no progress.
         return;
     }
   }

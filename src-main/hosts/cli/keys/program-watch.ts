@@ -1,7 +1,9 @@
 /** Defines the flags of `raftdeck keys watch`. */
 import { type Command, Option } from 'commander';
+import { assert } from '#base/assert.ts';
 import { integer, nonEmpty } from '../options.ts';
 import type { Output } from '../output/output.ts';
+import { StrictCommand } from '../strict-command.ts';
 import { decoding } from './decode-options.ts';
 import type { WatchFlags } from './watch.ts';
 
@@ -9,15 +11,22 @@ const HELP = `
 Prints PUT or DELETE, the key and the value of each change, as etcdctl does. It reconnects without
 losing a change, and exits with 1 if changes were compacted before it could read them.
 
+--resume records a change once it is written. A pipe buffers changes, so those that its reader
+has not handled are lost if that reader fails. A program after -- runs for each change, with
+etcdctl's ETCD_WATCH_ variables, and the change is recorded only once the program exits with 0.
+
 Examples:
   raftdeck keys watch /app/config --diff
   raftdeck keys watch --prefix /registry/pods/ --decode yaml --diff
-  raftdeck keys watch --prefix /app/ --json --resume app.position`;
+  raftdeck keys watch --prefix /app/ --json --resume app.position >> changes.jsonl
+  raftdeck keys watch --prefix /app/ --resume app.position -- ./reload.sh`;
 
 /** `command` already has the flags that select a cluster and its keys. */
 export function addWatch(command: Command, output: Output, report: (code: number) => void): void {
   const resume = new Option('--resume <file>', 'record the position in this file, and start there');
-  decoding(command)
+  assert(command instanceof StrictCommand, 'every command is strict');
+  decoding(command.allowProgram())
+    .usage('[options] [keys...] [-- program [arguments...]]')
     .description('print the changes of a key, a prefix or a range until Ctrl-C')
     .option('--rev <revision>', 'start at this revision', integer(0, Number.MAX_SAFE_INTEGER))
     .addOption(resume.argParser(nonEmpty))

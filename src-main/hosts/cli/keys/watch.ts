@@ -1,29 +1,41 @@
 /** Implements `raftdeck keys watch`. */
-import { readFile } from 'node:fs/promises';
 import { prefixEnd } from '#base/bytes.ts';
-import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { settlesWithin, sleep, systemClock } from '#base/clock.ts';
+import { CodedError, errorMessage } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { WatchItem } from '#contract/watch/watch.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
+import type { HistoryEvidence, WatchEventView, WatchItem } from '#contract/watch/watch.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { Shutdown } from '../shutdown.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 import { type EventFlags, eventPrinter } from './watch-events.ts';
+import { type KeyRange, Position } from './watch-position.ts';
+import { type Program, runForChange } from './watch-program.ts';
 
-const OTHER_CLUSTER_HINT =
-  'if the cluster was restored or is another one, delete the position file';
+/** After a signal, the watch waits this long for a last progress notification. */
+const LAST_PROGRESS_MS = 2_000;
+const PROGRESS_POLL_MS = 50;
+const RETRY_MS = 1_000;
+const TRANSIENT = ['Unavailable', 'NoLeader', 'Timeout'];
 
 export interface WatchFlags extends ClusterFlags, ScopeFlags, EventFlags {
   rev?: number;
   /** A file that holds the next revision to print. */
   resume?: string;
+  /** Runs for each change. */
+  program?: Program;
 }
 
-interface KeyRange {
-  key: Uint8Array;
-  rangeEnd?: Uint8Array;
+interface Watch {
+  target: Target;
+  range: KeyRange;
+  position: Position;
+  flags: WatchFlags;
+  output: Output;
+  shutdown: Shutdown;
 }
+
+type Print = (events: readonly WatchEventView[]) => Promise<boolean>;
 
 /** Runs until a signal arrives or the reader closes the pipe. */
 export async function watchKeys(
@@ -32,22 +44,19 @@ export async function watchKeys(
   output: Output,
 ): Promise<number> {
   const range = rangeOf(args, flags);
-  const saved = flags.resume === undefined ? undefined : await readPosition(flags.resume);
-  const position = new Position(saved ?? { next: flags.rev ?? 0 }, flags.resume);
+  const position = await Position.load(flags, range, output);
   const connection = { ...flags, isLong: true, runsUntilStopped: true };
   await withCluster(connection, output, async (target) => {
     const shutdown = new Shutdown();
-    void shutdown.requested.then(() => target.client.close());
+    const watch = { target, range, position, flags, output, shutdown };
+    void shutdown.requested.then(() => stop(watch));
     try {
-      await follow(target, range, position, flags, output);
-    } catch (error) {
-      if (!shutdown.isRequested) throw error;
-      if (position.next > 0 && flags.resume === undefined) {
-        output.err(`To continue from here, add --rev ${position.next}\n`);
-      }
+      await follow(watch);
     } finally {
       shutdown.dispose();
-      await position.saved;
+    }
+    if (shutdown.isRequested && position.next > 0 && flags.resume === undefined) {
+      output.err(`To continue from here, add --rev ${position.next}\n`);
     }
   });
   return EXIT_OK;
@@ -61,113 +70,137 @@ function rangeOf(args: readonly string[], flags: WatchFlags): KeyRange {
   if (scope?.kind === 'keys' && scope.keys.length === 1)
     return { key: scope.keys[0] as Uint8Array };
   const hint =
-    'give one key, --prefix PREFIX, --start KEY with --end KEY, or --all; to run a program for each change, pipe --json to it';
+    'give one key, --prefix PREFIX, --start KEY with --end KEY, or --all; to run a program for each change, add -- PROGRAM';
   throw new UsageError('a watch needs exactly one key, prefix or range', hint);
 }
 
-async function follow(
-  target: Target,
-  range: KeyRange,
-  position: Position,
-  flags: WatchFlags,
-  output: Output,
-): Promise<void> {
+/** Closes the client, after the position has caught up with the changes to other keys. */
+async function stop({ target, range, position, flags }: Watch): Promise<void> {
   const { client, clusterId } = target;
-  const print = await eventPrinter(target, flags, output);
-  const prevValue = flags.diff === true || flags.prevKv === true;
-  const input = { clusterId, ...range, startRevision: position.next, prevValue };
+  const catchUp = async (): Promise<void> => {
+    const request = () => client.call('watch.requestProgress', { clusterId, ...range });
+    const { revision } = await request();
+    while (position.next <= revision) {
+      await sleep(PROGRESS_POLL_MS, systemClock);
+      await request();
+    }
+  };
+  if (flags.resume !== undefined && position.isOpen) {
+    await settlesWithin(LAST_PROGRESS_MS, catchUp());
+  }
+  client.close();
+}
+
+async function follow(watch: Watch): Promise<void> {
+  const { target, range, position, flags, output, shutdown } = watch;
+  const { client, clusterId } = target;
+  const input = {
+    clusterId,
+    ...range,
+    startRevision: position.next,
+    prevValue: flags.diff === true || flags.prevKv === true,
+    ...(flags.resume !== undefined && { progress: true }),
+  };
   let isInterrupted = false;
-  const isStopped = await client.follow('watch.open', input, async (item) => {
+  let handling: Promise<unknown> = Promise.resolve();
+  const take = async (item: WatchItem, print: Print): Promise<boolean> => {
     if (item.kind === 'opened') {
-      const cluster = (await client.call('clusters.list', {})).find(({ id }) => id === clusterId);
-      await position.open(item.revision, cluster?.etcdClusterId);
-      output.err(`Watching from revision ${position.next}.\n`);
+      await open(watch, item.revision);
       isInterrupted = false;
     } else if (item.kind === 'reconnecting') {
       if (position.next === 0) throw new CodedError<ContractErrorCode>('Unavailable', item.error);
       if (!isInterrupted) output.err(`Warning: ${item.error}. Reconnecting.\n`);
       isInterrupted = true;
     } else if (item.kind === 'events') {
-      if (!(await print(item.events))) return true;
-      await position.advance((item.events.at(-1)?.modRevision ?? 0) + (item.isFragment ? 0 : 1));
-    } else if (item.kind === 'replaced' && !position.isOpen) throw position.aheadOf(item.revision);
-    else if (item.kind !== 'batch') throw errorOf(item, flags);
+      return !(await handle(watch, item.events, item.isFragment === true, print));
+    } else if (item.kind === 'progress') await position.passQuiet(item.revision);
+    else if (item.kind === 'replaced') {
+      throw position.isOpen ? position.replaced() : position.aheadOf(item.revision);
+    } else if (item.kind !== 'batch') throw errorOf(item, flags);
     return false;
-  });
-  if (!isStopped) throw new CodedError<ContractErrorCode>('Unavailable', 'the watch was closed');
+  };
+  // A signal closes the client and may end the program. Any other failure counts even after it.
+  const ignoreIfStopped = (error: unknown): void => {
+    const code = error instanceof CodedError ? error.code : '';
+    if (!shutdown.isRequested || !['Unavailable', 'ProgramFailed'].includes(code)) throw error;
+  };
+  try {
+    const print = await eventPrinter(target, flags, output);
+    const isStopped = await client.follow('watch.open', input, (item) => {
+      const taken = take(item, print);
+      handling = taken;
+      return taken;
+    });
+    if (!isStopped) throw new CodedError<ContractErrorCode>('Unavailable', 'the watch was closed');
+  } catch (error) {
+    ignoreIfStopped(error);
+    await handling.catch(ignoreIfStopped);
+  }
+}
+
+async function open(watch: Watch, current: number): Promise<void> {
+  const { target, position, output } = watch;
+  const clusters = await target.client.call('clusters.list', {});
+  const cluster = clusters.find(({ id }) => id === target.clusterId);
+  await position.open(current, cluster?.etcdClusterId, (revision, witness) =>
+    readEvidence(watch, revision, witness),
+  );
+  output.err(`Watching from revision ${position.next}.\n`);
+}
+
+/** Waits out a lost connection or an election, as the watch itself does. */
+async function readEvidence(
+  { target: { client, clusterId }, range, output, shutdown }: Watch,
+  revision: number,
+  witness: Uint8Array | undefined,
+): Promise<HistoryEvidence> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await client.call('watch.evidence', { clusterId, ...range, revision, witness });
+    } catch (error) {
+      const isTransient = error instanceof CodedError && TRANSIENT.includes(error.code);
+      if (!isTransient || shutdown.isRequested) throw error;
+      // This call fails if the app has exited, which has the same code but is permanent.
+      await client.call('app.info', {});
+      if (isFirst) output.err(`Warning: ${errorMessage(error)}. Retrying.\n`);
+    }
+    await sleep(RETRY_MS, systemClock);
+  }
+}
+
+/** Prints the events, and runs the program for each. Resolves with whether the watch continues. */
+async function handle(
+  { position, flags: { program }, output, shutdown }: Watch,
+  events: readonly WatchEventView[],
+  isFragment: boolean,
+  print: Print,
+): Promise<boolean> {
+  const parts = program === undefined ? [events] : events.map((event) => [event]);
+  for (const [i, part] of parts.entries()) {
+    const [first] = part;
+    if (first === undefined) continue;
+    if (shutdown.isRequested) {
+      await position.passQuiet(first.modRevision - 1);
+      return false;
+    }
+    if (!(await print(part))) return false;
+    if (program !== undefined) await runForChange(program, first, output);
+    const following = parts[i + 1]?.[0];
+    await position.passEvents(
+      part,
+      following === undefined ? isFragment : following.modRevision === first.modRevision,
+    );
+  }
+  return true;
 }
 
 function errorOf(
-  item: Extract<WatchItem, { kind: 'compacted' | 'replaced' | 'failed' }>,
+  item: Extract<WatchItem, { kind: 'compacted' | 'failed' }>,
   { resume }: WatchFlags,
 ): CodedError<ContractErrorCode> {
   if (item.kind === 'failed') return new CodedError('FailedPrecondition', item.error);
   const restart = resume === undefined ? '' : `delete ${resume}, and `;
-  if (item.kind === 'replaced') {
-    const hint = `${restart}read the keys again before you start a new watch`;
-    return new CodedError('Conflict', 'the cluster was restored or replaced', { hint });
-  }
   const message = `the changes before revision ${item.compactRevision} have been compacted`;
   const hint = `to continue without them, ${restart}use --rev ${item.compactRevision}`;
   return new CodedError('Compacted', message, { hint });
-}
-
-/** The content of a position file: the next revision to print, and then etcd's cluster ID if it is known. */
-interface SavedPosition {
-  next: number;
-  clusterId?: string | undefined;
-}
-
-/** The next revision to print. The file is written after the output, so a crash repeats changes and loses none. */
-class Position {
-  /** 0 until the watch has opened at the current revision. */
-  next: number;
-  isOpen = false;
-  /** Resolves when the file is not being written. */
-  saved: Promise<void> = Promise.resolve();
-  readonly #file: string | undefined;
-  #clusterId: string | undefined;
-
-  constructor({ next, clusterId }: SavedPosition, file: string | undefined) {
-    this.next = next;
-    this.#clusterId = clusterId;
-    this.#file = file;
-  }
-
-  /** Throws if the file belongs to another cluster, where its revision would skip unrelated changes. */
-  async open(current: number, clusterId: string | undefined): Promise<void> {
-    if (this.#clusterId !== undefined && clusterId !== undefined && clusterId !== this.#clusterId) {
-      const message = `${this.#file} belongs to the cluster ID ${this.#clusterId}, but this is ${clusterId}`;
-      throw new CodedError<ContractErrorCode>('Conflict', message, { hint: OTHER_CLUSTER_HINT });
-    }
-    this.isOpen = true;
-    this.#clusterId ??= clusterId;
-    await this.advance(this.next || current + 1);
-  }
-
-  /** Returns the error for a start that the cluster has not reached, which would hide all changes until then. */
-  aheadOf(current: number): CodedError<ContractErrorCode> {
-    const message = `the watch would start at revision ${this.next}, but the cluster is at ${current}`;
-    const hint = this.#file === undefined ? 'check --rev' : OTHER_CLUSTER_HINT;
-    return new CodedError('Conflict', message, { hint });
-  }
-
-  advance(next: number): Promise<void> {
-    this.next = next;
-    const text = `${next} ${this.#clusterId ?? ''}`.trimEnd();
-    if (this.#file !== undefined) this.saved = writeFileAtomic(this.#file, `${text}\n`);
-    return this.saved;
-  }
-}
-
-/** Returns undefined if the file does not exist yet. Any other content is rejected, so that it is never overwritten. */
-async function readPosition(file: string): Promise<SavedPosition | undefined> {
-  const text = await readFile(file, 'utf8').catch((error: unknown) => {
-    if (systemErrorCode(error) === 'ENOENT') return '';
-    throw new CodedError('FileUnreadable', errorMessage(error));
-  });
-  if (text === '') return undefined;
-  const [, next, clusterId] = /^(\d{1,15})(?: ([0-9a-f]{1,16}))?$/.exec(text.trim()) ?? [];
-  if (next !== undefined) return { next: Number(next), clusterId };
-  throw new UsageError(`${file} does not hold a revision`, 'give --resume the name of a new file');
 }

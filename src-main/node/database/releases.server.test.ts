@@ -9,6 +9,7 @@ import {
   spreadOverForeignTables,
   type TestDatabase,
 } from '#test/support/database-engines.ts';
+import { inFull } from '#test/support/full.ts';
 import { hasPostgres } from '#test/support/postgres.ts';
 import { has } from '#test/support/programs/find.mjs';
 
@@ -17,16 +18,18 @@ const RELEASES = readdirSync(FOLDER).filter((name) =>
   existsSync(join(FOLDER, name, 'database.sql')),
 );
 
-const CASES = RELEASES.flatMap((release) => [
+const CASES = RELEASES.flatMap((release): [string, string, string][] => [
   [release, 'as it is', 'database'],
   existsSync(join(FOLDER, release, 'database-sharded.sql')) && ENGINE_URL === undefined
     ? [release, 'with the shards that it wrote', 'database-sharded']
     : [release, 'sharded', 'database'],
 ]);
 
-test.skipIf(!hasPostgres || !has('etcdctl')).each(CASES)(
-  'the database of release %s opens %s with its keys, history, leases and users',
-  async (release, how, stem) => {
+for (const [release, how, stem] of CASES) {
+  // The gate opens the oldest and the newest database, so that it does not grow with each release.
+  const tier = release === RELEASES[0] || release === RELEASES.at(-1) ? {} : inFull;
+  const title = `the database of release ${release} opens ${how} with its keys, history, leases and users`;
+  test.skipIf(!hasPostgres || !has('etcdctl'))(title, tier, async () => {
     const read = (file: string) => readFileSync(join(FOLDER, release, file), 'utf8');
     const cluster = await TestCluster.prepare({ engine: 'database' });
     onTestFinished(() => cluster.dispose());
@@ -44,5 +47,5 @@ test.skipIf(!hasPostgres || !has('etcdctl')).each(CASES)(
     }
     expect(etcdctl(endpoints, '--user', 'root:secret', 'put', '/today', 'new').stdout).toBe('OK\n');
     expect(database.sql('SELECT format FROM head')).toEqual([how === 'as it is' ? '2' : '3']);
-  },
-);
+  });
+}

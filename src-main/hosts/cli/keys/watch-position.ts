@@ -4,34 +4,25 @@
  * and older have only the first line.
  */
 import { readFile } from 'node:fs/promises';
-import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { HistoryEvidence, WatchEventView } from '#contract/watch/watch.ts';
-import { originSchema, refineLineage } from '#services/backups/origins.ts';
-import { writeFileAtomic } from '#supervisor/atomic-file.ts';
-import { shellQuote } from '../environment.ts';
-import { type Output, UsageError } from '../output/output.ts';
+import { refineLineage } from '#services/backups/origins.ts';
 import {
   afterEvents,
   contradicts,
+  type Evidence,
   NO_WITNESS,
+  parseEvidence,
   type Witness,
   witnessOf,
-  witnessSchema,
-} from './watch-witness.ts';
+} from '#services/watch/witness.ts';
+import { writeFileAtomic } from '#supervisor/atomic-file.ts';
+import { shellQuote } from '../environment.ts';
+import { type Output, UsageError } from '../output/output.ts';
 
 const OTHER_CLUSTER_HINT =
   'if the cluster was restored or is another one, delete the position file';
-
-const evidenceSchema = z.object({
-  /** The position and the key range that the witness describes. A user may change either. */
-  next: z.number(),
-  range: z.string(),
-  witness: witnessSchema,
-  origin: originSchema.optional(),
-});
-type Evidence = z.output<typeof evidenceSchema>;
 
 export interface KeyRange {
   key: Uint8Array;
@@ -208,12 +199,4 @@ async function readPosition(
     );
   }
   return { next: Number(next), ...(clusterId && { clusterId }), ...(evidence && { evidence }) };
-}
-
-function parseEvidence(json: string): Evidence | null {
-  try {
-    return evidenceSchema.parse(JSON.parse(json));
-  } catch {
-    return null;
-  }
 }

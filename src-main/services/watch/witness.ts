@@ -4,9 +4,10 @@
  */
 import { z } from 'zod';
 import type { RangeState, WatchEventView } from '#contract/watch/watch.ts';
-import { valueHash } from '#services/watch/history-evidence.ts';
+import { originSchema } from '../backups/origins.ts';
+import { valueHash } from './history-evidence.ts';
 
-export const witnessSchema = z.object({
+const witnessSchema = z.object({
   /** The number of keys, or null if it is unknown. */
   count: z.number().nullable(),
   /** The newest change, if it is known. The key is in base64, and a deletion has no hash. */
@@ -15,6 +16,16 @@ export const witnessSchema = z.object({
     .nullable(),
 });
 export type Witness = z.output<typeof witnessSchema>;
+
+/** The form in which a position file stores the witness. */
+const evidenceSchema = z.object({
+  /** The position and the key range that the witness describes. A user may change either. */
+  next: z.number(),
+  range: z.string(),
+  witness: witnessSchema,
+  origin: originSchema.optional(),
+});
+export type Evidence = z.output<typeof evidenceSchema>;
 
 export const NO_WITNESS: Witness = { count: null, last: null };
 
@@ -46,4 +57,13 @@ export function contradicts({ count, last }: Witness, state: RangeState): boolea
   if (state.newest !== null && state.newest.modRevision > last.revision) return true;
   if (last.valueHash === null) return state.witness !== null;
   return state.witness?.modRevision !== last.revision || state.witness.valueHash !== last.valueHash;
+}
+
+/** Returns null if the text is not valid evidence. */
+export function parseEvidence(json: string): Evidence | null {
+  try {
+    return evidenceSchema.parse(JSON.parse(json));
+  } catch {
+    return null;
+  }
 }

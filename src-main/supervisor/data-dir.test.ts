@@ -46,6 +46,13 @@ describe('data folder', () => {
     expect(await readdir(dir)).toContain('raftdeck.json');
   });
 
+  it('is rejected if it has a folder of backups that Raftdeck did not create', async () => {
+    const dir = await tempDir();
+    await mkdir(join(dir, 'backups', 'origins'), { recursive: true });
+    await writeFile(join(dir, 'backups', 'monday.db'), '');
+    await expect(prepareDataDir(dir, 'app')).rejects.toMatchObject({ code: 'DataDirForeign' });
+  });
+
   it('is accepted while another command is writing the marker', async () => {
     const dir = await tempDir();
     await writeFile(temporaryName(join(dir, 'raftdeck.json')), '');

@@ -44,7 +44,8 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
     return;
   }
   // Another command may be writing the marker right now, or may have been killed while it did.
-  if (names.some((name) => !SYSTEM_FILES.includes(name) && !isTemporaryName(name, MARKER_FILE))) {
+  const others = withoutSystemFiles(names).filter((name) => !isTemporaryName(name, MARKER_FILE));
+  if (others.length > 0 && !(kind === 'app' && (await hasOnlyBackupOrigins(dir, others)))) {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
       supervisorMessage('notDataDir', { dir, marker: MARKER_FILE }),
@@ -57,6 +58,17 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
   } catch (error) {
     throw unwritable(dir, error);
   }
+}
+
+function withoutSystemFiles(names: readonly string[]): string[] {
+  return names.filter((name) => !SYSTEM_FILES.includes(name));
+}
+
+/** `raftdeck backup --endpoints` writes backups/origins/ without opening the data folder, so it leaves no marker. */
+async function hasOnlyBackupOrigins(dir: string, names: readonly string[]): Promise<boolean> {
+  if (names.join() !== 'backups') return false;
+  const inside = await readdir(join(dir, 'backups')).catch(() => []);
+  return withoutSystemFiles(inside).join() === 'origins';
 }
 
 /** Node's recursive mkdir never returns if a parent folder rejects new entries, as /proc does. */

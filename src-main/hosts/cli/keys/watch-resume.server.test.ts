@@ -9,6 +9,8 @@ import { TestFront } from '#remote/testing/front.ts';
 import { type ClusterOptions, removeDir, TestCluster, tempDir } from '#test/support/cluster.ts';
 import { builtEtcd } from '#test/support/etcd-versions.mjs';
 import { inFull } from '#test/support/full.ts';
+import { builtSqliteKine } from '#test/support/kine.mjs';
+import { TestKine } from '#test/support/kine-server.ts';
 import { programPath } from '#test/support/programs/find.mjs';
 import { run } from '../main.ts';
 import { signalForLaterCommands } from '../testing/signal.ts';
@@ -191,6 +193,23 @@ describe.skipIf(!hasEtcd)('keys watch --resume', () => {
       expect((await running.stop()).code).toBe(0);
     }
   });
+});
+
+it.skipIf(!builtSqliteKine())('resumes on kine without a false alarm', inFull, async () => {
+  const { watch } = await scene({});
+  const kine = await TestKine.start();
+  onTestFinished(() => kine.dispose());
+  for (const key of ['/app/1', '/app/2']) {
+    const running = watch([], kine.url);
+    await running.opens();
+    await kine.create([[key, 'v']]);
+    await running.prints(key);
+    await kine.create([[`/other${key}`, 'v']]);
+    expect(await running.stop()).toMatchObject({
+      code: 0,
+      stderr: expect.not.stringContaining('Warning'),
+    });
+  }
 });
 
 describe.skipIf(process.platform === 'win32')('keys watch -- PROGRAM', () => {

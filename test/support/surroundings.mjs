@@ -48,5 +48,7 @@ export function surroundings({ inMemory = false } = {}) {
     NODE_EXTRA_CA_CERTS: undefined,
     REGISTRY_CA_CERTS,
     ...go,
+    // A top-level bash whose stdin is a socket, as Node's pipes are, would run the user's ~/.bashrc.
+    SHLVL: '1',
   };
 }

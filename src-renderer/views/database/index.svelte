@@ -1,7 +1,7 @@
 <script lang="ts">
-import CallError from '#components/CallError.svelte';
 import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
+import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import Select from '#components/controls/Select.svelte';
 import EmptyState from '#components/EmptyState.svelte';

@@ -102,17 +102,27 @@ export const remoteMessage = defineMessages('remote', {
     en: 'the root user and its root role cannot be removed while authentication is enabled',
     zh: '启用身份认证时，不能移除 root 用户及其 root 角色',
   },
+  leaseExists: { en: 'this lease already exists', zh: '该租约已存在' },
+  leaseExistsHint: {
+    en: 'Choose another ID, or let the server choose one.',
+    zh: '请换一个 ID，或让服务器分配。',
+  },
   wrongPassword: {
     en: 'the cluster rejected this user name or password',
     zh: '集群拒绝了该用户名或密码',
   },
   wrongPasswordHint: {
-    en: 'Check the user name and password. You can log in as another user under Users and roles.',
-    zh: '请检查用户名和密码。可以在“用户与角色”中以其他用户身份登录。',
+    en: 'Check the user name and password.',
+    zh: '请检查用户名和密码。',
+  },
+  // The past tense keeps this message true in a form that stays open after the login.
+  notLoggedIn: {
+    en: 'the request was rejected because no user was logged in (user name is empty)',
+    zh: '请求被拒绝，因为当时没有用户登录（user name is empty）',
   },
   loginRequiredHint: {
-    en: 'This cluster requires a user name and password. Log in under Users and roles.',
-    zh: '此集群需要用户名和密码。请在“用户与角色”中登录。',
+    en: 'Log in with a user name and password, then try again.',
+    zh: '请使用用户名和密码登录，然后重试。',
   },
   permissionDenied: {
     en: 'permission denied: this user has no role that allows it',

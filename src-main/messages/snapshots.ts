@@ -31,6 +31,7 @@ export const snapshotsMessage = defineMessages('snapshots', {
     en: 'Copy the file again, or use "Open snapshot" or raftdeck open to recover the keys that are readable.',
     zh: '请重新复制该文件，或使用“打开快照”或 raftdeck open 找回仍可读取的键。',
   },
+  noSuchFile: { en: 'there is no such file', zh: '文件不存在' },
   busy: {
     en: 'cannot read {path}, because a running member keeps rewriting it',
     zh: '无法读取 {path}，因为运行中的成员在不断改写它',

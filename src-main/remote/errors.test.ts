@@ -165,6 +165,16 @@ describe('toRemoteError', () => {
     expect(error.message).not.toMatch(/^etcdserver|Last error/);
   });
 
+  it.each([
+    ['user name is empty', /no user was logged in/, /^Log in with/],
+    ['lease already exists', /^this lease already exists/, /another ID/],
+  ])('explains "%s" and gives the next step', (details, message, hint) => {
+    const rejection = serviceError(GrpcStatus.FAILED_PRECONDITION, `etcdserver: ${details}`);
+    const error = toRemoteError(rejection, context);
+    expect(error.message).toMatch(message);
+    expect(error.hint).toMatch(hint);
+  });
+
   it('omits the timestamp that grpc-js adds to a connection error', () => {
     const details =
       'No connection established. Last error: Failed to connect (2026-12-26T04:55:50.398Z)';

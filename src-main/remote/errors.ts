@@ -200,7 +200,13 @@ const RULES: readonly Rule[] = [
     hint: remoteMessage('corruptHint'),
   },
   { details: /requested lease not found/, code: 'NotFound', outcome: 'refused' },
-  { details: /lease already exists/, code: 'AlreadyExists', outcome: 'refused' },
+  {
+    details: /lease already exists/,
+    code: 'AlreadyExists',
+    outcome: 'refused',
+    message: () => remoteMessage('leaseExists'),
+    hint: remoteMessage('leaseExistsHint'),
+  },
   { details: /too large lease TTL/, code: 'InvalidArgument', outcome: 'refused' },
   {
     details: /invalid auth management/,
@@ -216,7 +222,14 @@ const RULES: readonly Rule[] = [
     hint: remoteMessage('wrongPasswordHint'),
   },
   {
-    details: /user name is empty|authentication failed|invalid auth token|auth.*not enabled/,
+    details: /user name is empty/,
+    code: 'Unauthenticated',
+    outcome: 'refused',
+    message: () => remoteMessage('notLoggedIn'),
+    hint: remoteMessage('loginRequiredHint'),
+  },
+  {
+    details: /authentication failed|invalid auth token|auth.*not enabled/,
     code: 'Unauthenticated',
     outcome: 'refused',
     hint: remoteMessage('loginRequiredHint'),

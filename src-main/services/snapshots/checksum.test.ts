@@ -45,5 +45,6 @@ describe('a snapshot file to restore', () => {
     await expect(openFile('db')).rejects.toMatchObject(wrong);
     const missing = openFile(join(dir, 'missing'));
     await expect(missing).rejects.toMatchObject({ code: 'NotFound' });
+    await expect(missing).rejects.toThrow(/^cannot read .+: there is no such file$/);
   });
 });

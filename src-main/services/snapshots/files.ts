@@ -36,7 +36,9 @@ export async function openFile(given: string): Promise<FileHandle> {
   if (!isAbsolute(path)) throw failure('InvalidArgument', clustersMessage('notAbsolute', { path }));
   // Without O_NONBLOCK, opening a named pipe would wait for a writer.
   const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0)).catch((error) => {
-    throw failure('NotFound', clustersMessage('cannotRead', { path, cause: errorMessage(error) }));
+    const isMissing = systemErrorCode(error) === 'ENOENT';
+    const cause = isMissing ? snapshotsMessage('noSuchFile') : errorMessage(error);
+    throw failure('NotFound', clustersMessage('cannotRead', { path, cause }));
   });
   const stats = await file.stat();
   if (stats.isFile()) return file;

@@ -85,6 +85,7 @@ const en = {
   reviewLabel: 'Changes to save',
   reviewFirst: 'Review before every save',
   reviewNothing: 'No changes.',
+  reviewOnlyEndings: 'Only line endings change',
   restoredDrafts: { one: 'Restored 1 unsaved change.', other: 'Restored {n} unsaved changes.' },
 
   mergeTitle: 'Someone else changed this key',
@@ -272,6 +273,7 @@ const zh: Translation<typeof en> = {
   reviewLabel: '待保存的改动',
   reviewFirst: '每次保存前核对',
   reviewNothing: '没有改动。',
+  reviewOnlyEndings: '仅换行符有改动',
   restoredDrafts: '已恢复 {n} 项未保存的更改。',
 
   mergeTitle: '这个键已被他人修改',

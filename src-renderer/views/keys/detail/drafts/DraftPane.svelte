@@ -82,8 +82,9 @@ const problem = $derived.by(() => {
 });
 const hint = $derived.by(() => {
   if (draft.note === 'formatRefused') return w('formatRefused');
-  // Mixed line endings have their own explanation.
-  if (draft.note === 'cannotShow' && !draft.hasMixedLines) return viewMessages('cannotShow');
+  // Mixed line endings and other encodings have their own explanations.
+  const isExplained = draft.hasMixedLines || draft.hasOtherEncoding;
+  if (draft.note === 'cannotShow' && !isExplained) return viewMessages('cannotShow');
   if (draft.hasSecrets) return w('secretNotKept');
   if (draft.isTooLargeToStore) return w('notKept');
   return null;
@@ -150,7 +151,11 @@ export function focus(): void {
 {#if isReview && change !== null}
   <div class="modes">
     <span class="med" role="status" data-testid="review-count">
-      {changedCount === 0 && !draft.changesLineEndings ? w('reviewNothing') : w('changedLines', { n: changedCount })}
+      {#if changedCount > 0}
+        {w('changedLines', { n: changedCount })}
+      {:else}
+        {w(draft.changesLineEndings ? 'reviewOnlyEndings' : 'reviewNothing')}
+      {/if}
     </span>
     <span class="t-put">+{change.added}</span>
     <span class="t-danger">−{change.removed}</span>
@@ -187,6 +192,9 @@ export function focus(): void {
   </p>
   {#if hint !== null}
     <p class="under sm dim" role="status" data-testid="draft-hint">{hint}</p>
+  {/if}
+  {#if draft.hasOtherEncoding}
+    <p class="under sm dim" role="status" data-testid="draft-encoding">{viewMessages('otherEncoding')}</p>
   {/if}
   {#if draft.hasMixedLines}
     <div class="under mixed sm dim" data-testid="draft-mixed">

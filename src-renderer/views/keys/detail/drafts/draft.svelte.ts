@@ -168,11 +168,18 @@ export class Draft {
     return values.some((value) => value !== undefined && isSensitive(key, value));
   });
   readonly #baseLineEnding: LineEnding = $derived(inspectContent(this.baseValue).lineEnding);
+  readonly #isBaseInOtherEncoding: boolean = $derived(
+    ['gbk', 'latin1', 'utf16'].includes(inspectContent(this.baseValue).best),
+  );
   /** Whether the bytes, which are edited as hex or base64, are text with mixed line endings. */
   readonly hasMixedLines: boolean = $derived(
     !isLanguage(this.mode) &&
       this.bytes.ok &&
       inspectContent(this.bytes.bytes).lineEnding === 'mixed',
+  );
+  /** Whether the base value is text in another encoding than UTF-8, which is edited as hex or base64. */
+  readonly hasOtherEncoding: boolean = $derived(
+    !isLanguage(this.mode) && this.#isBaseInOtherEncoding,
   );
   /** Whether a save replaces the line endings of the base value, which a diff of lines does not show. */
   readonly changesLineEndings: boolean = $derived(

@@ -1,0 +1,53 @@
+import { flushSync } from 'svelte';
+import { expect, test } from 'vitest';
+import { utf8Encode } from '#lib/bytes.ts';
+import { renderInApp } from '#testing/app.ts';
+import DraftPane from './DraftPane.svelte';
+import { Draft } from './draft.svelte.ts';
+
+function edit(value: Uint8Array) {
+  const draft = new Draft({ key: utf8Encode('/k'), value, modRevision: 1 });
+  const ignore = () => {};
+  const rendered = renderInApp(DraftPane, {
+    draft,
+    isBegun: false,
+    reach: { endpoints: ['http://127.0.0.1:2379'] },
+    refusal: null,
+    newerRevision: null,
+    hasOtherChanges: false,
+    wrap: true,
+    reviewFirst: true,
+    onreviewfirst: ignore,
+    oncompare: ignore,
+    onsave: ignore,
+    ondiscard: ignore,
+    onback: ignore,
+  });
+  return { draft, ...rendered };
+}
+
+test.each([
+  ['GBK', Buffer.from('636974793db1b1bea9cad0', 'hex')],
+  ['Latin-1', Buffer.from('owner=Müller Straße', 'latin1')],
+  ['UTF-16', Buffer.from('\ufeffcity=北京', 'utf16le')],
+])('the editor explains why %s text is edited as hex', async (_, value) => {
+  const { draft, find, view } = edit(value);
+  expect((await find('draft-encoding')).textContent).toContain('not UTF-8');
+  draft.setMode('text');
+  flushSync();
+  expect(view.textContent).not.toContain('cannot be shown as text');
+});
+
+test('the editor does not call binary data text', async () => {
+  const { draft, find, view } = edit(Uint8Array.of(0, 255, 254, 1));
+  draft.setMode('text');
+  expect((await find('draft-hint')).textContent).toContain('cannot be shown as text');
+  expect(view.textContent).not.toContain('not UTF-8');
+});
+
+test('the review names a change of only the line endings', async () => {
+  const { draft, find } = edit(utf8Encode('a=1\r\nb=2\n'));
+  draft.editAsText('lf');
+  draft.stage = 'review';
+  expect((await find('review-count')).textContent).toContain('Only line endings change');
+});

@@ -15,6 +15,7 @@ import FindUsageStep from './FindUsageStep.svelte';
 import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';
 import {
+  fullLearners,
   overQuota,
   type RecoveryStep,
   remainingShare,
@@ -58,6 +59,7 @@ const w = useMessages(storageMessages);
 const current = $derived(steps.findIndex((step) => step.state === 'next') + 1);
 const waiting = $derived(toDefragment(view, model.facts));
 const away = $derived(unreachableMembers(view, model.facts));
+const learners = $derived(fullLearners(view));
 const over = $derived(overQuota(view));
 /** Set if the database is still nearly full although only the alarm is left. */
 const tightShare = $derived(current === steps.length ? remainingShare(view) : null);
@@ -81,7 +83,8 @@ const texts = $derived<Record<StepId, string>>({
   defragment: joinSentences(
     ...(waiting.length > 0 ? [w('stepDefragText', { names: waiting.join(', '), size })] : []),
     ...(away.length > 0 ? [w('stepDefragAway', { names: away.join(', ') })] : []),
-    ...(waiting.length + away.length === 0 ? [w('stepDefragDone')] : []),
+    ...(learners.length > 0 ? [w('stepDefragLearners', { names: learners.join(', ') })] : []),
+    ...(waiting.length + away.length + learners.length === 0 ? [w('stepDefragDone')] : []),
   ),
   disarm: joinSentences(
     tightShare === null

@@ -186,6 +186,8 @@ const en = {
     'Shrinks the database file of {names}. Each member needs up to {size} of free disk space for the new file.',
   stepDefragAway:
     'Raftdeck cannot reach {names}. Defragment each one on its host, or the alarm will return.',
+  stepDefragLearners:
+    'A running learner cannot be defragmented. Remove {names}, or stop each one and run etcdutl defrag on its data folder.',
   stepDefragThere: 'Mark as done',
   stepDefragDone: 'No member is left to defragment.',
   stepDefragDo: 'Defragment…',
@@ -375,6 +377,8 @@ const zh: Translation<typeof en> = {
   stepDefrag: '碎片整理，先跟随者',
   stepDefragText: '缩小 {names} 的数据库文件。每个成员最多需要 {size} 空闲磁盘空间用于新文件。',
   stepDefragAway: 'Raftdeck 无法连接 {names}。请在各自的主机上进行碎片整理，否则告警会再次出现。',
+  stepDefragLearners:
+    '运行中的学习者无法进行碎片整理。请移除 {names}，或逐个停止后对其数据目录运行 etcdutl defrag。',
   stepDefragThere: '标记为已完成',
   stepDefragDone: '没有需要碎片整理的成员了。',
   stepDefragDo: '碎片整理…',

@@ -50,6 +50,13 @@ export function toDefragment(view: StorageView, facts: RecoveryFacts): string[] 
     .map((m) => m.name);
 }
 
+/** Returns the learners that are nearly full, which etcd cannot defragment while they run. */
+export function fullLearners({ members }: StorageView): string[] {
+  return members
+    .filter((m) => m.role === 'learner' && (fullnessOf(m) ?? 0) >= WARN_SHARE)
+    .map((m) => m.name);
+}
+
 /** Returns the unreachable members, which are presumably full too but cannot be defragmented from here. */
 export function unreachableMembers(view: StorageView, facts: RecoveryFacts): string[] {
   if (facts.isDoneElsewhere) return [];

@@ -8,6 +8,7 @@ import { isQuotaVisible } from './growth.ts';
 import { outliers } from './outliers.ts';
 import { forecastLimitBytes, fullest, gauges, levelOf } from './quota.ts';
 import {
+  fullLearners,
   overQuota,
   recoverySteps,
   remainingShare,
@@ -204,6 +205,16 @@ describe('NOSPACE recovery', () => {
     const freed = { ...mixed, members: [member('a', 8, 8), member('b', 150, 8, 2_000)] };
     expect(states(90, ['id-a'], freed)).toEqual(['done', 'done', 'done', 'next']);
     expect(remainingShare(freed)).toBeNull();
+  });
+
+  test('names a full learner apart from the members that can be defragmented', () => {
+    const learner = (name: string, size: number) => ({
+      ...member(name, size),
+      role: 'learner' as const,
+    });
+    const members = [member('a', 100), learner('b', 100), learner('c', 8)];
+    expect(toDefragment({ ...full, members }, facts(90, []))).toEqual(['a']);
+    expect(fullLearners({ ...full, members })).toEqual(['b']);
   });
 
   test('offers no disarm command if it would also clear a CORRUPT alarm', () => {

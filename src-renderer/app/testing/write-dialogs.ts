@@ -410,7 +410,7 @@ const CLUSTER_DIALOGS: readonly WriteDialogCase[] = [
   {
     file: 'views/storage/RestoreDialog.svelte',
     request: 'clusters.createLocal',
-    report: 'Restoring the snapshot',
+    report: 'Restoring a snapshot as a new cluster',
     submit(fake) {
       const props = { ...common, client: fake.client, clusterName: 'dev' };
       return submitted(renderInApp(RestoreSnapshotDialog, props), 'restore-submit', {

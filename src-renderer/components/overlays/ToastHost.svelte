@@ -91,6 +91,7 @@ $effect(() =>
   }
   .text {
     min-width: 0;
+    padding-block: var(--s-1);
     overflow-wrap: anywhere;
   }
   .warning {

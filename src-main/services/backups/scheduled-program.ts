@@ -14,7 +14,7 @@ const TEMPORARY =
 export const LAUNCHER_NODE = 'RAFTDECK_LAUNCHER_NODE';
 
 interface Runtime extends Pick<NodeJS.Process, 'execPath' | 'platform' | 'env'> {
-  versions: { electron?: string | undefined };
+  versions: NodeJS.Dict<string>;
 }
 
 /** Returns the words that start the command line, or null if its files may be gone later. `root` has package.json. */

@@ -164,8 +164,10 @@ function onmousedown(event: MouseEvent): void {
     padding: var(--s-4) var(--s-5) var(--s-3);
     flex: none;
   }
+  /* The title and the subject share the width equally only if both are long. */
   .top {
-    display: flex;
+    display: grid;
+    grid-auto-flow: column;
     align-items: flex-start;
     justify-content: space-between;
     gap: var(--s-4);
@@ -174,8 +176,7 @@ function onmousedown(event: MouseEvent): void {
     display: flex;
     align-items: center;
     gap: var(--s-1);
-    flex: none;
-    max-width: 50%;
+    min-width: 0;
   }
   h2 {
     font-size: var(--text-lg);

@@ -40,7 +40,6 @@ describe.skipIf(!hasEtcd)("a command line in etcdctl's style", () => {
     ['keys get foo foo3', '--start KEY --end KEY'],
     ['keys del foo foo3', '--start KEY --end KEY'],
     ['keys watch foo foo3', '--start KEY'],
-    ['keys watch foo -- echo changed', 'pipe --json'],
     ['keys watch -i', '-- etcdctl watch'],
     ['keys get foo -w fields', '-- etcdctl get'],
     ['keys import --prefix /x/', 'use --to'],

@@ -43,7 +43,7 @@ it.each(['50%off', 'x%41', 'a@b:c/ü'])(
 );
 
 /** Returns whether the member reports a leader at a metrics address behind a tunnel. */
-async function scrapeLeader(via: Via, address: string): Promise<number | null | undefined> {
+async function scrapeLeader(via: Via, address: string): Promise<number | null> {
   const ssh = new Ssh();
   const input = { endpoints: ['etcd.inside:2379'], via, metricsEndpoints: [address] };
   const access = new Access(accessSettings(input, {}, ssh));
@@ -100,7 +100,7 @@ describe.skipIf(!hasSshd)('the connection test through SSH', inFull, () => {
   it('reads a metrics address on the loopback interface of the SSH host', async () => {
     configure('');
     expect(await scrapeLeader({ kind: 'ssh', host: 'bastion' }, node.address)).toBe(1);
-    expect(await scrapeLeader({ kind: 'ssh', host: 'restricted' }, node.address)).toBeUndefined();
+    await expect(scrapeLeader({ kind: 'ssh', host: 'restricted' }, node.address)).rejects.toThrow();
   });
 
   it('reports a closed port, with and without TLS', async () => {

@@ -39,6 +39,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
+          - { part: browser, minutes: 60 }
           - { part: database, minutes: 35 }
           - { part: commands, minutes: 40 }
           - { part: services, minutes: 35 }
@@ -46,7 +47,6 @@ jobs:
           - { part: matrix, minutes: 35 }
           - { part: incidents, minutes: 45 }
           - { part: robustness, minutes: 40 }
-          - { part: browser, minutes: 60 }
           - { part: unit, minutes: 30 }
           - { part: kills, minutes: 30 }
     runs-on: ubuntu-24.04

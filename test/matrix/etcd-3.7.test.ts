@@ -1,3 +1,3 @@
-import { EVERY_TOPOLOGY, matrixOf } from './matrix.ts';
+import { matrixOf, SERVER_TOPOLOGIES } from './matrix.ts';
 
-matrixOf('3.7.4', ['root'], EVERY_TOPOLOGY);
+matrixOf('3.7.4', ['root'], SERVER_TOPOLOGIES);

@@ -11,9 +11,6 @@ import { TOPOLOGIES, type TopologyName } from './topologies.ts';
 
 const CHECKS: readonly Check[] = [...KEY_CHECKS, ...CLUSTER_CHECKS];
 
-/** For the newest etcd. Older versions need only the setups in which src-main/remote/etcd-facts.ts says they differ. */
-export const EVERY_TOPOLOGY = Object.keys(TOPOLOGIES) as TopologyName[];
-
 /** The setups that depend on the server's behavior rather than the network's. */
 export const SERVER_TOPOLOGIES: readonly TopologyName[] = [
   'direct',
@@ -23,6 +20,11 @@ export const SERVER_TOPOLOGIES: readonly TopologyName[] = [
   'learner',
   'restored',
 ];
+
+/** All other setups, for the newest etcd. Older versions need only those in which src-main/remote/etcd-facts.ts says they differ. */
+export const NETWORK_TOPOLOGIES: readonly TopologyName[] = (
+  Object.keys(TOPOLOGIES) as TopologyName[]
+).filter((topology) => !SERVER_TOPOLOGIES.includes(topology));
 
 /** Versions built since the last `npm test`, which therefore did not test them. */
 const NEW_ETCDS = process.env.NEW_ETCDS?.split(',') ?? [];

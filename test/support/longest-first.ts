@@ -1,15 +1,32 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** The gate's slowest files. If one started late, the other workers would be idle at the end. */
+/** The slowest files of the gate and of each part of `test:all`. If one started late, the other workers would be idle at the end. */
 const LONGEST = [
   // The matrix files are adjacent, because a worker that switches projects reloads the app.
   '/test/matrix/raftdeck.test.ts',
   '/test/matrix/etcd-3.7.test.ts',
+  '/test/matrix/etcd-3.7-network.test.ts',
+  '/test/matrix/etcd-installed.test.ts',
+  '/test/matrix/etcd-3.5.4.test.ts',
+  '/test/releases/transcripts/replay.test.ts',
   '/test/app/npm-package.test.ts',
   '/test/releases/data.test.ts',
   '/test/app/clusters.test.ts',
   '/src-main/remote/connection.server.test.ts',
   '/src-main/hosts/cli/keys/keys.server.test.ts',
+  '/test/app/killed.test.ts',
+  '/test/app/backup.test.ts',
+  '/src-main/services/storage/usage.server.test.ts',
+  '/src-main/services/kubernetes/recovery.server.test.ts',
+  '/src-main/services/keys/history/deletion-replay.server.test.ts',
+  '/test/claims/claims.test.ts',
+  '/test/compat/v2-cluster.test.ts',
+  '/test/incidents/fault-lab.test.ts',
+  '/test/incidents/access.test.ts',
+  '/test/robustness/history.test.ts',
+  '/test/robustness/scenarios.test.ts',
+  '/test/robustness/quota.test.ts',
+  '/test/robustness/many-keys.test.ts',
 ];
 
 /** Starts the slowest files first, and keeps Vitest's order for the others. */

@@ -6,6 +6,7 @@ import { secondTierFiles } from './second-tier-files.mjs';
 
 /** parts.d.mts describes the fields. */
 export const PARTS = {
+  browser: { paths: /^test\/e2e\//, workers: 3 },
   database: {
     paths: /^src-main\/(node|services)\/database\/|^test\/(app|robustness)\/database-/,
     workers: 4,
@@ -14,12 +15,11 @@ export const PARTS = {
     paths: /^src-main\/hosts\/.*\.server\.test|^test\/(app|packages|releases)\//,
     workers: 4,
   },
-  services: { paths: /\.server\.test\.ts$/, workers: 4 },
+  services: { paths: /\.server\.test\.ts$/, workers: 5 },
   compat: { paths: /^test\/(compat|claims)\//, workers: 5 },
   matrix: { paths: /^test\/matrix\//, workers: 5 },
-  incidents: { paths: /^test\/incidents\//, workers: 6 },
+  incidents: { paths: /^test\/incidents\//, workers: 5 },
   robustness: { paths: /^test\/robustness\//, workers: 4 },
-  browser: { paths: /^test\/e2e\//, workers: 3 },
   unit: { paths: /\.test\.ts$/, workers: 3 },
   kills: {
     repeats: [

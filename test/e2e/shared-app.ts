@@ -106,7 +106,10 @@ export class SharedApp {
       });
       for (const { id: clusterId } of await app.call('clusters.list', {})) {
         if (clusterId === dev.clusterId) continue;
-        await app.call('clusters.remove', { clusterId, deleteData: true });
+        // A removal that the test's last click started may have finished since the list was read.
+        await app.call('clusters.remove', { clusterId, deleteData: true }).catch((error) => {
+          if (error.code !== 'NotFound') throw error;
+        });
       }
       await app.follow('workspace.follow', {}, async (entries) => {
         for (const entry of entries) await app.call('workspace.set', { ...entry, value: null });

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
+import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import { connectToApp } from '#hosts/control/client.ts';
 import { ClusterRegistry } from '#supervisor/registry.ts';
 import { freeBasePort, removeDir, tempDir } from '../support/cluster.ts';
@@ -112,7 +113,11 @@ export class SharedApp {
         });
       }
       await app.follow('workspace.follow', {}, async (entries) => {
-        for (const entry of entries) await app.call('workspace.set', { ...entry, value: null });
+        // The other entries belong to a cluster whose removal is still running, and go with it.
+        const isKept = (id: string) => id === dev.clusterId || id === SHARED_WORKSPACE;
+        for (const entry of entries.filter(({ clusterId }) => isKept(clusterId))) {
+          await app.call('workspace.set', { ...entry, value: null });
+        }
         return true;
       });
       app.confirm = 'dev';

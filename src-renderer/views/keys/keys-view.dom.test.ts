@@ -4,6 +4,7 @@ import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
+import { unowned } from '#lib/unowned.svelte.ts';
 import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { editorViewIn, pressCtrl } from './detail/testing/editor-view.ts';
@@ -165,3 +166,37 @@ test.each(['Conflict', 'NoSpace'] as const)(
     expect(app.toasts.current?.text).toContain('Saving the key (/port) in dev failed.');
   },
 );
+
+/** Mounts the view without waiting for its first responses. */
+function mounted(fake: FakeClient, params: Record<string, string>) {
+  const cluster = summary();
+  const app = fakeApp({ cluster });
+  const keep = app.keep;
+  // As the shell does, keep the model's own derived state alive.
+  const kept = vi.spyOn(app, 'keep').mockImplementation((clusterId, name, make) => {
+    let state: ReturnType<typeof make> | undefined;
+    unowned(() => (state = keep(clusterId, name, make)));
+    return state as ReturnType<typeof make>;
+  });
+  const props = { cluster, overview: null, client: fake.client, params };
+  const { close } = renderInApp(KeysView, props, app);
+  const model: KeysModel = kept.mock.results[0]?.value.model;
+  return { app, model, close };
+}
+
+test('a draft that was begun while its key was loading follows its text after the view is left', async () => {
+  const fake = new FakeClient();
+  const stored = { value: utf8Encode('8080'), valueBytes: 4, lease: null, leaseTtl: null };
+  const revisions = { createRevision: 6, modRevision: 7, version: 2, revision: 9 };
+  fake.answer('keys.get', ({ key }) => ({ ...stored, ...revisions, key }));
+  const { app, model, close } = mounted(fake, { key: '/port' });
+  expect(model.browser.opened.detail).toBeNull();
+  flushSync(() => app.shortcuts.run('e'));
+  const draft = await until(() => model.browser.editor.drafts[0] ?? null);
+  draft.type('6000');
+  expect(draft.isChanged).toBe(true);
+  close();
+  await settled();
+  draft.type('6500');
+  expect(draft.bytes).toEqual({ ok: true, bytes: utf8Encode('6500') });
+});

@@ -19,6 +19,7 @@ import { type PaletteAction, registerAll, useApp, useMessages } from '#lib/conte
 import { isFocusLost } from '#lib/lost-focus.ts';
 import { reveal } from '#lib/reveal.ts';
 import { undoAction } from '#lib/undo-edit.ts';
+import { unowned } from '#lib/unowned.svelte.ts';
 import { keyChangesMessages } from '../changes/messages.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
@@ -122,7 +123,7 @@ const historyRevision = $derived.by(() => {
 
 $effect(() => void decoding.load());
 $effect(() => {
-  if (detail !== null && !decoding.isPending && model.isAwaited(detail)) untrack(edit);
+  if (detail !== null && !decoding.isPending && model.isAwaited(detail)) unowned(edit);
 });
 // An editor without changes must not keep a Secret visible after the user has opened another key.
 $effect(() => {

@@ -9,6 +9,7 @@ import { inFull } from '#test/support/full.ts';
 import { runInProcess } from './testing/in-process.ts';
 
 const QUOTA_BYTES = 16 * 1024 ** 2;
+const LEARNER_QUOTA_BYTES = QUOTA_BYTES / 2;
 
 describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
   it('keeps the alarm while a learner is full or unreachable, until it is removed', async () => {
@@ -24,7 +25,10 @@ describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
       for (;;) await put();
     };
     await expect(fill()).rejects.toThrow('database space exceeded');
-    const isFull = async () => (await learner.client.status()).dbSize >= QUOTA_BYTES;
+    // etcd raises the alarm for a put that would not fit, so a file may end just below the quota.
+    await learner.kill();
+    await learner.start('--quota-backend-bytes', String(LEARNER_QUOTA_BYTES));
+    const isFull = async () => (await learner.client.status()).dbSize >= LEARNER_QUOTA_BYTES;
     await until('the learner is full', isFull);
     const memberId = (await learner.client.status()).header?.memberId ?? 0n;
     const target = ['--endpoints', voter.address, '--data-dir', await tempDir()];

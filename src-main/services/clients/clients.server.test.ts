@@ -113,7 +113,8 @@ describe.each([
       const profile = { name: engine, endpoints: cluster.endpoints };
       clusterId = (await client.call('clusters.addRemote', profile)).id;
       // A node on a database is known only by its address until it has registered.
-      const isNamed = ({ nodes }: ClusterOverview) => nodes.every(({ name }) => /^m\d$/.test(name));
+      const isNamed = ({ nodes }: ClusterOverview) =>
+        nodes.filter(({ name }) => /^m\d$/.test(name)).length === cluster.endpoints.length;
       await client.overviewWhere(clusterId, isNamed, 'the nodes are named');
     });
     afterAll(() => cluster?.dispose());

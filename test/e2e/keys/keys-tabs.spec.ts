@@ -113,7 +113,10 @@ test(
       .commit();
     await page.getByTestId('changes-review').click();
     await page.getByTestId('changes-save').click();
-    await page.getByRole('button', { name: 'Merge…' }).first().click();
+    // The conflicts are read concurrently, so either key's button may appear first.
+    const merges = page.getByRole('button', { name: 'Merge…' });
+    await expect(merges).toHaveCount(2);
+    await merges.first().click();
     const result = page.getByTestId('merge-result');
     await expect(result).toHaveText('6000');
     await result.fill('6500');
@@ -157,7 +160,9 @@ test(
     await page.getByTestId('changes-split').click();
     await expect(page.getByTestId('toast')).toContainText(/130 changes .* 2 transactions/);
     expect(await client.getAll().count()).toBe(0);
-    await page.keyboard.press('o');
+    // An emptied list hands the focus to the search field, which would take the letter as text.
+    await expect(page.getByTestId('key-row')).toHaveCount(0);
+    await page.getByTestId('nav-keys').press('o');
     await expect(page.getByTestId('history-entry').first()).toContainText('and 129 more');
   },
 );

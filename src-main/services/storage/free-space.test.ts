@@ -12,7 +12,7 @@ const away = (why: 'unseen' | 'notStarted') => [{ name: 'n2', error: '', why }];
 /** Each case has the expected text with and without `requiresAll`; null if the alarm may be disarmed. */
 it.each<[string, Partial<StorageView>, RegExp | null, RegExp | null]>([
   ['a full voter', { members: [member('n1', 100, 100)] }, /n1 still.*delete keys/, /n1 still/],
-  ['a full learner', { members: [voter, member('spare', 112, 100)] }, /remove a1/, /etcdutl/],
+  ['a full learner', { members: [voter, member('spare', 112, 100)] }, /member ID a1/, /etcdutl/],
   ['a learner with free space', { members: [voter, member('spare', 99, 100)] }, null, null],
   [
     'a large learner of unknown quota',

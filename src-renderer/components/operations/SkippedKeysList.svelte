@@ -5,9 +5,9 @@ import type { LeftKey } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import CopyButton from '../controls/CopyButton.svelte';
+import KeyName from '../KeyName.svelte';
 import VirtualList from '../lists/VirtualList.svelte';
 import Notice from '../Notice.svelte';
-import TruncatedKey from '../TruncatedKey.svelte';
 import { keysBulkMessages } from './bulk-messages.ts';
 import { SkippedKeys } from './skipped-keys.svelte.ts';
 
@@ -54,7 +54,7 @@ function whyOf({ why, modRevision, expectModRevision }: LeftKey): string {
           {#if one !== undefined}
             {@const name = displayBytes(one.key)}
             <div class="row">
-              <span title={name}><TruncatedKey shown={name} above={nameAt(i - 1)} below={nameAt(i + 1)} /></span>
+              <span title={name}><KeyName shown={name} above={nameAt(i - 1)} below={nameAt(i + 1)} /></span>
               <span class="faint ell" title={whyOf(one)}>{whyOf(one)}</span>
             </div>
           {/if}

@@ -1,5 +1,5 @@
 <script lang="ts">
-import TruncatedKey from '#components/TruncatedKey.svelte';
+import KeyName from '#components/KeyName.svelte';
 import type { RequestRow } from '#contract/clients/rows.ts';
 import { clientText, resultText, spanText } from '#contract/clients/wording.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
@@ -26,7 +26,7 @@ const result = $derived(inLanguage(resultText(row.result), app.i18n.language));
   <span role="gridcell" class="ell">{row.method}</span>
   <span role="gridcell" class="ell" title={key}>
     {#if key !== null}
-      <TruncatedKey shown={key} />
+      <KeyName shown={key} />
     {:else if row.lease !== null}
       <span class="mono faint">{w('leaseId', { id: formatLeaseId(row.lease) })}</span>
     {/if}

@@ -2,10 +2,10 @@
 import { type Snippet, untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import { displayBytes, displayShort, displayText } from '#lib/bytes.ts';
 import { useMessages, useT } from '#lib/context.ts';
@@ -123,7 +123,7 @@ function close(): void {
       <div data-testid="apply-skipped">
         <p>{w('conflicts', { n: conflicts })}</p>
         <ul class="mono">
-          {#each conflictSample as { key } (key)}<li><TruncatedKey shown={displayBytes(key)} /></li>{/each}
+          {#each conflictSample as { key } (key)}<li><KeyName shown={displayBytes(key)} /></li>{/each}
           {#if conflicts > conflictSample.length}
             <li class="faint">{w('andMore', { n: conflicts - conflictSample.length })}</li>
           {/if}

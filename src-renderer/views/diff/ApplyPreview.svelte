@@ -1,7 +1,7 @@
 <script lang="ts">
 import Sign from '#components/changes/Sign.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
+import KeyName from '#components/KeyName.svelte';
 import type { SideName } from '#contract/diff/diff.ts';
 import type { DiffKind } from '#contract/diff/kinds.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -79,7 +79,7 @@ const sample = $derived(
         <li title={shown}>
           <Sign kind={SIGN_OF[effect]} />
           <span class="grow mono">
-            <TruncatedKey {shown} above={sample[i - 1]?.shown} below={sample[i + 1]?.shown} />
+            <KeyName {shown} above={sample[i - 1]?.shown} below={sample[i + 1]?.shown} />
           </span>
         </li>
       {/each}

@@ -4,8 +4,8 @@ import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Sign from '#components/changes/Sign.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
+import KeyName from '#components/KeyName.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { DiffEntry, DiffFolder } from '#contract/diff/diff.ts';
 import { folderOf } from '#contract/diff/kinds.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -113,7 +113,7 @@ function sizesOf({ left, right }: DiffEntry): string {
   <div class="cells folder" data-testid="diff-folder">
     <span role="gridcell" class="name" title={shown}>
       {@render mark(index, shown)}
-      <span class="grow mono med"><TruncatedKey {shown} /></span>
+      <span class="grow mono med"><KeyName {shown} /></span>
     </span>
     <span role="gridcell" class="end faint">{w('keys', { n: folder.keys })}</span>
   </div>
@@ -126,7 +126,7 @@ function sizesOf({ left, right }: DiffEntry): string {
       {@render mark(index, shown)}
       <Sign kind={entry.kind} label={wording.kinds[entry.kind]} />
       <span class="grow mono">
-        <TruncatedKey
+        <KeyName
           {shown}
           prefix={folderText(folderOf(entry.name))}
           above={keyText(result.rowAt(index - 1))}

@@ -2,9 +2,9 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
+import KeyName from '#components/KeyName.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { StoreProduct } from '#contract/clusters/store-address.ts';
 import type { SideName } from '#contract/diff/diff.ts';
 import { OBSTACLE_KINDS } from '#contract/diff/obstacles.ts';
@@ -69,7 +69,7 @@ const found = $derived(
       <details class="sm" data-testid="obstacle-{kind}">
         <summary><b class="med">{w(kind, { n: count })}</b> <span class="dim">{w(`${kind}Text`)}</span></summary>
         <ul class="mono">
-          {#each sample as key, i (i)}<li><TruncatedKey shown={displayBytes(key)} /></li>{/each}
+          {#each sample as key, i (i)}<li><KeyName shown={displayBytes(key)} /></li>{/each}
           {#if count > sample.length}<li class="faint">{viewMessages('andMore', { n: count - sample.length })}</li>{/if}
         </ul>
       </details>

@@ -3,7 +3,7 @@
 import Badge from '#components/Badge.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
+import KeyName from '#components/KeyName.svelte';
 import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type {
@@ -74,7 +74,7 @@ const columns: Columns<InventoryObject> = $derived([
 {#snippet keyCell(object: Listed, index: number)}
   {@const shown = keyOf(object)}
   <button type="button" class="link mono grow" title={shown} onclick={() => open(shown)}>
-    <TruncatedKey {shown} prefix={displayText(store)} above={names[index - 1]} below={names[index + 1]} />
+    <KeyName {shown} prefix={displayText(store)} above={names[index - 1]} below={names[index + 1]} />
   </button>
   {#if 'count' in object && object.count === 0}<Badge>{w('deleted')}</Badge>{/if}
 {/snippet}

@@ -4,11 +4,11 @@ import { errorText } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
+import KeyName from '#components/KeyName.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
 import Drawer from '#components/overlays/Drawer.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useAccess } from '#lib/access.svelte.ts';
@@ -111,7 +111,7 @@ function openKey(index: number): void {
   {#snippet header()}
     <div class="who">
       {#if firstKey !== null}
-        <span class="name" title={firstKey}><TruncatedKey shown={firstKey} /></span>
+        <span class="name" title={firstKey}><KeyName shown={firstKey} /></span>
       {/if}
       <span class={['mono ell', firstKey === null ? 'name' : 'xs dim']} title={shownId}>{shownId}</span>
     </div>
@@ -195,7 +195,7 @@ function openKey(index: number): void {
           {#snippet row(index)}
             {@const shown = keyAt(index) ?? ''}
             <span class="key" title="{shown}&#10;{w('openInKeys')}">
-              <TruncatedKey {shown} above={keyAt(index - 1)} below={keyAt(index + 1)} />
+              <KeyName {shown} above={keyAt(index - 1)} below={keyAt(index + 1)} />
             </span>
           {/snippet}
         </VirtualList>

@@ -2,8 +2,8 @@
 import Badge from '#components/Badge.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Meter from '#components/Meter.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -72,7 +72,7 @@ const isKept = $derived(item.row.keepAlive && !isGone);
   </span>
   <span role="gridcell" class="keys" title={firstKey ?? ''}>
     {#if firstKey !== null}
-      <TruncatedKey shown={firstKey} {above} {below} />
+      <KeyName shown={firstKey} {above} {below} />
       {#if keyCount !== null && keyCount > 1}
         <span class="faint more">{w('moreKeys', { n: keyCount - 1 })}</span>
       {/if}

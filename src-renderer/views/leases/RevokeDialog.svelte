@@ -3,10 +3,10 @@ import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
@@ -62,7 +62,7 @@ const columns: Columns<RevokePlan['sample'][number]> = $derived([
 </script>
 
 {#snippet keyCell({ key }: { key: Uint8Array }, index: number)}
-  <TruncatedKey shown={displayBytes(key)} above={names[index - 1]} below={names[index + 1]} />
+  <KeyName shown={displayBytes(key)} above={names[index - 1]} below={names[index + 1]} />
 {/snippet}
 
 <WriteDialog

@@ -2,11 +2,11 @@
 import Sign from '#components/changes/Sign.svelte';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
+import KeyName from '#components/KeyName.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle, outcomeVerb } from '#components/operations/operation-title.ts';
 import { writeMessages } from '#components/overlays/write-messages.ts';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyChange } from '#contract/history/history.ts';
@@ -150,7 +150,7 @@ function compare(to?: number): void {
   {#if one !== undefined}
     <div class="line key" title={nameAt(at)}>
       <Sign kind={SIGN_OF[one.kind]} label={w(one.kind)} />
-      <span class="grow mono"><TruncatedKey shown={displayBytes(one.key)} above={nameAt(at - 1)} below={nameAt(at + 1)} /></span>
+      <span class="grow mono"><KeyName shown={displayBytes(one.key)} above={nameAt(at - 1)} below={nameAt(at + 1)} /></span>
     </div>
   {/if}
 {/snippet}

@@ -2,10 +2,10 @@
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Sign from '#components/changes/Sign.svelte';
 import Icon from '#components/Icon.svelte';
+import KeyName from '#components/KeyName.svelte';
 import { keysOperationsMessages } from '#components/operations/messages.ts';
 import { operationTitle } from '#components/operations/operation-title.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatInteger, formatWhen } from '#lib/format.ts';
@@ -50,7 +50,7 @@ function firstKeyOf(other: HistoryRow | undefined): string | undefined {
   {/if}
   {#if first !== undefined && !isNamedByTitle}
     <span class="grow mono key">
-      <TruncatedKey shown={displayBytes(first.key)} above={firstKeyOf(above)} below={firstKeyOf(below)} />
+      <KeyName shown={displayBytes(first.key)} above={firstKeyOf(above)} below={firstKeyOf(below)} />
     </span>
   {/if}
 </span>

@@ -3,9 +3,9 @@ import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
+import KeyName from '#components/KeyName.svelte';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { outcomeVerb } from '#components/operations/operation-title.ts';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -76,7 +76,7 @@ const progressText = $derived.by(() => {
       <ul class="sample sm" data-testid="revert-sample">
         {#each check.sample as { key, isDeleted }, i (i)}
           <li title={names[i]}>
-            <span class="grow mono"><TruncatedKey shown={displayBytes(key)} above={names[i - 1]} below={names[i + 1]} /></span>
+            <span class="grow mono"><KeyName shown={displayBytes(key)} above={names[i - 1]} below={names[i + 1]} /></span>
             <span class={isDeleted ? 't-danger' : 'dim'}>{w(isDeleted ? 'willDelete' : 'willRestore')}</span>
           </li>
         {/each}

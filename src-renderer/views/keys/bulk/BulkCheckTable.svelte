@@ -1,6 +1,6 @@
 <script lang="ts">
+import KeyName from '#components/KeyName.svelte';
 import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { BulkCheck, BulkSample } from '#contract/keys/bulk.ts';
@@ -45,7 +45,7 @@ const columns: Columns<BulkSample> = $derived([
 
 {#snippet name(names: readonly string[], index: number)}
   {@const shown = names[index] ?? ''}
-  <div class="ell" title={shown}><TruncatedKey {shown} above={names[index - 1]} below={names[index + 1]} /></div>
+  <div class="ell" title={shown}><KeyName {shown} above={names[index - 1]} below={names[index + 1]} /></div>
 {/snippet}
 
 {#snippet source(_: BulkSample, index: number)}{@render name(keys, index)}{/snippet}

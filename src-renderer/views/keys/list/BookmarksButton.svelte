@@ -1,8 +1,8 @@
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Popover from '#components/overlays/Popover.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { KeyBookmarks } from './key-bookmarks.svelte.ts';
@@ -32,7 +32,7 @@ function choose(shown: string): void {
       {@const isStarred = bookmarks.isStarred(shown)}
       <li class:starred={isStarred}>
         <button type="button" class="key sm" title={shown} onclick={() => choose(shown)}>
-          <TruncatedKey {shown} above={keys[index - 1]} below={keys[index + 1]} />
+          <KeyName {shown} above={keys[index - 1]} below={keys[index + 1]} />
         </button>
         <IconButton
           icon="star"

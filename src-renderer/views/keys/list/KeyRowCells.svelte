@@ -1,7 +1,7 @@
 <script lang="ts">
 import type { ComponentProps } from 'svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
+import KeyName from '#components/KeyName.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
@@ -17,7 +17,7 @@ interface Props {
   model: KeysModel;
   /** The row as it was listed. */
   row: KeyRow;
-  name: ComponentProps<typeof TruncatedKey>;
+  name: ComponentProps<typeof KeyName>;
   columns: Columns;
   inValue: TextMatch | null;
   /** Whether this is the first match after the keys with the typed prefix. */
@@ -56,7 +56,7 @@ const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
     />
   </span>
   <span role="gridcell" class="key" title={text}>
-    <TruncatedKey {...name} />
+    <KeyName {...name} />
     <RowBadges {model} {row} />
   </span>
   {#if columns.value}

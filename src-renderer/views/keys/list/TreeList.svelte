@@ -4,8 +4,8 @@ import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
+import KeyName from '#components/KeyName.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -164,7 +164,7 @@ function depthOf(row: TreeRow): number {
 </script>
 
 {#snippet name(item: TreeRow, index: number)}
-  <TruncatedKey
+  <KeyName
     shown={nameOf(item)}
     prefix={item.parent.depth === 0 ? displayBytes(item.parent.prefix) : ''}
     above={siblingName(index - 1, item)}

@@ -2,8 +2,8 @@
 import { localize } from '#api/client.ts';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { plainPreview } from '#contract/values/preview.ts';
@@ -30,7 +30,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
 </script>
 
 {#snippet name(at: number)}
-  <span title={names[at]}><TruncatedKey shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></span>
+  <span title={names[at]}><KeyName shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></span>
 {/snippet}
 
 {#if check.faultCount > 0}

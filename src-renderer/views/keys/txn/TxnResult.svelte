@@ -1,8 +1,8 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
 import Badge from '#components/Badge.svelte';
+import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
 import ValuePreview from '#components/values/ValuePreview.svelte';
 import type { TxnResult } from '#contract/keys/txn.ts';
@@ -56,7 +56,7 @@ function summary(result: TxnResult): string {
         <li data-testid="txn-outcome">
           <div class="head">
             <span class="kind">{w(result.kind)}</span>
-            <span title={operation && displayBytes(operation.key)}>{#if operation}<TruncatedKey shown={displayBytes(operation.key)} />{/if}</span>
+            <span title={operation && displayBytes(operation.key)}>{#if operation}<KeyName shown={displayBytes(operation.key)} />{/if}</span>
             <span class="did">{summary(result)}</span>
           </div>
           {#if result.kind === 'get' && result.rows.length > 0}
@@ -64,7 +64,7 @@ function summary(result: TxnResult): string {
             <dl>
               {#each result.rows as row, at (names[at])}
                 <div>
-                  <dt title={names[at]}><TruncatedKey shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></dt>
+                  <dt title={names[at]}><KeyName shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></dt>
                   <dd class="rev">{row.modRevision}</dd>
                   <dd class="mono value">
                     {#if row.valueBytes > row.value.length}

@@ -1,8 +1,8 @@
 <script lang="ts">
 import Icon from '#components/Icon.svelte';
+import KeyName from '#components/KeyName.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatTtl } from '#lib/format.ts';
@@ -71,11 +71,11 @@ function expiry(lock: LockItem): string {
       {@const holder = contenderName(lock.holder, w)}
       <div class="columns" data-testid="lock-row">
         <span role="gridcell" title={lock.id}>
-          <TruncatedKey shown={lock.id} above={rows[index - 1]?.id} below={rows[index + 1]?.id} />
+          <KeyName shown={lock.id} above={rows[index - 1]?.id} below={rows[index + 1]?.id} />
         </span>
         <span role="gridcell" class="dim">{w(lock.kind)}</span>
         <span role="gridcell" class="ell" class:dim={holder.source === 'lease'} title={holder.text}>
-          <TruncatedKey shown={holder.source === 'lease' ? shortLease(lock) : holder.text} />
+          <KeyName shown={holder.source === 'lease' ? shortLease(lock) : holder.text} />
         </span>
         <span role="gridcell" class={['num left', lock.hasMissedRenewal ? 't-warn med' : 'dim']}>
           {#if lock.hasMissedRenewal}<Icon name="alert" size={12} />{/if}{expiry(lock)}

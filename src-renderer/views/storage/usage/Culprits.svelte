@@ -1,5 +1,5 @@
 <script lang="ts">
-import TruncatedKey from '#components/TruncatedKey.svelte';
+import KeyName from '#components/KeyName.svelte';
 import { retainedBytes, type UsageReport } from '#contract/storage/usage.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -23,7 +23,7 @@ const names = $derived(culprits.map(({ key }) => displayBytes(key)));
         type="button"
         title={shown}
         onclick={() => app.navigate('keys', { [entry.isFolder ? 'prefix' : 'key']: shown })}
-      ><TruncatedKey {shown} above={names[i - 1]} below={names[i + 1]} /></button>
+      ><KeyName {shown} above={names[i - 1]} below={names[i + 1]} /></button>
       <span class="dim">
         <b class="med">{formatBytes(retainedBytes(entry))}</b>
         {w(entry.isDeleted ? 'culpritDeleted' : 'culprit', {

@@ -1,7 +1,7 @@
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
+import KeyName from '#components/KeyName.svelte';
 import { formatRate } from '#components/plots/samples.ts';
-import TruncatedKey from '#components/TruncatedKey.svelte';
 import { type Column, type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import {
@@ -91,7 +91,7 @@ function rowAttributes(row: Row) {
   {#if 'key' in row}
     {@const shown = displayBytes(row.key)}
     <button type="button" class="link" title={shown} onclick={() => onopen(row)}>
-      <TruncatedKey {shown} prefix={displayBytes(report.prefix)} above={names[index - 1]} below={names[index + 1]} />
+      <KeyName {shown} prefix={displayBytes(report.prefix)} above={names[index - 1]} below={names[index + 1]} />
     </button>
     {#if row.isDeleted}<span class="faint">{w('deleted')}</span>{/if}
   {:else}

@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import TruncatedKey from '#components/TruncatedKey.svelte';
+import KeyName from '#components/KeyName.svelte';
 import ValuePreview from '#components/values/ValuePreview.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -34,7 +34,7 @@ const NO_VALUE = new Uint8Array();
   {/if}
   <span role="gridcell" class="num more">{formatInteger(event.modRevision)}</span>
   <span role="gridcell" class={isPut ? 'put' : 'del'}>{isPut ? w('put') : w('del')}</span>
-  <span role="gridcell" class="ell" title={key}><TruncatedKey shown={key} {prefix} {above} {below} /></span>
+  <span role="gridcell" class="ell" title={key}><KeyName shown={key} {prefix} {above} {below} /></span>
   <span role="gridcell" class="num faint more">
     {isPut ? formatBytes(event.value?.length ?? 0) : ''}
   </span>

@@ -1,4 +1,6 @@
 <script lang="ts">
+import { levelOf } from '#contract/storage/quota-warning.ts';
+
 interface Props {
   /** 0 to 1. */
   value: number;
@@ -18,9 +20,7 @@ const { value, label, valueText, tone = 'auto', width }: Props = $props();
 const share = $derived(
   Number.isFinite(value) ? Math.round(1_000 * Math.max(0, Math.min(1, value))) / 1_000 : 0,
 );
-const shown = $derived(
-  tone !== 'auto' ? tone : share >= 0.95 ? 'danger' : share >= 0.8 ? 'warn' : 'plain',
-);
+const shown = $derived(tone === 'auto' ? levelOf(value) : tone);
 </script>
 
 <div

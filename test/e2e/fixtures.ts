@@ -247,13 +247,16 @@ export async function runCode(
   language: Language,
   cwd?: string,
 ): Promise<string> {
-  const code = page.getByTestId(testid);
+  await page.getByTestId(`${testid}-show`).click();
+  const code = page.getByTestId(`${testid}-popover`);
   // `count()` does not wait.
   await expect(code).toBeVisible();
   const choice = code.getByRole('radio', { name: language });
   if ((await choice.count()) > 0) await choice.click();
   await code.getByRole('button').last().click();
   const text = await copied(page);
+  await page.keyboard.press('Escape');
+  await expect(code).toBeHidden();
   return language === 'TypeScript' ? asProgram(text, testid, cwd) : inShell(text, cwd);
 }
 

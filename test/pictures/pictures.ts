@@ -150,7 +150,7 @@ test('clients', async () => {
     await page.getByTestId('requests-prefix').fill('/shop/stock/lamp');
     const failures = page.locator('[data-testid=request-row][data-failed=true]');
     await failures.nth(4).click();
-    await expect(page.getByTestId('request-command')).toBeVisible();
+    await expect(page.getByTestId('request-command-show')).toBeVisible();
     await take('clients', 680);
   } finally {
     examples.stop();

@@ -1,39 +1,42 @@
-<!-- The `>_` button, which shows a command on request. -->
+<!-- The `>_` button, which shows the equivalent command of an action on request. -->
 <script lang="ts">
 import type { ShellText } from '#lib/code/command.ts';
 import { useT } from '#lib/context.ts';
-import Button from '../controls/Button.svelte';
 import IconButton from '../controls/IconButton.svelte';
 import Popover from '../overlays/Popover.svelte';
-import CommandLine from './CommandLine.svelte';
+import CommandPanel, { type CommandChoice } from './CommandPanel.svelte';
 
 interface Props {
-  command: ShellText;
-  /** Shown beside the icon, where the button stands alone. */
-  text?: string | undefined;
+  command?: ShellText | null | undefined;
+  typescript?: string | null | undefined;
+  /** Several actions behind one button, instead of `command`. It is read only while the popover is open. */
+  choices?: readonly CommandChoice[] | undefined;
+  /** The tooltip and the heading. Defaults to "Equivalent command". */
+  label?: string | undefined;
+  size?: 'md' | 'sm' | undefined;
   testid?: string | undefined;
 }
 
-const { command, text, testid = 'command' }: Props = $props();
+const { command, typescript, choices, label, size, testid = 'command' }: Props = $props();
 const t = useT();
 
 let anchor: HTMLButtonElement | undefined = $state();
 let open = $state(false);
-const label = $derived(text ?? t('common.sameAsCode'));
-const button = $derived({
-  icon: 'terminal',
-  haspopup: 'dialog',
-  expanded: open,
-  testid: `${testid}-show`,
-  onclick: () => (open = !open),
-} as const);
+const title = $derived(label ?? t('common.sameAsCode'));
 </script>
 
-{#if text === undefined}
-  <IconButton bind:element={anchor} {label} {...button} />
-{:else}
-  <Button bind:element={anchor} {...button}>{text}</Button>
+{#if command !== null || typescript}
+  <IconButton
+    bind:element={anchor}
+    icon="terminal"
+    label={title}
+    {size}
+    haspopup="dialog"
+    expanded={open}
+    testid="{testid}-show"
+    onclick={() => (open = !open)}
+  />
+  <Popover {open} {anchor} label={title} width="min(560px, 94vw)" testid="{testid}-popover" onclose={() => (open = false)}>
+    <CommandPanel {title} choices={choices ?? [{ label: title, command: command ?? null, typescript }]} {testid} />
+  </Popover>
 {/if}
-<Popover {open} {anchor} {label} width="min(560px, 94vw)" onclose={() => (open = false)}>
-  <CommandLine {command} {testid} />
-</Popover>

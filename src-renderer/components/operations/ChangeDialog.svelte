@@ -2,10 +2,11 @@
 import { onDestroy, type Snippet } from 'svelte';
 import { errorText } from '#api/client.ts';
 import type { KeyPlace } from '#contract/users/spans.ts';
+import type { ShellText } from '#lib/code/command.ts';
 import { type CommandPlace, undoCommand } from '#lib/code/raftdeck.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import ActionCode from '../commands/ActionCode.svelte';
+import CommandButton from '../commands/CommandButton.svelte';
 import Button from '../controls/Button.svelte';
 import Meter from '../Meter.svelte';
 import Notice from '../Notice.svelte';
@@ -34,6 +35,8 @@ interface Props {
   children: Snippet;
   /** The buttons next to Cancel. */
   actions: Snippet;
+  /** The equivalent of the checked change. */
+  command?: ShellText | null;
 }
 
 const {
@@ -50,6 +53,7 @@ const {
   onclose,
   children,
   actions,
+  command = null,
 }: Props = $props();
 const w = useMessages(keysBulkMessages);
 const { phase, isWriting, isOver } = $derived(run);
@@ -86,14 +90,6 @@ function submit(event: SubmitEvent): void {
         client={run.client}
         clusterId={run.clusterId}
       />
-      {#if run.undoAction === 'undo'}
-        <ActionCode
-          raftdeck={undoCommand(place, run.progress.id)}
-          label={w('undoAsCode')}
-          folded
-          testid="{name}-undo-code"
-        />
-      {/if}
     {/if}
     {#if run.error !== null && !run.isLost}
       {@const error = errorText(run.error)}
@@ -110,6 +106,11 @@ function submit(event: SubmitEvent): void {
       <Button testid="{name}-cancel" onclick={() => run.cancel()}>{w('cancelRun')}</Button>
       <Button testid="{name}-leave" onclick={onclose} kbd="Esc">{w('close')}</Button>
     {:else if isOver}
+      {#if run.undoAction === 'undo' && run.progress !== null}
+        <div class="grow">
+          <CommandButton command={undoCommand(place, run.progress.id)} label={w('undoAsCode')} testid="{name}-undo-code" />
+        </div>
+      {/if}
       {#if run.undoAction !== null}
         <Button icon="history" testid="{name}-undo" onclick={() => run.undo()}>
           {w(run.undoAction)}
@@ -117,6 +118,7 @@ function submit(event: SubmitEvent): void {
       {/if}
       <Button variant="primary" testid="{name}-close" onclick={onclose}>{w('close')}</Button>
     {:else}
+      <div class="grow"><CommandButton {command} testid="{name}-code" /></div>
       <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('cancel')}</Button></span>
       {@render actions()}
     {/if}

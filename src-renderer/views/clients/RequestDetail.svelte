@@ -1,6 +1,6 @@
 <script lang="ts">
 import { type ContractClient, errorText } from '#api/client.ts';
-import ActionCode from '#components/commands/ActionCode.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
 import FactStrip from '#components/FactStrip.svelte';
@@ -103,7 +103,7 @@ const facts = $derived([
           {w('commandMasked')}
           <RevealButton isRevealed={false} onchange={() => (revealed = row)} />
         {:else if command}
-          <ActionCode etcdctl={command} folded testid="request-command" />
+          <CommandButton {command} size="sm" testid="request-command" />
         {:else if request}
           {w('noCommand')}
         {/if}

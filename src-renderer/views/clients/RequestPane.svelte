@@ -128,7 +128,7 @@ function resume(): void {
           <EmptyState title={w('noneMatch')} testid="requests-none" />
         {:else}
           <EmptyState title={w('waitingTitle')} text={w('waitingText')} testid="requests-waiting">
-            <CommandButton text={w('example')} command={etcdctl(cluster, 'put', '/example', 'hello')} />
+            <CommandButton label={w('example')} command={etcdctl(cluster, 'put', '/example', 'hello')} />
           </EmptyState>
         {/if}
       {/if}

@@ -1,6 +1,6 @@
 <script lang="ts">
 import CallError from '#components/CallError.svelte';
-import ActionCode from '#components/commands/ActionCode.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import ExactText from '#components/ExactText.svelte';
@@ -59,11 +59,6 @@ async function run(): Promise<void> {
     <dt>{w('deleteRowUndo')}</dt>
     <dd>{w('deleteUndo')}</dd>
   </dl>
-  <ActionCode
-    etcdctl={toEtcdctl(action, reach)}
-    typescript={toTypeScript(action, reach)}
-    folded
-  />
   <CallError
     call={plan.call}
     testid="delete-error"
@@ -74,6 +69,7 @@ async function run(): Promise<void> {
     {/snippet}
   </CallError>
   {#snippet footer()}
+    <div class="grow"><CommandButton command={toEtcdctl(action, reach)} typescript={toTypeScript(action, reach)} /></div>
     <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
     <Button disabled={isConflict || plan.call.isRunning} title={w('laterHint')} testid="delete-later" onclick={onlater}>
       {w('deleteLater')}

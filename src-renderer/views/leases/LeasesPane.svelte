@@ -152,7 +152,7 @@ function problemText(problem: unknown): string {
     {:else if table.items.length === 0}
       <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
         {#if isWritable}
-          <CommandButton text={app.i18n.t('common.sameAsCode')} command={etcdctl(cluster, 'lease', 'grant', '60')} />
+          <CommandButton label={app.i18n.t('common.sameAsCode')} command={etcdctl(cluster, 'lease', 'grant', '60')} />
         {/if}
       </EmptyState>
     {:else if rows.length === 0 && lookup.isSearching}

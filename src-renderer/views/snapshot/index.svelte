@@ -1,7 +1,7 @@
 <!-- The overview of an opened snapshot. -->
 <script lang="ts">
 import { ContractCallError, errorText } from '#api/client.ts';
-import CommandButton from '#components/commands/CommandButton.svelte';
+import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
@@ -107,7 +107,8 @@ const info = $derived(cluster.snapshot);
         </dl>
       </section>
       <div>
-        <CommandButton command={inShell({ words: ['raftdeck', 'keys', 'list', '--snapshot', info.path] })} text={w('command')} />
+        <p class="field-label">{w('command')}</p>
+        <CommandLine command={inShell({ words: ['raftdeck', 'keys', 'list', '--snapshot', info.path] })} />
       </div>
     </div>
   </div>

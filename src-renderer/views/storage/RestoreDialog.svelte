@@ -95,8 +95,8 @@ async function submit(): Promise<void> {
   </dl>
   <div>
     {#if form.entry !== null}<p class="sm dim">{w('restoreUnpack')}</p>{/if}
-    <CommandButton command={node} text={t('common.sameAsCode')} />
-    <CommandButton command={etcd} text={w('restoreEtcd')} />
+    <CommandButton command={node} label={t('common.sameAsCode')} />
+    <CommandButton command={etcd} label={w('restoreEtcd')} />
   </div>
   {#if form.isUnchecked}
     <div {@attach form.call.shown}>

@@ -159,7 +159,7 @@ function resume(): void {
         />
       {:else if session.isOpen || session.status === 'lost'}
         <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
-          <CommandButton text={w('waitingCommand')} command={example} />
+          <CommandButton label={w('waitingCommand')} command={example} />
         </EmptyState>
       {:else if session.isDenied}
         <div class="readable">{@render readable()}</div>

@@ -306,7 +306,7 @@ function menuOf(session: WatchSession): MenuItem[] {
   {:else}
     <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="watch-empty">
       {#if cluster.user !== undefined}{@render readable()}{/if}
-      <CommandButton text={t('common.sameAsCode')} command={etcdctl(cluster, 'watch', '--prefix', '--prev-kv', '')} />
+      <CommandButton label={t('common.sameAsCode')} command={etcdctl(cluster, 'watch', '--prefix', '--prev-kv', '')} />
     </EmptyState>
   {/if}
 </div>

@@ -1,7 +1,7 @@
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { inFull } from '../../support/full.ts';
 import { expectAccessible } from '../a11y.ts';
-import { copied, expect, goTo, inShell, ownApp, putMany, screenshots, test } from '../fixtures.ts';
+import { expect, goTo, ownApp, putMany, runCode, screenshots, test } from '../fixtures.ts';
 
 const DEPLOYMENTS = '/shops/deployments/payments-production-eu-west/checkout-gateway-canary-';
 
@@ -58,8 +58,7 @@ test('History restores deleted keys, and states a compaction and an unknown peri
   await expect(id('history-entries')).toBeFocused();
 
   await rows.first().click();
-  await id('history-restore-code').getByRole('button', { name: 'Copy' }).click();
-  inShell(await copied(page));
+  await runCode(page, 'history-restore-code', 'etcdctl');
   expect(await stored('/other')).toBe('last of /other');
 
   await id('history-prefix').fill('/t/');

@@ -156,7 +156,7 @@ test(
     expect(await page.evaluate('getSelection().toString()')).toBe(name);
 
     await page.getByTestId('key-delete').click();
-    await page.getByTestId('delete-dialog').getByRole('button', { name: 'Show' }).click();
+    await page.getByTestId('delete-dialog').getByTestId('command-show').click();
     const code = page.getByTestId('delete-dialog').locator('code');
     await expect(code).toContainText("printf '%s\\n'");
     await page.getByTestId('delete-dialog').getByTestId('shell').click();

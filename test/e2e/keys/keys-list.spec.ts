@@ -8,6 +8,7 @@ import {
   goTo,
   healthy,
   inShell,
+  runCode,
   screenshots,
   test,
 } from '../fixtures.ts';
@@ -151,7 +152,6 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await page.getByTestId('menu-row-copy').click();
   await page.getByTestId('bulk-to').fill('/copy/');
   await page.getByTestId('bulk-check').click();
-  const code = page.getByTestId('bulk-code');
   await expect(page.getByTestId('bulk-does')).toContainText('3 keys');
   const keys = async () => client.getAll().prefix('/copy/').strings();
   const wanted = {
@@ -160,8 +160,7 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
     '/copy/cart/ttl': 'of /svc/cart/ttl',
   };
   await screenshots(page, 'bulk-code');
-  await code.getByRole('button').last().click();
-  inShell(await copied(page));
+  await runCode(page, 'bulk-code', 'raftdeck');
   expect(await keys()).toEqual(wanted);
   await page.keyboard.press('Escape');
 }

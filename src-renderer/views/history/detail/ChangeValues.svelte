@@ -2,7 +2,7 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import ActionCode from '#components/commands/ActionCode.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import ExactText from '#components/ExactText.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
@@ -66,7 +66,7 @@ function stored(value: Uint8Array | null) {
   {#if kind === 'deleted' && before !== null && can(cluster, 'write') && !isSensitive(key, before)}
     {@const restore = putIf(key, before, 0)}
     <div class="part">
-      <ActionCode etcdctl={toEtcdctl(restore, cluster)} typescript={toTypeScript(restore, cluster)} label={w('restoreCommand')} folded testid="history-restore-code" />
+      <CommandButton command={toEtcdctl(restore, cluster)} typescript={toTypeScript(restore, cluster)} label={w('restoreCommand')} testid="history-restore-code" />
     </div>
   {/if}
 {:catch error}

@@ -1,5 +1,4 @@
 <script lang="ts">
-import ActionCode from '#components/commands/ActionCode.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
@@ -65,6 +64,7 @@ $effect(() => {
 </script>
 
 <ChangeDialog
+  command={phase === 'checked' ? changeCommand(place, model.scope, model.action) : null}
   run={model}
   name="bulk"
   {title}
@@ -129,11 +129,6 @@ $effect(() => {
   {/if}
   {#if phase === 'checked' && check !== null}
     <BulkCheckTable {check} kind={model.kind} skipsLeased={model.kind === 'copy' && model.skipLeased} />
-    <ActionCode
-      raftdeck={changeCommand(place, model.scope, model.action)}
-      folded
-      testid="bulk-code"
-    />
   {/if}
   {#snippet actions()}
     {#if phase === 'checked'}

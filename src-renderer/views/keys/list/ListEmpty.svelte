@@ -1,6 +1,6 @@
 <script lang="ts">
 import { asCallError, errorText } from '#api/client.ts';
-import ActionCode from '#components/commands/ActionCode.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -114,9 +114,9 @@ $effect(() => {
   <EmptyState title={w('noKeys')} testid="keys-empty" />
 {:else if isEveryKey(pages.listed)}
   <EmptyState title={viewMessages('emptyTitle')} text={viewMessages('emptyText')} testid="keys-empty">
-    <div class="next">
+    <div class="acts">
       {@render create()}
-      <ActionCode etcdctl={etcdctl(reach, 'put', '/greeting', 'hello')} folded />
+      <CommandButton command={etcdctl(reach, 'put', '/greeting', 'hello')} />
     </div>
   </EmptyState>
 {:else}
@@ -135,11 +135,6 @@ $effect(() => {
 {/if}
 
 <style>
-  .next {
-    display: grid;
-    justify-items: start;
-    gap: var(--s-2);
-  }
   .acts {
     display: flex;
     flex-wrap: wrap;

@@ -2,7 +2,7 @@
 import { onMount } from 'svelte';
 import { errorText } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
-import ActionCode from '#components/commands/ActionCode.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
 import Notice from '#components/Notice.svelte';
@@ -78,17 +78,14 @@ async function run(): Promise<void> {
     <div class="diff">
       <ValueDiff client={plan.client} {before} {after} plain={(value) => linesOf(value, 'json')} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>
-    <!-- The command contains the stored bytes. -->
-    {#if !isSensitive(plan.old.key, plan.old.value)}
-      <ActionCode
-        etcdctl={toEtcdctl(action, reach)}
-        typescript={toTypeScript(action, reach)}
-        folded
-        testid="past-code"
-      />
-    {/if}
   {/if}
   {#snippet footer()}
+    <!-- The command contains the stored bytes. -->
+    {#if present.kind !== 'failed' && present.kind !== 'reading' && !plan.isSame && !isSensitive(plan.old.key, plan.old.value)}
+      <div class="grow">
+        <CommandButton command={toEtcdctl(action, reach)} typescript={toTypeScript(action, reach)} testid="past-code" />
+      </div>
+    {/if}
     <span data-autofocus><CancelButton running={plan.call.isRunning} {onclose} /></span>
     <Button
       variant="primary"

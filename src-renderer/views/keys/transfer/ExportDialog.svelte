@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onDestroy } from 'svelte';
 import { errorText } from '#api/client.ts';
-import ActionCode from '#components/commands/ActionCode.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Meter from '#components/Meter.svelte';
@@ -96,15 +96,11 @@ function start(): void {
         {w('exportFailed', { error: errorText(run.error) })}
       </Notice>
     {/if}
-    {#if run.state !== 'running'}
-      <ActionCode
-        raftdeck={exportCommand(place, scope, `keys.${extensionOf(run.format)}`, past)}
-        folded
-        testid="export-code"
-      />
-    {/if}
   </div>
   {#snippet footer()}
+    <div class="grow">
+      <CommandButton command={exportCommand(place, scope, `keys.${extensionOf(run.format)}`, past)} testid="export-code" />
+    </div>
     <Button onclick={onclose} kbd="Esc">{run.state === 'done' ? w('close') : w('cancel')}</Button>
     <span data-autofocus>
       <Button

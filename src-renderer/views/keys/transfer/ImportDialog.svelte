@@ -1,5 +1,4 @@
 <script lang="ts">
-import ActionCode from '#components/commands/ActionCode.svelte';
 import Button from '#components/controls/Button.svelte';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import { typedBytes } from '#lib/bytes.ts';
@@ -51,6 +50,16 @@ const intro = $derived.by(() => {
 </script>
 
 <ChangeDialog
+  command={phase === 'checked' && !run.isAmbiguous && run.canRun
+    ? importCommand(place, run.fileName, {
+        overwrite: run.overwrite,
+        except: run.except,
+        format: run.format,
+        encoding: run.encoding,
+        to: typedBytes(run.prefix),
+        skipFaults: run.skipFaults,
+      })
+    : null}
   {run}
   name="import"
   title={w('importTitle')}
@@ -96,20 +105,6 @@ const intro = $derived.by(() => {
   {/if}
   {#if phase === 'checked' && check !== null && !run.isAmbiguous}
     <ImportSummary {run} {check} />
-    {#if run.canRun}
-      <ActionCode
-        raftdeck={importCommand(place, run.fileName, {
-          overwrite: run.overwrite,
-          except: run.except,
-          format: run.format,
-          encoding: run.encoding,
-          to: typedBytes(run.prefix),
-          skipFaults: run.skipFaults,
-        })}
-        folded
-        testid="import-code"
-      />
-    {/if}
   {/if}
   {#snippet actions()}
     {#if phase === 'checked' && check !== null}

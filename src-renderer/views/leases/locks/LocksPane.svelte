@@ -44,7 +44,7 @@ const { list } = $derived(model);
     text={isExample ? w('emptyText') : w(list.isPartial ? 'partial' : 'method')}
     testid="locks-empty"
   >
-    {#if isExample}<CommandButton text={w('example')} command={etcdctl(cluster, 'lock', '/locks/demo')} />{/if}
+    {#if isExample}<CommandButton label={w('example')} command={etcdctl(cluster, 'lock', '/locks/demo')} />{/if}
   </EmptyState>
 {:else}
   {#if model.problem !== null}

@@ -57,7 +57,7 @@ const evidence = $derived(evidenceOf(group));
           </Button>
         {/each}
         {#if steps.commands.length > 0}
-          <CommandButton command={linesOf(steps.commands)} text={w('showCommand')} testid="step-command" />
+          <CommandButton command={linesOf(steps.commands)} label={w('showCommand')} testid="step-command" />
         {/if}
       </div>
     {/if}

@@ -196,7 +196,7 @@ async function submit(): Promise<void> {
       </div>
     {/if}
     {#if urls !== null && !(kind === 'add' && managesNodes)}
-      <div><CommandButton command={changeCommand(reach, table, { kind, member, name, urls })} text={t('common.sameAsCode')} /></div>
+      <div><CommandButton command={changeCommand(reach, table, { kind, member, name, urls })} label={t('common.sameAsCode')} /></div>
       {#if kind === 'add'}
         <div class="sm dim">
           {w('startThere')}

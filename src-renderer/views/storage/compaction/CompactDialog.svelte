@@ -205,7 +205,7 @@ async function submit(): Promise<void> {
     </dl>
   </div>
   {#if plan.ok}
-    <div><CommandButton command={compactCommand(reach, plan.revision, form.physical)} text={common('common.sameAsCode')} /></div>
+    <div><CommandButton command={compactCommand(reach, plan.revision, form.physical)} label={common('common.sameAsCode')} /></div>
   {/if}
   <CallError call={form.call} testid="compact-error" text={(error) => w('compactFailed', { error })} />
   {#snippet footer()}

@@ -109,7 +109,7 @@ const columns: Columns<DefragItem> = $derived([
     rowAttributes={({ state }) => ({ 'data-testid': 'defrag-row', 'data-state': state })}
     flush
   />
-  <div><CommandButton command={linesOf(commands)} text={t('common.sameAsCode')} /></div>
+  <div><CommandButton command={linesOf(commands)} label={t('common.sameAsCode')} /></div>
   {#if refusal !== '' && !run.running}<Notice testid="defrag-copied">{refusal}</Notice>{/if}
   <p class="sm dim" role="status">
     {#if run.finished && run.done.length > 0}

@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import ActionCode from '#components/commands/ActionCode.svelte';
+import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import ExactText from '#components/ExactText.svelte';
@@ -81,10 +81,9 @@ const read = $derived({
   {/if}
   {#snippet footer()}
     <div class="foot">
-      <ActionCode
-        etcdctl={toEtcdctl(read, reach)}
+      <CommandButton
+        command={toEtcdctl(read, reach)}
         typescript={toTypeScript(read, reach)}
-        folded
       />
       <Button size="sm" onclick={() => app.navigate('keys', { prefix: key, key })}>
         {w('openKey')}

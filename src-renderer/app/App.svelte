@@ -36,7 +36,7 @@ import CommandPalette from './palette/CommandPalette.svelte';
 import { enterView, forwardToFirstList, stepRegion } from './regions.ts';
 import ShortcutSheet from './ShortcutSheet.svelte';
 import Sidebar from './Sidebar.svelte';
-import StatusBar from './StatusBar.svelte';
+import SidebarDivider from './SidebarDivider.svelte';
 import LoginDialog from './secrets/LoginDialog.svelte';
 import SecretsDialog from './secrets/SecretsDialog.svelte';
 import { numberedSections, viewOf } from './sections.ts';
@@ -259,6 +259,7 @@ onMount(() => {
 <div class="app" {@attach keepFocus} data-connection={app.connection.state}>
   <TitleBar {app} onjump={() => openPalette('')} />
   <Sidebar {app} />
+  <aside class="resize" aria-label={app.i18n.t('app.sidebarWidth')}><SidebarDivider {app} /></aside>
   <main class="main" tabindex="-1" aria-label={view === null ? undefined : app.i18n.t(`nav.${view}`)} aria-busy={app.connection.state !== 'open'}>
     {#if app.connection.lostSinceMs !== null}
       <ConnectionNotice {app} />
@@ -302,7 +303,6 @@ onMount(() => {
     </div>
     <ToastHost />
   </main>
-  <StatusBar {app} {cluster} />
 </div>
 
 <CommandPalette {app} />
@@ -335,11 +335,19 @@ onMount(() => {
   .app {
     display: grid;
     height: 100vh;
-    grid-template: var(--h-title) minmax(0, 1fr) var(--h-status) / var(--w-sidebar) minmax(0, 1fr);
+    grid-template: var(--h-title) minmax(0, 1fr) / var(--w-sidebar) minmax(0, 1fr);
     grid-template-areas:
       'title title'
-      'sidebar main'
-      'status status';
+      'sidebar main';
+  }
+  /* It spans the window, because the divider's position is a share of its parent's width. */
+  .resize {
+    position: absolute;
+    inset: var(--h-title) 0 0;
+    pointer-events: none;
+  }
+  .resize > :global(*) {
+    pointer-events: auto;
   }
   .main {
     position: relative;

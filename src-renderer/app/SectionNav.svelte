@@ -3,15 +3,17 @@ import { MediaQuery } from 'svelte/reactivity';
 import Icon from '#components/Icon.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { CheckId, FindingSummary } from '#contract/diagnosis/findings.ts';
+import { quotaUse } from '#contract/storage/quota-warning.ts';
 import { useT } from '#lib/context.ts';
-import { formatBytes, formatInteger } from '#lib/format.ts';
+import { formatInteger } from '#lib/format.ts';
 import { findingsTone, findingTexts } from '#lib/health.ts';
 import { formatRoute, type ViewName } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
-import { SECTION_ICONS, sectionsOf, viewOf } from './sections.ts';
+import { groupSections, SECTION_ICONS, viewOf } from './sections.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
+const id = $props.id();
 
 /** The findings that a view helps to resolve. The overview lists all of them. */
 const CHECKS: Partial<Record<ViewName, readonly CheckId[]>> = {
@@ -24,9 +26,9 @@ const isNarrow = new MediaQuery('max-width: 800px');
 const current = $derived(
   app.router.route.kind === 'cluster' ? viewOf(cluster, app.router.route.view) : null,
 );
-const sections = $derived(sectionsOf(cluster));
-const sizeBytes = $derived(
-  Math.max(-1, ...(app.overview.current?.nodes ?? []).map((node) => node.dbSizeBytes ?? -1)),
+const clusterSections = $derived(groupSections(cluster, 'cluster'));
+const usedPercent = $derived(
+  (cluster.quotaWarning ?? quotaUse(app.overview.current?.nodes ?? []))?.percent,
 );
 
 function findingsOf(section: ViewName): FindingSummary[] {
@@ -49,8 +51,7 @@ function count(section: ViewName): string {
       return app.keptOf(cluster.id, section)?.navCount ?? '';
     case 'storage':
       if (cluster.alarms.includes('NOSPACE')) return t('nav.full');
-      if (cluster.quotaWarning !== undefined) return `${cluster.quotaWarning.percent}%`;
-      return sizeBytes < 0 ? '' : formatBytes(sizeBytes);
+      return usedPercent ? `${usedPercent}%` : '';
     default:
       return '';
   }
@@ -61,7 +62,7 @@ function count(section: ViewName): string {
   {@const name = t(`nav.${section}`)}
   {@const n = isNarrow.current ? '' : count(section)}
   {@const findings = findingsOf(section)}
-  <li>
+  <li class:nested={section === 'diff'}>
     <a
       href={formatRoute(app.router.routeTo(cluster.id, section))}
       class="sidebar-item"
@@ -71,23 +72,43 @@ function count(section: ViewName): string {
       data-testid="nav-{section}"
     >
       <Icon name={SECTION_ICONS[section]} size={16} />
-      {#if !isNarrow.current}{name}{/if}
+      {#if !isNarrow.current}<span class="ell">{name}</span>{/if}
       {#if n !== ''}
-        <span class={['n', findingsTone(findings)]} title={findingTexts({ findings }, app.i18n).join('\n') || undefined}>{n}</span>
+        <span class={['n', 'num', findingsTone(findings)]} title={findingTexts({ findings }, app.i18n).join('\n') || undefined}>{n}</span>
       {/if}
     </a>
   </li>
 {/snippet}
 
 <ul class="views">
-  {#each sections.filter((s) => s !== 'notes') as section (section)}{@render link(section)}{/each}
+  {#each groupSections(cluster, 'data') as section (section)}
+    {@render link(section)}
+    {#if section === 'keys' && current === 'diff'}{@render link('diff')}{/if}
+  {/each}
 </ul>
-<ul>{@render link('notes')}</ul>
+{#if clusterSections.length > 0}
+  <p class="group wide-only" id="{id}-cluster">{t('nav.clusterGroup')}</p>
+  <ul class="views" aria-labelledby="{id}-cluster">
+    {#each clusterSections as section (section)}{@render link(section)}{/each}
+  </ul>
+{/if}
+<ul class="bottom">{@render link('notes')}</ul>
 
 <style>
-  .views {
-    flex: 1;
-    align-content: start;
+  .group {
+    padding: var(--s-3) var(--s-2) var(--s-1);
+    font-size: var(--text-xs);
+    line-height: var(--lh-xs);
+    color: var(--fg-3);
+  }
+  .bottom {
+    margin-top: auto;
+    padding-top: var(--s-2);
+  }
+  @media (min-width: 801px) {
+    .nested {
+      margin-left: var(--s-6);
+    }
   }
   @media (max-width: 800px) {
     .views {

@@ -4,6 +4,7 @@ import { useT } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
 import ClusterList from './clusters/ClusterList.svelte';
 import SectionNav from './SectionNav.svelte';
+import NewVersion from './settings/NewVersion.svelte';
 
 const { app }: { app: AppState } = $props();
 const t = useT();
@@ -25,6 +26,7 @@ const t = useT();
         app.dialog = app.dialog === 'settings' ? null : 'settings';
       }}
     ><Icon name="settings" size={16} /><span class="wide-only">{t('app.settings')}</span></button>
+    <NewVersion {app} />
   </nav>
 </div>
 
@@ -38,14 +40,12 @@ const t = useT();
     background: var(--bg-1);
     border-right: 1px solid var(--line-1);
   }
-  /* A long cluster list scrolls, so that the views stay visible. */
   .nav {
     display: flex;
     flex: 1 0 auto;
     flex-direction: column;
     justify-content: flex-end;
-    padding: var(--s-2);
-    border-top: 1px solid var(--line-1);
+    padding: var(--s-1) var(--s-2) var(--s-2);
   }
   .sidebar :global(.sidebar-item) {
     display: flex;

@@ -6,7 +6,9 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { displayText } from '#lib/bytes.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useT } from '#lib/context.ts';
+import { formatLatency } from '#lib/format.ts';
 import { clusterTone, kindText, statusDetails, statusText } from '#lib/health.ts';
+import { formatRoute } from '#stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
 import CurrentUser from './CurrentUser.svelte';
 import ClusterBadges from './clusters/ClusterBadges.svelte';
@@ -28,6 +30,13 @@ const isStale = $derived(app.connection.lostSinceMs !== null);
 const tone = $derived(cluster === null || isStale ? 'plain' : clusterTone(cluster));
 const status = $derived(cluster === null || isStale ? '' : statusText(cluster, app.i18n));
 const details = $derived(cluster === null || isStale ? [] : statusDetails(cluster, app.i18n));
+/** The response time of the slowest member that responds. */
+const latencyMs = $derived.by(() => {
+  if (cluster === null || isStale || can(cluster, 'snapshot')) return null;
+  if (cluster.health !== 'healthy' && cluster.health !== 'degraded') return null;
+  const times = (app.overview.current?.nodes ?? []).flatMap((node) => node.latencyMs ?? []);
+  return times.length === 0 ? null : Math.max(...times);
+});
 
 // Closes the menu when the cluster changes, so that an action cannot hit the wrong cluster.
 $effect(() => {
@@ -64,7 +73,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
         <span class="mark" style:background="var(--mark-{cluster.color})"></span>
       {/if}
       <b class="strong ell"><ExactText shown={displayText(cluster.name)} /></b>
-      <span class="kind" title={cluster.test && t('cluster.testOwner', { pid: String(cluster.test.pid), cwd: cluster.test.cwd })}>{kind}</span>
+      <span class="kind" title={cluster.test ? t('cluster.testOwner', { pid: String(cluster.test.pid), cwd: cluster.test.cwd }) : cluster.endpoints.join('\n')}>{kind}</span>
       <Icon name="down" size={14} />
     </button>
     <Menu
@@ -96,8 +105,15 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
       data-health={cluster.health}
     >
       {#if tone === 'ok'}<Icon name="check" size={14} />{:else if tone !== 'plain'}<Icon name="alert" size={14} />{/if}
-      <span class="ell" title={details.join('\n')}>{status}</span>
+      {#if (tone === 'warn' || tone === 'danger') && can(cluster, 'overview')}
+        <a class="ell" href={formatRoute(app.router.routeTo(cluster.id, 'overview'))} title={details.join('\n')}>{status}</a>
+      {:else}
+        <span class="ell" title={details.join('\n')}>{status}</span>
+      {/if}
     </div>
+    {#if latencyMs !== null}
+      <span class="latency num" title={t('app.latency')} data-testid="cluster-latency">{formatLatency(latencyMs)}</span>
+    {/if}
     {#if !isStale}{#key cluster.id}<FaultsIndicator {app} {cluster} />{/key}{/if}
   </div>
   {/if}
@@ -127,11 +143,11 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
     display: grid;
     place-items: center;
     flex: none;
-    width: 48px;
+    width: 36px;
+    padding-left: var(--s-4);
     color: var(--fg-2);
   }
   .where {
-    font-variant-numeric: normal;
     display: flex;
     align-items: baseline;
     gap: var(--s-2);
@@ -213,6 +229,17 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
     min-width: 0;
     font-size: var(--text-sm);
     color: var(--fg-2);
+  }
+  .right a {
+    color: inherit;
+  }
+  /* The minimum width keeps the status in place while the number changes. */
+  .latency {
+    flex: none;
+    min-width: 3.25em;
+    font-size: var(--text-sm);
+    color: var(--fg-3);
+    white-space: nowrap;
   }
   .right :global(svg) {
     flex: none;

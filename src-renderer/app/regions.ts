@@ -1,7 +1,7 @@
 import { focusPart } from '#lib/lost-focus.ts';
 
 /** The regions that F6 moves the focus through, in layout order. */
-const REGIONS = ['.cluster-list', '.nav', '.main', '.status'] as const;
+const REGIONS = ['.cluster-list', '.nav', '.main'] as const;
 const FOCUSABLE =
   'a[href], button, input, select, textarea, [tabindex="0"]:not([aria-disabled="true"])';
 

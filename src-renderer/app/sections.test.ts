@@ -1,30 +1,30 @@
 import { expect, test } from 'vitest';
+import { VIEWS } from '#stores/router.svelte.ts';
 import { summary } from '#testing/fake-client.ts';
-import { sectionsOf, viewOf } from './sections.ts';
+import { groupSections, numberedSections, sectionsOf, viewOf } from './sections.ts';
 
 const members = summary();
 const onDatabase = summary({ kind: 'remote', store: 'database' });
 
+const DATA = ['overview', 'keys', 'watch', 'leases', 'storage', 'history'];
+
 test('a database-backed cluster has a Database view, and no Raft or Logs view', () => {
-  expect(sectionsOf(members)).toEqual([
-    ...[
-      'overview',
-      'keys',
-      'history',
-      'diff',
-      'watch',
-      'clients',
-      'leases',
-      'storage',
-      'raft',
-      'users',
-    ],
-    ...['logs', 'notes'],
+  expect(groupSections(members, 'cluster')).toEqual(['raft', 'clients', 'users', 'logs']);
+  expect(groupSections(onDatabase, 'cluster')).toEqual(['database', 'clients', 'users']);
+  expect(groupSections(onDatabase, 'data')).toEqual(DATA);
+});
+
+test('the digit shortcuts follow the order of the sidebar', () => {
+  expect(numberedSections(members)).toEqual([...DATA, 'raft', 'clients', 'users']);
+  expect(numberedSections(summary({ kind: 'remote', product: 'consul' }))).toEqual([
+    'keys',
+    'notes',
   ]);
-  expect(sectionsOf(onDatabase)).toEqual([
-    ...['overview', 'keys', 'history', 'diff', 'watch', 'clients', 'leases', 'storage', 'database'],
-    ...['users', 'notes'],
-  ]);
+});
+
+test('every view is offered by some kind of cluster', () => {
+  const all = [members, onDatabase, summary({ kubernetes: {} as never })].flatMap(sectionsOf);
+  expect(new Set(all)).toEqual(new Set(VIEWS));
 });
 
 test('a view that a cluster lacks is replaced by its equivalent or by the overview', () => {

@@ -1,7 +1,7 @@
 import type { IconName } from '#components/icons.ts';
 import { type Capability, can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { VIEWS, type ViewName } from '#stores/router.svelte.ts';
+import type { ViewName } from '#stores/router.svelte.ts';
 
 export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   overview: 'overview',
@@ -34,16 +34,32 @@ const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
   logs: 'processes',
 };
 
-/** Returns the views that a cluster supports, in navigation order. */
-export function sectionsOf(cluster: ClusterSummary | null): ViewName[] {
-  if (cluster === null) return ['notes'];
-  return VIEWS.filter((view) => REQUIRES[view] === undefined || can(cluster, REQUIRES[view]));
+/** The groups of the sidebar, in its order. Compare is an action of Keys and History, and `notes` is at the bottom. */
+const GROUPS = {
+  data: ['overview', 'keys', 'watch', 'leases', 'storage', 'history', 'kubernetes'],
+  cluster: ['raft', 'database', 'clients', 'users', 'logs'],
+} as const satisfies Record<string, readonly ViewName[]>;
+
+function supported(cluster: ClusterSummary, views: readonly ViewName[]): ViewName[] {
+  return views.filter((view) => REQUIRES[view] === undefined || can(cluster, REQUIRES[view]));
 }
 
-/** Returns the views that have a digit shortcut, in its order. Newer views have none, so that the digits stay put. */
+/** Returns the views of a group of the sidebar that a cluster supports. */
+export function groupSections(cluster: ClusterSummary, group: keyof typeof GROUPS): ViewName[] {
+  return supported(cluster, GROUPS[group]);
+}
+
+/** Returns all views that a cluster supports, in the order of the palette. */
+export function sectionsOf(cluster: ClusterSummary | null): ViewName[] {
+  if (cluster === null) return ['notes'];
+  return supported(cluster, [...GROUPS.data, ...GROUPS.cluster, 'diff', 'notes']);
+}
+
+/** Returns the views that have a digit shortcut: the first nine of the sidebar. */
 export function numberedSections(cluster: ClusterSummary | null): ViewName[] {
-  const isNumbered = (view: string) => !['history', 'diff', 'kubernetes', 'clients'].includes(view);
-  return sectionsOf(cluster).filter(isNumbered).slice(0, 9);
+  return sectionsOf(cluster)
+    .filter((view) => view !== 'diff')
+    .slice(0, 9);
 }
 
 /** Returns the requested view, or the closest view that this cluster supports. */

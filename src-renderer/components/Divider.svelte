@@ -4,19 +4,29 @@ interface Props {
   share: number;
   /** The share that a double click or Enter restores. */
   usual: number;
+  min?: number;
+  max?: number;
+  /** The change for one arrow key. */
+  step?: number;
   label: string;
+  testid?: string;
   onchange: (share: number) => void;
 }
 
 /** A vertical divider between two panes that can be dragged, or moved with the arrow keys. */
-const { share, usual, label, onchange }: Props = $props();
-
-const MIN_SHARE = 0.2;
-const MAX_SHARE = 0.75;
-const STEP = 0.05;
+const {
+  share,
+  usual,
+  min = 0.2,
+  max = 0.75,
+  step = 0.05,
+  label,
+  testid = 'divider',
+  onchange,
+}: Props = $props();
 
 function move(to: number): void {
-  onchange(Math.round(1_000 * Math.max(MIN_SHARE, Math.min(MAX_SHARE, to))) / 1_000);
+  onchange(Math.round(1_000 * Math.max(min, Math.min(max, to))) / 1_000);
 }
 
 function onpointermove(event: PointerEvent & { currentTarget: HTMLElement }): void {
@@ -27,10 +37,10 @@ function onpointermove(event: PointerEvent & { currentTarget: HTMLElement }): vo
 
 function onkeydown(event: KeyboardEvent): void {
   const targets: Record<string, number> = {
-    ArrowLeft: share - STEP,
-    ArrowRight: share + STEP,
-    Home: MIN_SHARE,
-    End: MAX_SHARE,
+    ArrowLeft: share - step,
+    ArrowRight: share + step,
+    Home: min,
+    End: max,
     Enter: usual,
   };
   const to = targets[event.key];
@@ -48,10 +58,10 @@ function onkeydown(event: KeyboardEvent): void {
   tabindex="0"
   aria-label={label}
   aria-orientation="vertical"
-  aria-valuemin={MIN_SHARE * 100}
-  aria-valuemax={MAX_SHARE * 100}
+  aria-valuemin={Math.round(min * 100)}
+  aria-valuemax={Math.round(max * 100)}
   aria-valuenow={Math.round(share * 100)}
-  data-testid="divider"
+  data-testid={testid}
   onpointerdown={(event) => {
     // Prevents a text selection during the drag.
     event.preventDefault();

@@ -35,6 +35,12 @@ it('shows a cluster as neither healthy nor troubled until its first checks finis
   expect([clusterTone(checking), statusText(checking, english)]).toEqual(['plain', 'Checking']);
 });
 
+it('calls a cluster healthy only if every member has responded', () => {
+  expect(statusDetails(summary(), english)).toEqual(['Healthy', '3 of 3 up']);
+  expect(statusText(summary({ upCount: 1, unseenCount: 2 }), english)).toBe('1 of 3 reachable');
+  expect(statusText(summary({ isMemberListKnown: false }), english)).toBe('Online');
+});
+
 it('names the findings of a degraded cluster, and counts its members only if one is down', () => {
   const degraded = summary({ health: 'degraded', findings: [full, slow] });
   expect(statusText(degraded, english)).toBe('Database full');

@@ -59,15 +59,22 @@ export function statusText(cluster: ClusterSummary, i18n: I18n): string {
     case 'degraded':
       return findingTexts(cluster, i18n)[0] ?? i18n.t('cluster.degraded');
     case 'healthy':
-      return upText(cluster, i18n);
+      return isFullyUp(cluster) ? i18n.t('cluster.healthy') : upText(cluster, i18n);
   }
 }
 
-/** Returns the state and all findings, for a tooltip. The members are counted only if some of them are down. */
+/** Returns whether every member is known and has responded. */
+function isFullyUp(cluster: ClusterSummary): boolean {
+  const { isMemberListKnown, upCount, nodeCount } = cluster;
+  return !can(cluster, 'snapshot') && isMemberListKnown && upCount > 0 && upCount === nodeCount;
+}
+
+/** Returns the state and all findings, for a tooltip. The members are counted if all are up, or some are down. */
 export function statusDetails(cluster: ClusterSummary, i18n: I18n): string[] {
   const { health, upCount, unseenCount, nodeCount } = cluster;
   const isReached = health === 'degraded' || health === 'noQuorum';
-  const count = isReached && upCount + unseenCount < nodeCount ? [upText(cluster, i18n)] : [];
+  const isCounted = health === 'healthy' || (isReached && upCount + unseenCount < nodeCount);
+  const count = isCounted && !cluster.needsLogin ? [upText(cluster, i18n)] : [];
   return [...new Set([statusText(cluster, i18n), ...findingTexts(cluster, i18n), ...count])];
 }
 
@@ -102,12 +109,12 @@ export function kindText(cluster: ClusterSummary, t: I18n['t']): string {
 }
 
 /** Returns the status of an unusable cluster. Unless they require a login, members that are up are learners. */
-export function outOfReachKey({ upCount }: ClusterSummary) {
+function outOfReachKey({ upCount }: ClusterSummary) {
   return upCount > 0 ? ('cluster.refused' as const) : ('cluster.unreachable' as const);
 }
 
 /** Returns the status of a cluster whose members have not responded yet, or whose first checks are running. */
-export function startingKey(
+function startingKey(
   cluster: ClusterSummary,
 ): 'cluster.starting' | 'cluster.connecting' | 'cluster.checking' {
   if (can(cluster, 'processes')) return 'cluster.starting';

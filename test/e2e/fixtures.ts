@@ -161,7 +161,11 @@ export async function addRemote(
 
 /** Opens a view and waits for its code to load, because its shortcuts do not work before that. */
 export async function goTo(page: Page, view: string): Promise<void> {
-  await page.getByTestId(`nav-${view}`).click();
+  if (view === 'diff') {
+    // Compare is in the sidebar only while it is open.
+    await page.getByTestId('open-palette').click();
+    await page.getByTestId('palette-view-diff').click();
+  } else await page.getByTestId(`nav-${view}`).click();
   const isThere = `:has([data-testid=nav-${view}][aria-current]):not(:has(.view[aria-busy=true]))`;
   await page.locator(`body${isThere}`).waitFor();
 }

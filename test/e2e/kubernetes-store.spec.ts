@@ -184,7 +184,7 @@ test('a saved connection is offered read-only once, warns about writes and recov
     readFileSync(snapshot, 'base64'),
   );
   const liveUrl = page.url().replace(/\/diff.*/, '');
-  await id('status-bar').dispatchEvent('drop', { dataTransfer });
+  await id('cluster-menu').dispatchEvent('drop', { dataTransfer });
   await expect(page).not.toHaveURL(new RegExp(liveUrl));
   await goTo(page, 'kubernetes');
   await expect(id('kubernetes-summary')).toContainText('51 objects');

@@ -45,7 +45,7 @@ test('a dropped archive opens frozen and read-only, and can be closed', async ({
   await target.client.put(KEY, 'thirty seconds');
   const packed = gzipSync(readFileSync(save(target.nodes)));
   await target.client.delete(KEY);
-  await drop(page, 'status-bar', 'notes.txt', Buffer.from('text'));
+  await drop(page, 'cluster-menu', 'notes.txt', Buffer.from('text'));
   await expect(page.getByTestId('snapshot-problem')).toContainText('is not an etcd snapshot');
   await expectAccessible(page, 'open-snapshot-dialog');
   await screenshots(page, 'snapshot-dialog');

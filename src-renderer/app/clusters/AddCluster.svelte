@@ -165,10 +165,7 @@ function connect(event: SubmitEvent): void {
   .add {
     height: 100%;
     overflow: auto;
-    padding: 72px var(--gutter) var(--s-8) 11vw;
-  }
-  .add > * {
-    max-width: 880px;
+    padding: 72px max(var(--gutter), (100% - 880px) / 2) var(--s-8);
   }
   h1 {
     font-size: var(--text-xl);

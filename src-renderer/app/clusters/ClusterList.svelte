@@ -120,8 +120,11 @@ function reveal(entry: HTMLElement): void {
     height: 32px;
     padding: var(--s-1) var(--s-2) 0 var(--s-4);
   }
+  /* The list scrolls after six clusters, so that the views stay in place. Half of the seventh shows that there are more. */
   ul {
-    padding: 0 var(--s-2) var(--s-2);
+    max-height: calc(6.5 * 28px);
+    margin-bottom: var(--s-2);
+    padding: 0 var(--s-2);
     overflow: hidden auto;
   }
   li {
@@ -169,8 +172,6 @@ function reveal(entry: HTMLElement): void {
     flex: 1;
     min-width: 0;
     white-space: nowrap;
-    /* Tabular figures also widen hyphens. */
-    font-variant-numeric: normal;
   }
   @media (max-width: 800px) {
     .name {

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { localize } from '#api/client.ts';
-import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
+import KeyName from '#components/KeyName.svelte';
 import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { enterView } from '../regions.ts';
@@ -14,7 +14,7 @@ import {
   search,
   withRecents,
 } from './palette.svelte.ts';
-import { paletteItems } from './palette-items.ts';
+import { paletteItems, recentKeyItems } from './palette-items.ts';
 import { addRecent, loadRecents } from './recents.ts';
 
 const { app }: { app: AppState } = $props();
@@ -28,13 +28,14 @@ let input: HTMLInputElement | undefined = $state();
 let query = $state('');
 let cursor = $state(0);
 let recents = $state.raw<readonly string[]>([]);
+let recentKeys = $state.raw<readonly PaletteItem[]>([]);
 
 const open = $derived(app.dialog === 'palette');
 const prefix = $derived(scopeOf(query).scope === 'all' || query.startsWith('/') ? query : '');
 const results = $derived.by(() => {
   if (!open) return [];
   const items = paletteItems(app, keys, prefix);
-  return search(query === '' ? withRecents(items, recents) : items, query);
+  return search(query === '' ? withRecents([...recentKeys, ...items], recents) : items, query);
 });
 const at = $derived(Math.min(cursor, results.length - 1));
 
@@ -45,6 +46,7 @@ $effect(() => {
     query = untrack(() => app.paletteQuery);
     cursor = 0;
     recents = loadRecents(app.workspace.shared);
+    recentKeys = untrack(() => recentKeyItems(app));
     dialog.showModal();
     input?.focus();
   } else if (!open && dialog.open) {
@@ -109,8 +111,14 @@ function parts(result: PaletteResult): { from: number; to: number; marked: boole
   return list;
 }
 
+function keyAt(index: number): string | undefined {
+  const item = results[index]?.item;
+  return item?.mono ? item.label : undefined;
+}
+
 const groupNames = {
   recent: 'palette.groupRecent',
+  recentKeys: 'palette.groupRecentKeys',
   actions: 'palette.groupActions',
   views: 'palette.groupViews',
   clusters: 'palette.groupClusters',
@@ -118,12 +126,6 @@ const groupNames = {
   keys: 'palette.groupKeys',
 } as const;
 </script>
-
-{#snippet text(item: PaletteItem, from: number, to: number)}{#if item.mono}<ExactText
-      shown={item.label}
-      {from}
-      {to}
-    />{:else}{item.label.slice(from, to)}{/if}{/snippet}
 
 <dialog
   bind:this={dialog}
@@ -181,11 +183,15 @@ const groupNames = {
             }}
           >
             <Icon name={result.item.icon} size={16} />
-            <span class="label ell" class:mono={result.item.mono}>
-              {#each parts(result) as { from, to, marked }, i (i)}{#if marked}<mark
-                    >{@render text(result.item, from, to)}</mark
-                  >{:else}{@render text(result.item, from, to)}{/if}{/each}
-            </span>
+            {#if result.item.mono}
+              <span class="key"><KeyName shown={result.item.label} above={keyAt(index - 1)} below={keyAt(index + 1)} /></span>
+            {:else}
+              <span class="label ell">
+                {#each parts(result) as { from, to, marked }, i (i)}{#if marked}<mark
+                      >{result.item.label.slice(from, to)}</mark
+                    >{:else}{result.item.label.slice(from, to)}{/if}{/each}
+              </span>
+            {/if}
             <span class="detail">
               {result.item.detail}
             </span>
@@ -280,6 +286,13 @@ const groupNames = {
   }
   .label {
     min-width: 0;
+  }
+  .key {
+    flex: 1;
+    min-width: 0;
+  }
+  .key + .detail {
+    display: none;
   }
   .detail {
     margin-left: auto;

@@ -4,11 +4,14 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { findingTexts, kindText } from '#lib/health.ts';
 import type { I18n } from '#lib/i18n/i18n.svelte.ts';
+import { KeyBookmarks } from '#views/keys/list/key-bookmarks.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
 import { numberedSections, SECTION_ICONS, sectionsOf } from '../sections.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 import type { KeySearch, PaletteItem } from './palette.svelte.ts';
+
+const MAX_RECENT_KEYS = 5;
 
 /** Returns all items that the palette currently offers. */
 export function paletteItems(app: AppState, keys: KeySearch, prefix: string): PaletteItem[] {
@@ -61,6 +64,22 @@ function clusterActions(app: AppState): PaletteItem[] {
     danger: danger === true || id === 'stop',
     run,
     detail: clusterLabel(cluster, app.i18n),
+  }));
+}
+
+/** Returns the keys that were opened last, for an empty palette. */
+export function recentKeyItems(app: AppState): PaletteItem[] {
+  const { cluster } = app;
+  if (cluster === null) return [];
+  const { recent } = new KeyBookmarks(app.workspace.of(cluster), cluster.id);
+  return recent.slice(0, MAX_RECENT_KEYS).map((name) => ({
+    id: `key-${name}`,
+    group: 'recentKeys',
+    label: name,
+    icon: 'key',
+    detail: '',
+    mono: true,
+    run: () => app.navigate('keys', { key: name }),
   }));
 }
 

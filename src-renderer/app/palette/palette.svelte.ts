@@ -5,12 +5,19 @@ import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { matchKeyword } from './keywords.ts';
 
 /** The maximum number of rows in the list. */
-export const MAX_RESULTS = 60;
+export const MAX_RESULTS = 80;
 const MAX_KEYS = 12;
 /** The pause in typing after which keys are requested. */
 const KEYS_DELAY_MS = 120;
 
-export type PaletteGroup = 'recent' | 'actions' | 'views' | 'clusters' | 'app' | 'keys';
+export type PaletteGroup =
+  | 'recent'
+  | 'recentKeys'
+  | 'actions'
+  | 'views'
+  | 'clusters'
+  | 'app'
+  | 'keys';
 
 export interface PaletteItem {
   id: string;
@@ -63,14 +70,19 @@ export function matchWords(label: string, query: string): [number, number][] | n
     .filter((m, i, all) => i === 0 || m[0] >= (all[i - 1]?.[1] ?? 0));
 }
 
-/** Moves the recently run commands into their own group at the top. */
+/** Orders the items of an empty palette: recently run commands, recent keys, views, and then the others. */
 export function withRecents(
   items: readonly PaletteItem[],
   recents: readonly string[],
 ): PaletteItem[] {
   const recent = recents.flatMap((id) => items.filter((item) => item.id === id));
   const rest = items.filter((item) => !recents.includes(item.id));
-  return [...recent.map((item): PaletteItem => ({ ...item, group: 'recent' })), ...rest];
+  const isEarly = ({ group }: PaletteItem) => group === 'recentKeys' || group === 'views';
+  return [
+    ...recent.map((item): PaletteItem => ({ ...item, group: 'recent' })),
+    ...rest.filter(isEarly),
+    ...rest.filter((item) => !isEarly(item)),
+  ];
 }
 
 /** Returns the matching items, best match first. Equal matches keep their order. */

@@ -36,14 +36,14 @@ describe('search', () => {
     expect(search(list, 'kill')[0]?.item).toMatchObject({ label: 'Kill n1' });
   });
 
-  it('lists recently run items first, without duplicates', () => {
+  it('lists recently run items first and then the views, without duplicates', () => {
     const recents = ['app-Theme: Dark', 'gone', 'actions-Start n1'];
     const list = search(withRecents(items, recents), '');
     expect(list.map(({ item: { label, group } }) => `${group} ${label}`)).toEqual([
       'recent Theme: Dark',
       'recent Start n1',
-      'actions Restart n3',
       'views Go to Storage',
+      'actions Restart n3',
       'clusters Switch to staging',
     ]);
   });

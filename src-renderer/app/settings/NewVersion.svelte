@@ -1,4 +1,5 @@
 <script lang="ts">
+import Icon from '#components/Icon.svelte';
 import type { NewVersion } from '#contract/app/app.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -21,7 +22,8 @@ $effect(() => {
 </script>
 
 {#if isWanted && found !== null}
-  <a href={found.url} target="_blank" rel="noreferrer" data-testid="new-version">
-    {w('newVersion', { version: found.version })}
+  {@const text = w('newVersion', { version: found.version })}
+  <a class="sidebar-item" href={found.url} target="_blank" rel="noreferrer" title={text} aria-label={text} data-testid="new-version">
+    <Icon name="download" size={16} /><span class="ell wide-only">{text}</span>
   </a>
 {/if}

@@ -26,8 +26,8 @@ test.describe('nodes on a database', () => {
     await expect(page.getByTestId('nav-raft')).toHaveCount(0);
     await expect(page.getByTestId('member-add')).toHaveCount(0);
 
-    // Database is the sixth view, where other clusters have Raft.
-    await page.keyboard.press('Control+6');
+    // Database is the seventh view, where other clusters have Raft.
+    await page.keyboard.press('Control+7');
     const sentence = page.getByTestId('database-sentence');
     await expect(sentence).toContainText('No recent writes.');
     let isWriting = true;

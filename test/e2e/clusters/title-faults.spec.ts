@@ -27,7 +27,10 @@ test('shows an injected fault and its finding in every view, and heals it', asyn
   await healthy(page, 'degraded');
   await expect(page.getByTestId('cluster-health')).toContainText('n3: ');
   await expect(page.getByTestId('sidebar-dev')).toHaveAccessibleName(/n3: /);
-  await expect(page.getByTestId('status-findings')).toContainText('n3: ');
+  await expect(page.getByTestId('cluster-health').getByRole('link')).toHaveAttribute(
+    'href',
+    /overview/,
+  );
   await expect(page.getByTestId('nav-overview')).toHaveText(/Overview\s*1/);
   expect(await stumbles(page, 'header.title')).toEqual([]);
   await screenshots(page, 'title-faults');

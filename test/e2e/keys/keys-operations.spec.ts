@@ -87,7 +87,7 @@ test('a move can be resumed after the app was killed', inFull, async () => {
   // The UI no longer shows anything as healthy, and its timers stop.
   await expect(page.getByTestId('connection-lost')).toBeVisible();
   await expect(page.getByTestId('cluster-health')).toHaveText('');
-  await expect(page.getByTestId('status-leader')).toHaveText('status unknown');
+  await expect(page.getByTestId('cluster-latency')).toBeHidden();
   await page.keyboard.press('Escape');
   await goTo(page, 'overview');
   await expect(page.getByTestId('overview-sentence')).toContainText(

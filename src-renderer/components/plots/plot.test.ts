@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { linePath, lonePoints, ticks } from './plot.ts';
+import { areaPath, forecastLine, linePath, lonePoints, ticks, valueAxis } from './plot.ts';
 
 describe('ticks', () => {
   it.each([
@@ -18,6 +18,50 @@ describe('ticks', () => {
     expect(ticks(3.4 * mib, 1024)).toEqual([0, 2 * mib, 4 * mib]);
     expect(ticks(2 * 1_024 ** 3, 1024)).toEqual([0, 1_024 ** 3, 2 * 1_024 ** 3]);
   });
+});
+
+describe('valueAxis', () => {
+  it('labels only zero if every value is zero', () =>
+    expect(valueAxis([0, 0], 0, 1024).steps).toEqual([0]));
+
+  it('has no fractional labels for whole values', () => {
+    expect(valueAxis([0, 1], 0, 1000).steps).toEqual([0, 1]);
+    expect(valueAxis([0.7, 1], 0, 1000).steps).toEqual([0, 0.5, 1]);
+  });
+
+  it('ends at the ceiling unless a value exceeds it', () => {
+    expect(valueAxis([7, 29], 30, 1000)).toEqual({ maxY: 30, steps: [0, 15, 30] });
+    expect(valueAxis([7, 31], 30, 1000)).toEqual({ maxY: 40, steps: [0, 20, 40] });
+  });
+});
+
+describe('forecastLine', () => {
+  const range = { fromX: 0, toX: 30 };
+  const points = [
+    { x: 20, y: 10 },
+    { x: 30, y: null },
+  ];
+
+  it('starts at the last measured point', () =>
+    expect(forecastLine(points, { x: 35, y: 0 }, range)).toEqual({
+      from: { x: 20, y: 10 },
+      to: { x: 35, y: 0 },
+    }));
+
+  it('cuts a distant forecast and keeps its slope', () =>
+    expect(forecastLine(points, { x: 220, y: 110 }, range)?.to).toEqual({ x: 40, y: 20 }));
+
+  it('is absent without a measurement, and for a time in the past', () => {
+    expect(forecastLine([], { x: 35, y: 0 }, range)).toBeNull();
+    expect(forecastLine(points, { x: 15, y: 0 }, range)).toBeNull();
+  });
+});
+
+it('fills no area under a gap', () => {
+  const points = [10, 10, null, 5, 5].map((y, x) => ({ x, y }));
+  expect(areaPath(points, { fromX: 0, toX: 4, maxY: 10 }, 40, 10)).toBe(
+    'M0.0 0.0L10.0 0.0V10H0.0zM30.0 5.0L40.0 5.0V10H30.0z',
+  );
 });
 
 describe('linePath', () => {

@@ -2,6 +2,7 @@
 import type { ClusterSample } from '#contract/storage/view.ts';
 import { formatInteger } from '#lib/format.ts';
 import type { PlotPoint } from './plot.ts';
+import { medianStep } from './readings.ts';
 
 /** A pause of this many median sample intervals is drawn as a gap. */
 const GAP_FACTOR = 4;
@@ -13,17 +14,9 @@ interface Sample {
   atMs: number;
 }
 
-function gapMs(samples: readonly Sample[]): number {
-  const distances = samples
-    .slice(1)
-    .map((sample, i) => sample.atMs - (samples[i] as Sample).atMs)
-    .sort((a, b) => a - b);
-  return (distances[Math.floor(distances.length / 2)] ?? 0) * GAP_FACTOR;
-}
-
 /** Returns one metric of the samples as a line, with gaps where samples are missing. */
 export function points<S extends Sample>(samples: readonly S[], figure: Metric<S>): PlotPoint[] {
-  const gap = gapMs(samples);
+  const gap = medianStep(samples.map(({ atMs }) => ({ x: atMs }))) * GAP_FACTOR;
   const list: PlotPoint[] = [];
   samples.forEach((sample, i) => {
     const before = samples[i - 1];

@@ -26,20 +26,20 @@ interface Row {
 
 const formatMs = (ms: number) => (ms === 0 ? '0' : formatLatency(ms));
 const now = $derived(ratesNow(samples, node));
-const line = (of: Parameters<typeof rate>[0]) => ({ name: of, figure: rate(of, node) });
+const line = (of: Parameters<typeof rate>[0], name: string) => ({ name, figure: rate(of, node) });
 const rows = $derived<Row[]>([
   {
     id: 'commits',
     title: w('commits'),
     note: now === null ? '' : w('commitsNote', { rate: formatRate(now.commitsPerS) }),
-    series: [line('commitsPerS')],
+    series: [line('commitsPerS', w('commits'))],
     formatY: formatRate,
   },
   {
     id: 'changes',
     title: w('changes'),
     note: now?.changes == null ? w('none') : w('changesNote', { n: formatRate(now.changes) }),
-    series: [line('changes')],
+    series: [line('changes', w('changes'))],
     formatY: formatRate,
   },
   {
@@ -49,27 +49,20 @@ const rows = $derived<Row[]>([
       now?.commitMs == null
         ? w('none')
         : w('timeNote', { time: formatMs(now.commitMs), wait: formatMs(now.waitMs ?? 0) }),
-    series: [line('commitMs'), line('waitMs')],
+    series: [line('commitMs', w('time')), line('waitMs', w('timeWaiting'))],
     formatY: formatMs,
   },
 ]);
 </script>
 
 <div class="plots" data-testid="database-plots">
-  {#each rows as { id, title, note, series, formatY }, i (id)}
+  {#each rows as { id, title, note, series, formatY } (id)}
     <section aria-labelledby="database-{id}">
       <div class="section-head">
         <h2 id="database-{id}">{title}</h2>
         <span class="note ell" title={note} data-testid="database-{id}-note">{note}</span>
       </div>
-      <SamplePlot
-        label="{title}: {note}"
-        {samples}
-        {series}
-        {formatY}
-        height={112}
-        showsSince={i === 0}
-      />
+      <SamplePlot label="{title}: {note}" {samples} {series} {formatY} height={112} />
     </section>
   {/each}
 </div>

@@ -22,6 +22,7 @@ const en = {
   changes: 'Changes per commit',
   changesNote: '{n} now',
   time: 'Commit time',
+  timeWaiting: 'Waiting',
   timeNote: '{time}, {wait} waiting',
   none: 'no commits',
 
@@ -118,6 +119,7 @@ const zh: Translation<typeof en> = {
   changes: '每次提交的更改',
   changesNote: '目前 {n}',
   time: '提交耗时',
+  timeWaiting: '等待',
   timeNote: '{time}，其中等待 {wait}',
   none: '目前没有提交',
 

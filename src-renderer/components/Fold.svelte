@@ -1,0 +1,86 @@
+<script lang="ts">
+// A section that opens on request and remembers that. Its content is not mounted while it is folded.
+import { type Snippet, untrack } from 'svelte';
+import { useApp } from '#lib/context.ts';
+import Icon from './Icon.svelte';
+
+interface Props {
+  /** Identifies the section in the workspace, e.g. "overview.checks". */
+  name: string;
+  title: string;
+  /** A summary of the content, which is visible while it is folded too. */
+  note?: string | undefined;
+  isOpen?: boolean | undefined;
+  /** Shown to the right of the title while the section is open. */
+  actions?: Snippet | undefined;
+  children: Snippet;
+  testid?: string | undefined;
+}
+
+let { name, title, note, isOpen = $bindable(), actions, children, testid }: Props = $props();
+const storage = useApp().workspace.shared;
+const id = $props.id();
+
+const entry = untrack(() => `raftdeck.fold.${name}`);
+if (storage.getItem(entry) !== null) isOpen = true;
+
+function toggle(): void {
+  isOpen = !isOpen;
+  if (isOpen) storage.setItem(entry, 'open');
+  else storage.removeItem(entry);
+}
+</script>
+
+<section aria-labelledby={id} data-testid={testid}>
+  <div class="head">
+    <h2>
+      <button type="button" aria-expanded={isOpen === true} data-testid={testid && `${testid}-toggle`} onclick={toggle}>
+        <Icon name={isOpen ? 'down' : 'right'} size={14} />
+        <span class="title strong nowrap" {id}>{title}</span>
+        {#if note}<span class="sm faint">{note}</span>{/if}
+      </button>
+    </h2>
+    {#if isOpen && actions}<div class="acts">{@render actions()}</div>{/if}
+  </div>
+  {#if isOpen}{@render children()}{/if}
+</section>
+
+<style>
+  section {
+    flex: none;
+    min-width: 0;
+    border-bottom: 1px solid var(--line-1);
+  }
+  .head,
+  .acts,
+  button {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+  }
+  .head,
+  .acts {
+    flex-wrap: wrap;
+  }
+  h2 {
+    flex: 1 1 auto;
+  }
+  button {
+    width: 100%;
+    min-height: var(--h-view);
+    padding: var(--s-1) var(--gutter);
+    border: 0;
+    background: none;
+    color: var(--fg-2);
+    text-align: left;
+    cursor: pointer;
+    outline-offset: calc(-1 * var(--focus-width));
+  }
+  button:hover,
+  button[aria-expanded='true'] {
+    color: var(--fg-1);
+  }
+  .acts {
+    padding: var(--s-1) var(--gutter);
+  }
+</style>

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
+import type { ValueSummary } from '../history/history.ts';
 import { MAX_PUT_BYTES } from '../keys/size.ts';
 import {
   type DecodedValue,
@@ -13,6 +14,7 @@ import {
   type SchemaFile,
 } from './decoded.ts';
 import type { ValuePreview } from './preview.ts';
+import { MAX_SUMMARIES } from './summary.ts';
 
 const value = bytes(MAX_PUT_BYTES);
 const items = z
@@ -40,6 +42,16 @@ export const VALUE_CALLS = {
     effect: 'app',
   },
   'values.preview': { input: inCluster({ items }), output: gives<ValuePreview[]>(), effect: 'app' },
+  /** Describes each change in one line, decoded and with secrets masked. */
+  'values.summarize': {
+    input: inCluster({
+      changes: z
+        .array(z.object({ key: keyBytes, before: value, after: value }).strict())
+        .max(MAX_SUMMARIES),
+    }),
+    output: gives<ValueSummary[]>(),
+    effect: 'app',
+  },
   /**
    * Returns for each value whether its stored or readable text contains `text`, ignoring case. Secret data never matches.
    * With `reportsGaps`, a value that does not match but could not be searched completely gives null instead of false.

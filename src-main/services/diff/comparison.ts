@@ -16,6 +16,12 @@ import type {
   StorePosition,
 } from '#contract/diff/diff.ts';
 import type { StreamParsed } from '#contract/streams.ts';
+import {
+  type Decoder,
+  MAX_SUMMARY_VALUE_BYTES,
+  NO_SUMMARY,
+  summarize,
+} from '#contract/values/summary.ts';
 import { diffMessage } from '#messages/diff.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
@@ -25,7 +31,6 @@ import { Differences, isLeased, type StoredDifference, type StoredVersion } from
 import { GroupedRows } from './grouped-rows.ts';
 import { kindOf, locateSides } from './merge.ts';
 import { type Extent, locate, type ScanPlan, type ScanSide, scanDifferences } from './scan.ts';
-import { type Decoder, MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from './summary.ts';
 
 /** A scan of current revisions starts again this many times if a compaction overtakes it. */
 const MAX_RESTARTS = 2;

@@ -1,6 +1,7 @@
 import type { DiffRows, DiffSide } from '#contract/diff/diff.ts';
 import { isUnreliable, type SnapshotInfo } from '#contract/snapshots/info.ts';
 import type { StreamParsed } from '#contract/streams.ts';
+import type { Decoder } from '#contract/values/summary.ts';
 import { diffMessage } from '#messages/diff.ts';
 import { storesMessage } from '#messages/stores.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -17,7 +18,6 @@ import { failure } from '../shared/errors.ts';
 import { type ComparedSide, Comparison, comparisonClosed, otherSide } from './comparison.ts';
 import { etcdSource, findObstacles } from './obstacles.ts';
 import { explained, locate } from './scan.ts';
-import type { Decoder } from './summary.ts';
 
 type Compared = {
   name: string;

@@ -1,18 +1,15 @@
 /** Builds one entry of the history, and reads the values of its changes. */
 
-import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import {
   type ChangedValues,
   type HistoryEntry,
   type KeyChange,
   MAX_CHANGES_NAMED,
-  type ValueSummary,
 } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { type Decoder, MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, summarize } from '../diff/summary.ts';
 import { failure } from '../shared/errors.ts';
 
 export function emptyEntry(): HistoryEntry {
@@ -26,19 +23,6 @@ export function addChange(entry: HistoryEntry, { key, kind, revision }: KeyChang
   if (entry.changes.length < MAX_CHANGES_NAMED) {
     entry.changes.push({ key: new Uint8Array(key), kind, revision });
   }
-}
-
-export async function summaryOf(
-  decoder: Decoder,
-  key: Uint8Array,
-  { before, after }: ChangedValues,
-): Promise<ValueSummary> {
-  const sizesBytes = [before, after].flatMap((value) => value?.length ?? []);
-  const isSame = before === null || after === null ? before === after : equalBytes(before, after);
-  const version = (value: Uint8Array | null) => value && { key, value, decoder };
-  const isLarge = sizesBytes.some((size) => size > MAX_SUMMARY_VALUE_BYTES);
-  const text = isLarge ? NO_SUMMARY : await summarize(version(before), version(after));
-  return { ...text, sizesBytes, isSame };
 }
 
 /** Throws Compacted if the previous value is unknown. */

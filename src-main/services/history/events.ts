@@ -7,10 +7,10 @@ import type {
   KeyChange,
   RevisionSpan,
 } from '#contract/history/history.ts';
+import type { Decoder } from '#contract/values/summary.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import type { Decoder } from '../diff/summary.ts';
 import { replayAnywhere } from '../keys/history/deletion-replay.ts';
 import type { ReplayEnd } from '../keys/history/deletion-watch.ts';
 import { listedRange } from '../keys/key-list.ts';

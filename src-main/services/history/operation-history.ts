@@ -7,9 +7,10 @@ import type {
   OperationHistory,
   RevisionSpan,
 } from '#contract/history/history.ts';
+import { summaryOf } from '#contract/values/summary.ts';
 import type { AppliedTxn, OperationFile } from '../keys/bulk/operation-file.ts';
 import { checkSameCluster } from '../keys/bulk/same-cluster.ts';
-import { addChange, emptyEntry, previousUnknown, summaryOf } from './entry.ts';
+import { addChange, emptyEntry, previousUnknown } from './entry.ts';
 import { type HistorySource, passes } from './events.ts';
 
 export async function describeOperation(

@@ -2,8 +2,9 @@
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryEntry, HistoryPage, KeyChange } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
+import { summaryOf } from '#contract/values/summary.ts';
 import { inParallel } from '../shared/parallel.ts';
-import { addChange, emptyEntry, isCompacted, readValues, summaryOf } from './entry.ts';
+import { addChange, emptyEntry, isCompacted, readValues } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 
 export const PAGE_ENTRIES = 100;

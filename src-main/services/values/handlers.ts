@@ -1,3 +1,4 @@
+import { summaryOf } from '#contract/values/summary.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { messageTypesOf, type ValueDecoder } from './value-decoder.ts';
 
@@ -8,6 +9,8 @@ export function valueHandlers(
     calls: {
       'values.decode': (input) => decoder(input).decode(input.items, input),
       'values.preview': (input) => decoder(input).previews(input.items),
+      'values.summarize': (input) =>
+        Promise.all(input.changes.map((change) => summaryOf(decoder(input), change.key, change))),
       'values.match': async (input) => {
         const text = input.text.toLowerCase();
         const values = await decoder(input).searchable(input.items);

@@ -26,6 +26,8 @@ interface Props {
   plain?: LineOptions['plain'];
   /** Withholds a likely credential until it is revealed. */
   masksCredentials?: boolean;
+  /** Shows the numbers of added and removed lines. */
+  hasCounts?: boolean;
 }
 
 const {
@@ -38,6 +40,7 @@ const {
   equalText,
   plain,
   masksCredentials = false,
+  hasCounts = true,
 }: Props = $props();
 const w = useMessages(valueMessages);
 
@@ -55,16 +58,18 @@ const isSensitive = $derived(reveal || diff.value?.sides.some((side) => side.isS
 </script>
 
 <div class="value-diff" class:inline={isInline}>
-  <p class="counts sm">
-    {#if diff.value !== undefined && !diff.value.sides.some((side) => side.isCredential)}
-      <span class="added">+{diff.value.added}</span>
-      <span class="t-danger">−{diff.value.removed}</span>
-    {/if}
-    <span class="state dim ell">{isSensitive && !reveal ? w('masked') : ''}</span>
-    {#if isSensitive}
-      <RevealButton isRevealed={reveal} onchange={(on) => (revealed = on ? pair : null)} />
-    {/if}
-  </p>
+  {#if hasCounts || isSensitive}
+    <p class="counts sm">
+      {#if hasCounts && diff.value !== undefined && !diff.value.sides.some((side) => side.isCredential)}
+        <span class="added">+{diff.value.added}</span>
+        <span class="t-danger">−{diff.value.removed}</span>
+      {/if}
+      <span class="state dim ell">{isSensitive && !reveal ? w('masked') : ''}</span>
+      {#if isSensitive}
+        <RevealButton isRevealed={reveal} onchange={(on) => (revealed = on ? pair : null)} />
+      {/if}
+    </p>
+  {/if}
   {#if diff.error !== undefined}
     <p class="failed sm t-danger" role="alert">{w('failed', { error: errorText(diff.error) })}</p>
   {:else if diff.value !== undefined}

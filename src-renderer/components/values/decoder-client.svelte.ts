@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import type { ValueSummary } from '#contract/history/history.ts';
 import {
   type Assignment,
   assignmentOf,
@@ -11,14 +12,13 @@ import {
 } from '#contract/values/decoded.ts';
 import { plainPreview, type ValuePreview } from '#contract/values/preview.ts';
 import { isSensitive, mayBeKubernetes } from '#contract/values/sensitive.ts';
+import { MAX_SUMMARIES, sizeSummaryOf } from '#contract/values/summary.ts';
+import { RowRequests } from './row-requests.ts';
 
 /** The size at which a list of values is split into several calls. */
 const MAX_CALL_BYTES = 4 * 1024 * 1024;
 
-interface PreviewRequest {
-  item: StoredValue;
-  deliver: (preview: ValuePreview) => void;
-}
+type Change = Record<'key' | 'before' | 'after', Uint8Array>;
 
 const decoders = new WeakMap<ContractClient, Map<string, DecoderClient>>();
 
@@ -40,8 +40,22 @@ export class DecoderClient {
   readonly #clusterId: string;
   #settings = $state.raw<DecoderSettings>({ assignments: [], decryptionKeys: [] });
   #loading: Promise<void> | null = null;
-  readonly #waiting = new Set<PreviewRequest>();
-  #isPreviewing = false;
+  readonly #previews = new RowRequests<StoredValue, ValuePreview>(
+    (all) =>
+      inCalls(all, (items) =>
+        this.#client.call('values.preview', { clusterId: this.#clusterId, items }),
+      ),
+    ({ key, value }) => plainPreview(key, value),
+  );
+  readonly #summaries = new RowRequests<Change, ValueSummary>(
+    (all) =>
+      this.#client.call('values.summarize', {
+        clusterId: this.#clusterId,
+        changes: all.map(copyOf),
+      }),
+    sizeSummaryOf,
+    MAX_SUMMARIES,
+  );
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -106,36 +120,14 @@ export class DecoderClient {
     );
   }
 
-  /**
-   * Requests a preview, and returns a function that withdraws the request. Only one call is in flight, so rows that
-   * scroll past meanwhile are never decoded.
-   */
+  /** Requests the preview of a visible row, and returns a function that withdraws the request. */
   preview(item: StoredValue, deliver: (preview: ValuePreview) => void): () => void {
-    const request = { item, deliver };
-    this.#waiting.add(request);
-    if (!this.#isPreviewing) void this.#sendPreviews();
-    return () => {
-      this.#waiting.delete(request);
-      request.deliver = () => {};
-    };
+    return this.#previews.add(item, deliver);
   }
 
-  async #sendPreviews(): Promise<void> {
-    this.#isPreviewing = true;
-    // The other rows of this frame join the call meanwhile.
-    await Promise.resolve();
-    while (this.#waiting.size > 0) {
-      const requests = [...this.#waiting];
-      this.#waiting.clear();
-      const previews = await inCalls(
-        requests.map(({ item }) => item),
-        (items) => this.#client.call('values.preview', { clusterId: this.#clusterId, items }),
-      ).catch(() => []);
-      for (const [i, { item, deliver }] of requests.entries()) {
-        deliver(previews[i] ?? plainPreview(item.key, item.value));
-      }
-    }
-    this.#isPreviewing = false;
+  /** Like `preview`, for the summary of a change. */
+  summarize(change: Change, deliver: (summary: ValueSummary) => void): () => void {
+    return this.#summaries.add(change, deliver);
   }
 
   async encode(type: string, json: string, base: Uint8Array): Promise<Uint8Array> {
@@ -165,6 +157,11 @@ export class DecoderClient {
     const input = { clusterId: this.#clusterId };
     this.#settings = await this.#client.call('values.forgetDecryptionKeys', input);
   }
+}
+
+/** Copies the bytes, because IPC sends the entire buffer behind a view. */
+function copyOf({ key, before, after }: Change): Change {
+  return { key: new Uint8Array(key), before: new Uint8Array(before), after: new Uint8Array(after) };
 }
 
 /** Sends a list in as many calls as its size requires, one after the other. */

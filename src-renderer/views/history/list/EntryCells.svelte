@@ -8,7 +8,7 @@ import { operationTitle } from '#components/operations/operation-title.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
-import { formatBytes, formatInteger, formatWhen } from '#lib/format.ts';
+import { formatInteger, formatWhen } from '#lib/format.ts';
 import { historyMessages } from '../messages.ts';
 import ChangeCounts from './ChangeCounts.svelte';
 import { type HistoryRow, keyCount, revisionOf, SIGN_OF } from './rows.ts';
@@ -63,8 +63,7 @@ function firstKeyOf(other: HistoryRow | undefined): string | undefined {
   {:else if entry !== null && count > 1}
     <span class="faint ell"><ChangeCounts {entry} /></span>
   {:else if entry?.summary && first !== undefined}
-    {@const fallback = entry.summary.isSame ? w('sameValue') : entry.summary.sizesBytes.map((size) => formatBytes(size)).join(' → ')}
-    <ChangeSummary summary={entry.summary} {fallback} isChanged={first.kind === 'changed'} />
+    <ChangeSummary summary={entry.summary} isChanged={first.kind === 'changed'} />
   {/if}
 </span>
 <span role="gridcell" class="faint"><span class="ell">{atMs === null ? '' : formatWhen(atMs, app.nowMs)}</span></span>

@@ -1,14 +1,21 @@
-/** Describes a difference in one line. The decoder masks Kubernetes Secrets, and other credentials are guessed. */
-import type { DiffSummary } from '#contract/diff/diff.ts';
-import { mayBeCredential } from '#contract/values/credentials.ts';
-import { textOf } from '#contract/values/encodings.ts';
-import { readableJson } from '#contract/values/json-strings.ts';
-import { plainPreview } from '#contract/values/preview.ts';
-import type { ValueDecoder } from '../values/value-decoder.ts';
+/**
+ * Describes a difference in one line, for Watch, History and Compare. The decoder masks Kubernetes Secrets, and other
+ * credentials are guessed. This file does not load zod, so the renderer may import it.
+ */
+import { equalBytes } from '../bytes.ts';
+import type { DiffSummary } from '../diff/diff.ts';
+import type { ChangedValues, ValueSummary } from '../history/history.ts';
+import { mayBeCredential } from './credentials.ts';
+import type { DecodedValue, StoredValue } from './decoded.ts';
+import { textOf } from './encodings.ts';
+import { readableJson } from './json-strings.ts';
 import { notableFields, partsByRelevance } from './object-fields.ts';
+import { plainPreview } from './preview.ts';
 
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
+/** The number of changes in one call of `values.summarize`, which makes at most 4 MiB of values. */
+export const MAX_SUMMARIES = 32;
 const MAX_CHARS = 120;
 /** The longest run of added or removed lines that is recognised as such. It limits the cost of a summary. */
 const MAX_RUN_LINES = 200;
@@ -22,15 +29,25 @@ const JSON_START = /^\s*(?:\{|\[\s*(?:["{[\]\d-]|true|false|null))/;
 const FIELD = /^ *"?([^":]{1,60})"?: /;
 /** A member whose value follows on the next lines. */
 const HEADING = /: ?[|>]?-?$/;
+/** A date and time as in RFC 3339. The groups are the date and the time. */
+const DATE_TIME = /^["']?(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d[\d:.]*(?:Z| ?[+-][\d:]+)?)["']?$/;
+/** Unix time in seconds or a finer unit. It counts as a time only in a field with a name like `TIME_NAME`. */
+const UNIX_TIME = /^"?[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?"?$/;
+const TIME_NAME = /time|date|stamp|seen|beat|expir|modified|(?:at|ts|ms)$/i;
 
-export type Decoder = Pick<ValueDecoder, 'decode'>;
+export interface Decoder {
+  decode(items: StoredValue[]): Promise<(DecodedValue | null)[]>;
+}
 
 type SecretTest = (text: string) => boolean;
 
-interface Version {
-  key: Uint8Array;
-  value: Uint8Array;
+interface Version extends StoredValue {
   decoder: Decoder;
+}
+
+interface DecodedVersion extends StoredValue {
+  /** Null for an ordinary value. */
+  decoded: DecodedValue | null;
 }
 
 /** A line before and after the change. One is missing if the line was added or removed. */
@@ -41,10 +58,50 @@ interface LineChange {
   heading: string;
 }
 
+export function isTooLarge({ before, after }: ChangedValues): boolean {
+  return Math.max(before?.length ?? 0, after?.length ?? 0) > MAX_SUMMARY_VALUE_BYTES;
+}
+
+/** Summarises a write to one key. */
+export async function summaryOf(
+  decoder: Decoder,
+  key: Uint8Array,
+  values: ChangedValues,
+): Promise<ValueSummary> {
+  if (isTooLarge(values)) return sizeSummaryOf(values);
+  const version = (value: Uint8Array | null) => value && { key, value, decoder };
+  const text = await summarize(version(values.before), version(values.after));
+  return { ...sizeSummaryOf(values), ...text };
+}
+
+/** Like `summaryOf`, but synchronous. The values must need no decoder, because only a decoder masks a Secret. */
+export function plainSummaryOf(key: Uint8Array, values: ChangedValues): ValueSummary {
+  if (isTooLarge(values)) return sizeSummaryOf(values);
+  const version = (value: Uint8Array | null) => value && { key, value, decoded: null };
+  const text = summarizeDecoded(version(values.before), version(values.after));
+  return { ...sizeSummaryOf(values), ...text };
+}
+
+/** Returns a summary without any text of the values. */
+export function sizeSummaryOf({ before, after }: ChangedValues): ValueSummary {
+  const sizesBytes = [before, after].flatMap((value) => value?.length ?? []);
+  const isSame = before === null || after === null ? before === after : equalBytes(before, after);
+  return { ...NO_SUMMARY, sizesBytes, isSame };
+}
+
 export async function summarize(left: Version | null, right: Version | null): Promise<DiffSummary> {
+  return summarizeDecoded(left && (await decode(left)), right && (await decode(right)));
+}
+
+async function decode({ key, value, decoder }: Version): Promise<DecodedVersion> {
+  const [decoded = null] = await decoder.decode([{ key, value }]);
+  return { key, value, decoded };
+}
+
+function summarizeDecoded(left: DecodedVersion | null, right: DecodedVersion | null): DiffSummary {
   if (left === null) return right === null ? NO_SUMMARY : startOf(right, 'right');
   if (right === null) return startOf(left, 'left');
-  const [before, after] = [await contentOf(left), await contentOf(right)];
+  const [before, after] = [contentOf(left), contentOf(right)];
   if (before.text === null || after.text === null) return NO_SUMMARY;
   const isSecret = (text: string) =>
     mayBeCredential(left.key, text) || mayBeCredential(right.key, text);
@@ -67,6 +124,7 @@ function summarizeObjects(before: string, after: string, isSecret: SecretTest): 
 
 /**
  * Describes the first field whose value has changed, or else the first differing line. Only the left names the field.
+ * A timestamp is described only if nothing else has changed, because many programs update one with every write.
  * `scope` is the context in which such a line is checked. A whole Kubernetes object nearly always mentions a secret.
  */
 export function summarizeTexts(
@@ -77,20 +135,31 @@ export function summarizeTexts(
 ): DiffSummary {
   const changes = changedLines(linesOf(before), linesOf(after));
   const lines = changes.length;
-  for (const { from = '', to = '', heading } of changes) {
+  const others = changes.filter((change) => !isTimestamp(change));
+  const notable = others.length > 0 ? others : changes;
+  for (const { from = '', to = '', heading } of notable) {
     const [field, name] = FIELD.exec(from) ?? [];
     if (field === undefined || !to.startsWith(field)) continue;
     if (isSecret(`${heading} ${from}\n${to}`)) return MASKED;
     const [left, right] = withoutCommonStart(from.slice(field.length), to.slice(field.length));
     return { left: cut(`${name}: ${left}`), right: cut(right), lines };
   }
-  if (changes[0] === undefined) return NO_SUMMARY;
+  if (notable[0] === undefined) return NO_SUMMARY;
   // A line of a certificate or a list does not reveal what it is part of.
-  const { from, to, heading } = changes[0];
+  const { from, to, heading } = notable[0];
   const context = scope === 'text' ? [before, after] : [`${heading} ${from ?? ''}\n${to ?? ''}`];
   if (context.some(isSecret)) return MASKED;
   const [left, right] = from && to ? withoutCommonStart(from.trim(), to.trim()) : [from, to];
   return { left: cut(left), right: cut(right), lines };
+}
+
+function isTimestamp({ from = '', to = '' }: LineChange): boolean {
+  const [field, name = ''] = FIELD.exec(from) ?? [];
+  if (field === undefined || !to.startsWith(field)) return false;
+  return [from, to].every((line) => {
+    const value = line.slice(field.length).trim();
+    return DATE_TIME.test(value) || (UNIX_TIME.test(value) && TIME_NAME.test(name));
+  });
 }
 
 /** Aligns fields by their names, so that a value is not mistaken for the equal one of another field. */
@@ -118,8 +187,11 @@ function distanceTo(name: string | undefined, names: readonly string[], from: nu
   return MAX_RUN_LINES;
 }
 
-/** Keeps the last word of a long common start. */
+/** Keeps the last word of a long common start, or the times of two timestamps of the same day. */
 function withoutCommonStart(from: string, to: string): [string, string] {
+  const [, fromDate, fromTime] = DATE_TIME.exec(from) ?? [];
+  const [, toDate, toTime] = DATE_TIME.exec(to) ?? [];
+  if (fromTime && toTime && fromTime !== toTime && fromDate === toDate) return [fromTime, toTime];
   let common = 0;
   while (common < from.length && from[common] === to[common]) common++;
   if (common <= MAX_COMMON_CHARS) return [from, to];
@@ -131,11 +203,7 @@ function cut(text: string | undefined): string | null {
   return text?.trim().slice(0, MAX_CHARS) || null;
 }
 
-async function startOf(
-  { key, value, decoder }: Version,
-  side: 'left' | 'right',
-): Promise<DiffSummary> {
-  const [decoded] = await decoder.decode([{ key, value }]);
+function startOf({ key, value, decoded }: DecodedVersion, side: 'left' | 'right'): DiffSummary {
   const isObject = decoded?.format === 'kubernetes' && !decoded.isSensitive;
   const described = (isObject && notableFields(decoded.text ?? '')) || decoded?.title;
   if (described !== undefined) return { ...NO_SUMMARY, [side]: cut(described) };
@@ -143,12 +211,11 @@ async function startOf(
   return kind === 'masked' ? MASKED : { ...NO_SUMMARY, [side]: cut(text) };
 }
 
-async function contentOf({
-  key,
-  value,
-  decoder,
-}: Version): Promise<{ text: string | null; isObject: boolean; isMasked: boolean }> {
-  const [decoded] = await decoder.decode([{ key, value }]);
+function contentOf({ value, decoded }: DecodedVersion): {
+  text: string | null;
+  isObject: boolean;
+  isMasked: boolean;
+} {
   if (decoded) return { ...decoded, isObject: decoded.format === 'kubernetes' };
   const text = textOf(value);
   return { text: text && readableJson(text), isObject: false, isMasked: false };

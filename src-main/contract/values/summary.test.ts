@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ValueDecoder } from '../values/value-decoder.ts';
+import { ValueDecoder } from '#services/values/value-decoder.ts';
 import { type Decoder, summarize } from './summary.ts';
 
 const decoder: Decoder = { decode: async () => [] };
@@ -41,6 +41,20 @@ it.each([
   ],
   ['{"city":"\\u5317"}', '{"city":"\\u4eac"}', { left: 'city: "北"', right: '"京"' }],
   ['{"password":"a","n":1}', '{"password":"a","n":2}', { left: 'n: 1', right: '2' }],
+  [
+    '{"at":"2026-12-29T05:14:53.657Z","queueDepth":8}',
+    '{"at":"2026-12-29T05:15:01.790Z","queueDepth":13}',
+    { left: 'queueDepth: 8', right: '13', lines: 2 },
+  ],
+  ['seenAt: 1798521293\nup: yes', 'seenAt: 1798521301\nup: no', { left: 'up: yes', lines: 2 }],
+  ['bytes: 1798521293\nup: yes', 'bytes: 1798521301\nup: no', { left: 'bytes: 1798521293' }],
+  ['ts: 1798521293000', 'ts: 1798521301000\ndraining: true', { right: 'draining: true' }],
+  [
+    '{"at":"2026-12-29T05:14:53Z"}',
+    '{"at":"2026-12-29T05:15:01Z"}',
+    { left: 'at: 05:14:53Z', right: '05:15:01Z', lines: 1 },
+  ],
+  ['at: 2026-12-29T05:14:53Z', 'at: 2026-12-30T05:15:01Z', { right: '2026-12-30T05:15:01Z' }],
 ])('summarises %j against %j', async (before, after, summary) => {
   expect(await summaryOf('/app', before, after)).toMatchObject(summary);
 });
@@ -48,6 +62,7 @@ it.each([
 it.each([
   ['/db/password', 'one', 'two'],
   ['/db/password', 'one', null],
+  ['/db', 'ts: 1798521293\ntoken: one', 'ts: 1798521301\ntoken: two'],
   ['/db', null, 'postgres://shop:one@db/shop'],
   ['/db', '{"password":"one"}', '{"password":"two"}'],
   ['/db', '{"credentials":{"shop":"one"}}', '{"credentials":{"shop":"two"}}'],

@@ -1,0 +1,46 @@
+<!-- Summarises the change between two values that the renderer holds. Mount it only for visible rows. -->
+<script lang="ts">
+import type { ContractClient } from '#api/client.ts';
+import type { ValueSummary } from '#contract/history/history.ts';
+import { isTooLarge, plainSummaryOf } from '#contract/values/summary.ts';
+import { decoderOf } from '../values/decoder-client.svelte.ts';
+import ChangeSummary from './ChangeSummary.svelte';
+
+interface Props {
+  client: ContractClient;
+  clusterId: string;
+  key: Uint8Array;
+  before: Uint8Array;
+  after: Uint8Array;
+}
+
+const { client, clusterId, key, before, after }: Props = $props();
+
+/** Longer values go to the main process, because every row of a busy list can change in one frame. */
+const MAX_LOCAL_BYTES = 2 * 1024;
+
+const decoder = $derived(decoderOf(client, clusterId));
+const change = $derived({ key, before, after });
+const isLocal = $derived(
+  isTooLarge(change) ||
+    [before, after].every((value) => value.length <= MAX_LOCAL_BYTES && !decoder.needs(key, value)),
+);
+let received = $state.raw<{ of: object; summary: ValueSummary } | null>(null);
+const summary = $derived.by(() => {
+  if (isLocal) return plainSummaryOf(key, change);
+  return received?.of === change ? received.summary : null;
+});
+
+$effect(() => {
+  if (isLocal) return;
+  void decoder.settings;
+  const of = change;
+  return decoder.summarize(of, (summary) => (received = { of, summary }));
+});
+</script>
+
+{#if summary === null}
+  <span class="faint">…</span>
+{:else}
+  <ChangeSummary {summary} isChanged />
+{/if}

@@ -1,6 +1,6 @@
 <script lang="ts">
 interface Props {
-  /** The left pane's share of the parent's width. The parent must be positioned. */
+  /** The first pane's share of the parent's width, or of its height if the divider is horizontal. The parent must be positioned. */
   share: number;
   /** The share that a double click or Enter restores. */
   usual: number;
@@ -8,22 +8,25 @@ interface Props {
   max?: number;
   /** The change for one arrow key. */
   step?: number;
+  orientation?: 'vertical' | 'horizontal';
   label: string;
   testid?: string;
   onchange: (share: number) => void;
 }
 
-/** A vertical divider between two panes that can be dragged, or moved with the arrow keys. */
+/** A divider between two panes that can be dragged, or moved with the arrow keys. */
 const {
   share,
   usual,
   min = 0.2,
   max = 0.75,
   step = 0.05,
+  orientation = 'vertical',
   label,
   testid = 'divider',
   onchange,
 }: Props = $props();
+const isVertical = $derived(orientation === 'vertical');
 
 function move(to: number): void {
   onchange(Math.round(1_000 * Math.max(min, Math.min(max, to))) / 1_000);
@@ -32,13 +35,16 @@ function move(to: number): void {
 function onpointermove(event: PointerEvent & { currentTarget: HTMLElement }): void {
   if (!event.currentTarget.hasPointerCapture(event.pointerId)) return;
   const box = event.currentTarget.parentElement?.getBoundingClientRect();
-  if (box !== undefined) move((event.clientX - box.left) / box.width);
+  if (box === undefined) return;
+  move(
+    isVertical ? (event.clientX - box.left) / box.width : (event.clientY - box.top) / box.height,
+  );
 }
 
 function onkeydown(event: KeyboardEvent): void {
   const targets: Record<string, number> = {
-    ArrowLeft: share - step,
-    ArrowRight: share + step,
+    [isVertical ? 'ArrowLeft' : 'ArrowUp']: share - step,
+    [isVertical ? 'ArrowRight' : 'ArrowDown']: share + step,
     Home: min,
     End: max,
     Enter: usual,
@@ -52,12 +58,13 @@ function onkeydown(event: KeyboardEvent): void {
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (a separator with a value is a widget) -->
 <div
-  class="divider"
-  style:left="{share * 100}%"
+  class="divider {orientation}"
+  style:left={isVertical ? `${share * 100}%` : undefined}
+  style:top={isVertical ? undefined : `${share * 100}%`}
   role="separator"
   tabindex="0"
   aria-label={label}
-  aria-orientation="vertical"
+  aria-orientation={orientation}
   aria-valuemin={Math.round(min * 100)}
   aria-valuemax={Math.round(max * 100)}
   aria-valuenow={Math.round(share * 100)}
@@ -73,24 +80,34 @@ function onkeydown(event: KeyboardEvent): void {
 ></div>
 
 <style>
-  /* It extends to the right only, so that it does not cover the left pane's scroll bar. */
+  /* It extends into the second pane only, so that it does not cover the first pane's scroll bar. */
   .divider {
     position: absolute;
-    inset-block: 0;
     z-index: 2;
-    width: 7px;
-    cursor: col-resize;
     touch-action: none;
   }
-  .divider:hover {
+  .vertical {
+    inset-block: 0;
+    width: 7px;
+    cursor: col-resize;
+  }
+  .horizontal {
+    inset-inline: 0;
+    height: 7px;
+    cursor: row-resize;
+  }
+  .vertical:hover {
     box-shadow: inset 2px 0 var(--accent);
+  }
+  .horizontal:hover {
+    box-shadow: inset 0 2px var(--accent);
   }
   .divider:focus-visible {
     outline-offset: -2px;
   }
   /* The panes are stacked in a narrow window. */
   @container pane (max-width: 760px) {
-    .divider {
+    .vertical {
       display: none;
     }
   }

@@ -1,6 +1,9 @@
-<!-- A list that follows a stream, with the detail of one row beside it. Its pane must be the container `stream-pane`. -->
+<!-- A list that follows a stream, with the detail of one row below it. Its pane must be the container `stream-pane`. -->
 <script lang="ts">
 import { type Snippet, tick, untrack } from 'svelte';
+import { useT } from '#lib/context.ts';
+import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
+import Divider from '../Divider.svelte';
 import { scrollIntent } from './scroll-intent.ts';
 import VirtualList from './VirtualList.svelte';
 
@@ -16,6 +19,8 @@ interface Props {
   filter: unknown;
   /** Where a frozen list starts. */
   scroll: { topPx: number };
+  /** The list's share of the height while a row is open, until the user moves the divider. */
+  listShare?: number;
   testid: string;
   onselect: (index: number) => void;
   /** Called when the user scrolls away from the end, and when the list is at its end again. */
@@ -36,6 +41,7 @@ const {
   isLive,
   filter,
   scroll,
+  listShare = 0.6,
   testid,
   onselect,
   onscrolled,
@@ -45,10 +51,20 @@ const {
   empty,
   detail,
 }: Props = $props();
+const t = useT();
+const split = useKeptState('stream split', { share: untrack(() => listShare) });
 
 let list: VirtualList | undefined = $state();
 let active = $state(-1);
+let rowsPx = $state(0);
+/** The scroll position at which a row was opened, until the list has shrunk. */
+let openedAtPx: number | null = null;
 const intent = scrollIntent();
+
+function open(index: number): void {
+  if (!isOpen) openedAtPx = scroll.topPx;
+  onselect(index);
+}
 
 function revealEnd(): void {
   void tick().then(() => list?.reveal(untrack(() => count) - 1));
@@ -79,6 +95,14 @@ $effect(() => {
   active = -1;
   revealEnd();
 });
+// The detail takes the place of the last rows, one of which may be the row that was opened.
+$effect(() => {
+  void rowsPx;
+  untrack(() => {
+    if (openedAtPx === scroll.topPx && selected >= 0) list?.reveal(selected);
+    openedAtPx = null;
+  });
+});
 
 /** Returns false if there are no rows to take the focus. */
 export function focus(): boolean {
@@ -87,8 +111,8 @@ export function focus(): boolean {
 }
 </script>
 
-<div class="split" class:open={isOpen}>
-  <div class="rows" {@attach intent.attach}>
+<div class="split" style:grid-template-rows={isOpen ? `${split.share * 100}% minmax(0, 1fr)` : undefined}>
+  <div class="rows" bind:clientHeight={rowsPx} {@attach intent.attach}>
     {#if count === 0}
       {@render empty()}
     {:else}
@@ -105,7 +129,7 @@ export function focus(): boolean {
         onactive={(index) => {
           if (isOpen) onselect(index);
         }}
-        onopen={onselect}
+        onopen={open}
         {onatend}
         {onkey}
         {heads}
@@ -113,18 +137,26 @@ export function focus(): boolean {
       />
     {/if}
   </div>
+  {#if isOpen}
+    <Divider
+      orientation="horizontal"
+      share={split.share}
+      usual={listShare}
+      label={t('common.resizeDetail')}
+      testid="stream-divider"
+      onchange={(share) => (split.share = share)}
+    />
+  {/if}
   {@render detail()}
 </div>
 
 <style>
   .split {
+    position: relative;
     display: grid;
-    grid-template-columns: minmax(0, 1fr);
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     flex: 1;
     min-height: 0;
-  }
-  .split.open {
-    grid-template-columns: minmax(0, 1fr) minmax(360px, 46%);
   }
   .rows {
     display: flex;
@@ -133,18 +165,12 @@ export function focus(): boolean {
     min-height: 0;
     container: stream-list / inline-size;
   }
-  @container stream-pane (max-width: 760px) {
-    .split.open {
-      grid-template-columns: minmax(0, 1fr);
-      grid-template-rows: minmax(0, 2fr) minmax(0, 3fr);
-    }
-    .split.open > :global(.drawer) {
-      border-left: 0;
-      border-top: 1px solid var(--line-2);
-    }
+  .split > :global(.drawer) {
+    border-left: 0;
+    border-top: 1px solid var(--line-2);
   }
   @container stream-pane (max-height: 420px) {
-    .split.open > :global(.drawer) {
+    .split > :global(.drawer) {
       display: block;
       overflow: auto;
     }

@@ -12,6 +12,7 @@ export const en = {
   'common.equalLines': { one: '{n} unchanged line', other: '{n} unchanged lines' },
   'common.moreRows': { one: '{n} more line', other: '{n} more lines' },
   'common.sameAsCode': 'Equivalent command',
+  'common.resizeDetail': 'Resize the details',
   'common.codeLanguage': 'Language',
   'common.copyFailed': 'Copy failed',
   'common.copyCommand': 'Copy command',

@@ -12,6 +12,7 @@ export const zh: Translation<typeof en> = {
   'common.equalLines': '{n} 行相同',
   'common.moreRows': '还有 {n} 行',
   'common.sameAsCode': '等效命令',
+  'common.resizeDetail': '调整详情的大小',
   'common.codeLanguage': '语言',
   'common.copyFailed': '复制失败',
   'common.copyCommand': '复制命令',

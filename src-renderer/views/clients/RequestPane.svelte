@@ -99,6 +99,7 @@ function resume(): void {
     isOpen={requests.selected !== null}
     isLive={requests.held === null}
     {filter}
+    listShare={0.45}
     testid="requests-list"
     onselect={(index) => requests.select(requests.rows[index]?.seq ?? null)}
     onscrolled={(atEnd) => requests.scrolled(atEnd)}

@@ -133,7 +133,7 @@ const TEST_PACKAGES = [
 const LAYERS = {
   'src-main/services/': [
     ['app/*'],
-    ['notes/*'],
+    ['notes/*', 'sample/*'],
     ['notes/experiments', 'raft/scenarios'],
     ['clusters/(connections/)?*'],
     ['history/*'],

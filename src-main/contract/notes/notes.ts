@@ -21,8 +21,21 @@ export interface NoteSource {
   section: string;
 }
 
+export const NOTE_MARKS = ['yes', 'partly', 'no', 'none'] as const;
+export type NoteMark = (typeof NOTE_MARKS)[number];
+
+/** A claim in a few words. It states nothing that the claim's text does not. */
+export interface NoteVerdict extends NoteText {
+  /**
+   * Whether the system offers what the row's label names. A marked row's label names a benefit, so `yes` is never a
+   * drawback. A row of neutral facts or figures has `none` for all three systems.
+   */
+  mark: NoteMark;
+}
+
 /** A statement about one system, with at least one source. */
 export interface NoteClaim extends NoteText {
+  verdict: NoteVerdict;
   sources: NoteSource[];
   /** An experiment that demonstrates the claim on a local cluster; etcd claims only. */
   tryIt?: NoteExperiment;

@@ -127,7 +127,8 @@ describe('loadNotes', () => {
   afterEach(() => rm(dir, { recursive: true, force: true }));
 
   const text = { en: 'a', zh: '甲' };
-  const claim = { ...text, sources: [{ source: 'page', section: 'Watch' }] };
+  const verdict = { mark: 'yes', en: 'b', zh: '乙' };
+  const claim = { ...text, verdict, sources: [{ source: 'page', section: 'Watch' }] };
   const etcdClaim = { ...claim, noTry: text };
   const row = { id: 'one', label: text, etcd: etcdClaim, zookeeper: claim, consul: claim };
   const topic = { id: 'consensus', title: text, summary: text, rows: [row] };
@@ -147,6 +148,7 @@ describe('loadNotes', () => {
     expect(topics.map((note) => note.id)).toEqual(['consensus', 'two']);
     expect(topics[0]?.rows[0]?.etcd).toEqual({
       ...text,
+      verdict,
       sources: [{ title: 'A page', url: 'https://etcd.io/docs/', section: 'Watch' }],
       tryIt: { id: 'cas-loses', about: expect.anything(), isAlone: false },
     });
@@ -158,6 +160,8 @@ describe('loadNotes', () => {
     ['an unknown source', withEtcd({ ...etcdClaim, sources: [{ source: 'other', section: 'x' }] })],
     ['a source without a section', withEtcd({ ...etcdClaim, sources: [{ source: 'page' }] })],
     ['a missing translation', withEtcd({ ...etcdClaim, zh: undefined })],
+    ['no verdict', withEtcd({ ...etcdClaim, verdict: undefined })],
+    ['an unknown mark', withEtcd({ ...etcdClaim, verdict: { ...verdict, mark: 'maybe' } })],
     ['an empty text', withEtcd({ ...etcdClaim, zh: ' ' })],
     ['neither tryIt nor noTry', withEtcd(claim)],
     ['both tryIt and noTry', withEtcd({ ...etcdClaim, tryIt: 'cas-loses' })],

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import {
+  NOTE_MARKS,
   type NoteClaim,
   type NoteSource,
   type NoteTest,
@@ -20,6 +21,7 @@ const words = z.string().trim().min(1);
 const text = z.strictObject({ en: words, zh: words });
 const citation = z.strictObject({ source: noteId, section: words });
 const claim = z.strictObject({
+  verdict: text.extend({ mark: z.enum(NOTE_MARKS) }),
   ...text.shape,
   sources: z.array(citation).min(1),
 });
@@ -101,6 +103,7 @@ function topicOf(
     ...row,
     ...testOf(row.id),
     etcd: {
+      verdict: etcd.verdict,
       en: etcd.en,
       zh: etcd.zh,
       sources: etcd.sources.map(cite),

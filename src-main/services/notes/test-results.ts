@@ -186,9 +186,12 @@ const CLAIMS: { [Id in ClaimId]: Claim<Observations[Id]> } = {
 
 export const CLAIM_IDS = Object.keys(CLAIMS) as ClaimId[];
 
+/** Returns the row (`topic/row`) that a test checks. */
+export const rowOfClaim = (id: ClaimId): string => CLAIMS[id].row;
+
 /** Returns the tests by the row (`topic/row`) that each one checks. */
 export function testsByRow(results: TestResults): Map<string, NoteTest> {
-  return new Map(CLAIM_IDS.map((id) => [CLAIMS[id].row, testOf(id, results)]));
+  return new Map(CLAIM_IDS.map((id) => [rowOfClaim(id), testOf(id, results)]));
 }
 
 function testOf<Id extends ClaimId>(id: Id, results: TestResults): NoteTest {

@@ -9,6 +9,7 @@ import { fitMessages } from './fit-messages.ts';
 const text = (en: string) => ({ en, zh: `中文 ${en}` });
 const claim = (en: string) => ({
   ...text(en),
+  verdict: { ...text('-'), mark: 'none' as const },
   sources: [{ title: 'Guide', url: 'https://etcd.io/', section: 'A' }],
 });
 const result = (en: string, version: string) => ({ ...text(en), version, date: '2026-01-02' });

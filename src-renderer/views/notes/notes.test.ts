@@ -8,7 +8,11 @@ import { NotesModel } from './notes-model.svelte.ts';
 import { OwnNotesModel } from './own-notes.svelte.ts';
 
 const text = (en: string, zh: string) => ({ en, zh });
-const claim = (en: string, zh: string) => ({ ...text(en, zh), sources: [] });
+const claim = (en: string, zh: string) => ({
+  ...text(en, zh),
+  verdict: { ...text('-', '-'), mark: 'none' as const },
+  sources: [],
+});
 const row = (id: string, etcd: string, zookeeper: string) => ({
   id,
   label: text(`About ${id}`, `关于 ${id}`),

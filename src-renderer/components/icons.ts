@@ -38,6 +38,7 @@ export const ICONS = {
   terminal: 'M5 7l5 5-5 5M12.5 17H19',
   close: 'M6.5 6.5l11 11M17.5 6.5l-11 11',
   check: 'M5 12.5l4.5 4.5L19 7.5',
+  tilde: 'M5 13.5c2-4 4.5-4 7-1.5s5 2.5 7-1.5',
   activity: 'M3 12h4l3-7 4 14 3-7h4',
   scissors: `${circle(6, 7, 2.5)}${circle(6, 17, 2.5)}M8.2 8.4L20 17M8.2 15.6L20 7`,
   key: `${circle(8, 15, 4)}M11 12l8-8M16 7l3 3`,

@@ -11,6 +11,10 @@ export const storageMessage = defineMessages('storage', {
     en: '{name} still uses {size} of its quota of {quota}, so the next write would raise the NOSPACE alarm',
     zh: '{name} 仍占用 {size}，配额为 {quota}，下次写入会触发 NOSPACE 告警',
   },
+  almostFull: {
+    en: '{name} still uses {size} of its quota of {quota}, so a large write would raise the NOSPACE alarm',
+    zh: '{name} 仍占用 {size}，配额为 {quota}，较大的写入会触发 NOSPACE 告警',
+  },
   shrinkVoter: {
     en: 'delete keys or raise the quota, and then compact and defragment again',
     zh: '请删除键或提高配额，然后重新压缩并进行碎片整理',
@@ -31,6 +35,24 @@ export const storageMessage = defineMessages('storage', {
     en: 'make each member reachable and defragment it, or remove it; then try again',
     zh: '请恢复与每个成员的连接并进行碎片整理，或将其移除，然后重试',
   },
+  learnerSkipped: { en: 'etcd does not defragment a learner', zh: 'etcd 不对学习者进行碎片整理' },
+  reclaimCorrupt: {
+    en: 'the CORRUPT alarm is active, and compaction would delete the evidence',
+    zh: 'CORRUPT 告警尚未解除，压缩会删除相关证据',
+  },
+  findCorrupt: { en: 'find the member that differs first', zh: '请先找出数据不一致的成员' },
+  reclaimMemberGone: {
+    en: 'nothing was changed, because {name} can no longer be defragmented',
+    zh: '未作任何更改，因为已无法对 {name} 进行碎片整理',
+  },
+  reclaimAgain: { en: 'check the members, and try again', zh: '请检查各成员，然后重试' },
+  reclaimOutage: {
+    en: 'nothing was changed, because defragmenting {name} would cost the quorum',
+    zh: '未作任何更改，因为对 {name} 进行碎片整理会失去法定人数',
+  },
+  repairFirst: { en: 'repair {names}, and try again', zh: '请修复 {names}，然后重试' },
+  alarmReturned: { en: 'the NOSPACE alarm was raised again', zh: 'NOSPACE 告警再次触发' },
+  findFull: { en: 'find the member that is full', zh: '请找出已写满的成员' },
   scanDenied: {
     en: 'this user may not read all keys in the scanned range',
     zh: '当前用户无权读取扫描范围内的所有键',

@@ -5,6 +5,7 @@ import { type Calls, gives } from '../define.ts';
 import { hexId, inCluster, keyBytes, nodeName, revision } from '../fields.ts';
 import type { NodeRole } from '../overview/overview.ts';
 import { autoCompaction } from './auto-compaction.ts';
+import type { ReclaimEvent, ReclaimPlan } from './reclaim.ts';
 import {
   MAX_USAGE_ENTRIES,
   type ScanProgress,
@@ -15,6 +16,9 @@ import {
 import type { ClusterSample, StorageView } from './view.ts';
 
 export type { AutoCompaction } from './auto-compaction.ts';
+
+/** Far more members than a working cluster has. */
+const MAX_MEMBERS = 256;
 
 export const STORAGE_CALLS = {
   /** Estimates what compacting to a revision would remove. */
@@ -76,6 +80,13 @@ export const STORAGE_CALLS = {
     effect: 'destroy',
     needs: 'processes',
   },
+  /** Probes every member, and returns what `storage.reclaim` would do. `requiresAll` is as in `storage.disarm`. */
+  'storage.reclaimPlan': {
+    input: inCluster({ requiresAll: z.boolean().default(true) }),
+    output: gives<ReclaimPlan>(),
+    effect: 'read',
+    needs: 'etcd',
+  },
   'storage.compact': {
     input: inCluster({ revision: revision.min(1), physical: z.boolean() }),
     output: gives<{ revision: number }>(),
@@ -122,6 +133,21 @@ export const STORAGE_STREAMS = {
     input: inCluster({ prefix: keyBytes }),
     output: gives<SpaceReport>(),
     effect: 'read',
+  },
+  /**
+   * Compacts to a revision, defragments the named members, the leader last, and disarms the NOSPACE alarm. `insist` and
+   * `requiresAll` are as in the calls for those steps. Closing the stream stops it after the current step.
+   */
+  'storage.reclaim': {
+    input: inCluster({
+      compactTo: revision.min(1).nullable(),
+      nodes: z.array(nodeName).max(MAX_MEMBERS),
+      insist: z.boolean().default(false),
+      requiresAll: z.boolean().default(true),
+    }),
+    output: gives<ReclaimEvent>(),
+    effect: 'destroy',
+    needs: 'maintenance',
   },
   /** Downloads a snapshot from one member. Closing the stream cancels it. */
   'storage.snapshot': {

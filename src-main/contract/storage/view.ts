@@ -32,6 +32,8 @@ export interface StorageView {
   revision: number;
   /** The highest revision known to be compacted. */
   compactRevision: number | null;
+  /** When that compaction happened, in Unix milliseconds. It is known only if the app saw it happen. */
+  compactedAtMs?: number | null;
   keyCount: number | null;
   /** null for a remote cluster, whose flags are unknown. */
   autoCompaction: AutoCompactionView | null;

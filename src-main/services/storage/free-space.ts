@@ -2,12 +2,15 @@
 import type { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { formatSize } from '#contract/sizes.ts';
+import { WARN_SHARE } from '#contract/storage/quota-warning.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import { storageMessage } from '#messages/storage.ts';
 import { failure } from '../shared/errors.ts';
 
 /** Defragmented members have nearly the same size, so a learner that is this much larger is not defragmented. */
 const UNEVEN_FACTOR = 1.1;
+/** etcd's default limit for a request. A member raises the alarm for a write that would not fit. */
+const MAX_WRITE_BYTES = 1.5 * 1024 * 1024;
 
 type Sizes = Pick<StorageView, 'store' | 'members' | 'unreachable'>;
 type Obstacle = CodedError<ContractErrorCode>;
@@ -22,20 +25,30 @@ export function disarmObstacle(view: Sizes, requiresAll: boolean): Obstacle | nu
   return fullMember(view.members) ?? (requiresAll ? unverifiedMember(view) : null);
 }
 
-/** Returns an error that names a member at or over its quota, or null. */
+/** Returns an error that names a member at or over its quota, or a learner just below it, or null. */
 export function fullMember(members: readonly StorageMember[]): Obstacle | null {
   // Voters come first, because no defragmentation helps a learner while the data itself exceeds the quota.
   const sorted = members.toSorted((a, b) => Number(isLearner(a)) - Number(isLearner(b)));
   for (const member of sorted) {
     const { name, memberId, dbSizeBytes, quotaBytes } = member;
-    if (quotaBytes === null || dbSizeBytes < quotaBytes) continue;
+    if (quotaBytes === null || dbSizeBytes < fullFromBytes(member, quotaBytes)) continue;
     const use = { name, size: formatSize(dbSizeBytes), quota: formatSize(quotaBytes) };
     const hint = isLearner(member)
       ? storageMessage('shrinkLearner', { name, id: memberId })
       : storageMessage('shrinkVoter');
-    return failure('NoSpace', storageMessage('stillFull', use), hint);
+    return failure(
+      'NoSpace',
+      storageMessage(dbSizeBytes < quotaBytes ? 'almostFull' : 'stillFull', use),
+      hint,
+    );
   }
   return null;
+}
+
+/** The alarm usually leaves a file just below its quota, and that of a running learner cannot shrink. */
+function fullFromBytes(member: StorageMember, quotaBytes: number): number {
+  if (!isLearner(member)) return quotaBytes;
+  return Math.max(quotaBytes - MAX_WRITE_BYTES, WARN_SHARE * quotaBytes);
 }
 
 function unverifiedMember({ members, unreachable }: Sizes): Obstacle | null {

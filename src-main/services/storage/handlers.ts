@@ -3,6 +3,7 @@ import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
+import { planReclaim, reclaim } from './reclaim.ts';
 import { openSnapshot, sizeOfSnapshotItem } from './snapshot-download.ts';
 import { scanSpace } from './space-scan.ts';
 import type { StorageInspector } from './storage.ts';
@@ -22,6 +23,7 @@ export function storageHandlers(
       'storage.setAutoCompaction': (input) => done(cluster(input).storage.setAutoCompaction(input)),
       'storage.raiseQuota': (input) => done(cluster(input).storage.raiseQuota(input.quotaBytes)),
       'storage.disarm': (input) => cluster(input).storage.disarm(input),
+      'storage.reclaimPlan': (input) => planReclaim(cluster(input).storage, input.requiresAll),
       'storage.compactionEffect': (input, context) =>
         compactionEffect(cluster(input).etcd, cluster(input).storage, input, context),
       'storage.timeline': (input) => cluster(input).storage.timeline(),
@@ -45,6 +47,13 @@ export function storageHandlers(
         open: ({ clusterId, prefix }, sink) => {
           const etcd = readerOf(cluster({ clusterId }));
           return pausable(sink, (signal) => scanSpace(etcd, prefix, signal));
+        },
+      },
+      'storage.reclaim': {
+        mode: 'queue',
+        open: (input, sink) => {
+          const { storage } = cluster(input);
+          return pausable(sink, () => reclaim(storage, input));
         },
       },
       'storage.snapshot': {

@@ -22,6 +22,7 @@ import { failure } from '../shared/errors.ts';
 import { hexToId } from '../shared/ids.ts';
 import { Poller } from '../shared/poller.ts';
 import { ClusterSamples } from './cluster-samples.ts';
+import { CompactionTime } from './compaction-time.ts';
 import { defragment } from './defragment.ts';
 import { disarmObstacle } from './free-space.ts';
 import { InUseLag } from './in-use-lag.ts';
@@ -55,6 +56,7 @@ export class StorageInspector implements Disposable {
   samples = new ClusterSamples();
   #timeline = new RevisionTimeline();
   #inUseLag = new InUseLag();
+  #compactionTime = new CompactionTime();
   readonly usage: UsageInspector;
   readonly #observing: Disposable;
   readonly #observingRevisions: Disposable;
@@ -116,6 +118,7 @@ export class StorageInspector implements Disposable {
     this.#timeline = new RevisionTimeline();
     this.#probe = new CompactionProbe(this.#etcd);
     this.#inUseLag = new InUseLag();
+    this.#compactionTime = new CompactionTime();
     this.usage.forget();
     this.#lastRead = null;
   }
@@ -140,10 +143,33 @@ export class StorageInspector implements Disposable {
     };
   }
 
+  /** Probes every member, and returns the storage and the nodes as they are then. */
+  async examine(): Promise<{ view: StorageView; nodes: NodeView[] }> {
+    const { nodes } = await this.#monitor.examine({ depth: 'progress' });
+    return { view: await this.viewWhere(() => true, 0), nodes };
+  }
+
+  /** Returns the first view that satisfies `holds`, or the first one after the timeout. */
+  async viewWhere(holds: (view: StorageView) => boolean, timeoutMs: number): Promise<StorageView> {
+    const deadlineMs = this.#clock.nowMs() + timeoutMs;
+    let source: StreamSource | undefined;
+    try {
+      return await new Promise<StorageView>((resolve, reject) => {
+        const push = (view: StorageView) => {
+          if (holds(view) || this.#clock.nowMs() > deadlineMs) resolve(view);
+        };
+        source = this.follow({ push, end: reject });
+      });
+    } finally {
+      source?.dispose();
+    }
+  }
+
   async compact(input: CallParsed<'storage.compact'>): Promise<CallOutput<'storage.compact'>> {
     const { revision, physical } = input;
     await this.#etcd.compact({ revision, physical });
     this.#probe.learned(revision);
+    this.#compactionTime.compacted(revision, this.#monitor.overview().atMs);
     const text = `compacted up to revision ${revision}`;
     this.#monitor.record({ node: null, kind: 'compacted', text, detail: { revision } });
     this.#readSoon();
@@ -235,7 +261,7 @@ export class StorageInspector implements Disposable {
   /** Keeps the quota warning up to date, whether or not a view shows the storage. */
   #checkQuota({ cluster, nodes }: ClusterOverview): void {
     const sizeBytes = Math.max(0, ...nodes.map(({ dbSizeBytes }) => dbSizeBytes ?? 0));
-    // After a defragmentation, the recovery guide must not advise from the old size until the next round.
+    // After a defragmentation, the view must not advise from the old size until the next round.
     const hasShrunk = sizeBytes > 0 && sizeBytes < this.#largestBytes;
     this.#largestBytes = sizeBytes || this.#largestBytes;
     if (hasShrunk) this.#readSoon();
@@ -288,7 +314,14 @@ export class StorageInspector implements Disposable {
     }
     if (isLeaderless) return;
     // Another client may have compacted since the metrics were read.
-    await this.#probe.refresh(revision ?? 0).catch(() => {});
+    await this.#readCompaction(revision ?? 0).catch(() => {});
+  }
+
+  async #readCompaction(revision: number): Promise<void> {
+    await this.#probe.refresh(revision);
+    const { compactRevision } = this.#probe;
+    if (compactRevision === null) return;
+    this.#compactionTime.observed(compactRevision, this.#monitor.overview().atMs);
   }
 
   async #readVersionFacts(): Promise<void> {
@@ -347,6 +380,7 @@ export class StorageInspector implements Disposable {
       quotaBytes: this.#quotaBytes(),
       revision: revision ?? 0,
       compactRevision,
+      compactedAtMs: this.#compactionTime.of(compactRevision),
       keyCount: this.#keyCount,
       autoCompaction: this.#autoCompaction(),
       alarms: this.#monitor.observations().alarms.map((alarm) => ({

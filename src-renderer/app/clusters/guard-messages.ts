@@ -64,6 +64,8 @@ const en = {
     'The nodes will restart one at a time and then delete old revisions automatically.',
   do_storage_compact: 'The history before revision {revision} will be permanently deleted.',
   do_storage_defragment: '{node} will be defragmented and cannot serve requests until it finishes.',
+  do_storage_reclaim:
+    'The history will be permanently deleted as reviewed, and each member will pause while it is defragmented.',
   do_scenarios_play: 'A scenario will inject faults and stop nodes.',
   do_notes_try: 'An experiment will run on this cluster.',
 } as const;
@@ -121,6 +123,7 @@ const zh: Translation<typeof en> = {
   do_storage_setAutoCompaction: '依次重启各节点，此后自动压缩旧的修订版本。',
   do_storage_compact: '永久删除修订版本 {revision} 之前的历史。',
   do_storage_defragment: '对 {node} 进行碎片整理，期间该节点无法处理请求。',
+  do_storage_reclaim: '将按已检查的方案永久删除历史，各成员在碎片整理期间会暂停服务。',
   do_scenarios_play: '运行场景，将注入故障并停止节点。',
   do_notes_try: '在此集群上运行一个实验。',
 };

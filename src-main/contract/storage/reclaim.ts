@@ -1,0 +1,65 @@
+/** The plan and the progress of a reclaim, which compacts, defragments and disarms. The renderer can load this file. */
+import type { ContractError } from '../errors.ts';
+import type { StorageMember, StorageView } from './view.ts';
+
+type History = Pick<StorageView, 'revision' | 'compactRevision'>;
+
+export interface ReclaimPlan extends History {
+  /** The members to defragment, in order. Nodes on a SQL database have none. */
+  members: StorageMember[];
+  /** The members that cannot be defragmented from here. */
+  skipped: { name: string; reason: string }[];
+  /** The NOSPACE alarm is active. */
+  isFull: boolean;
+  /** The CORRUPT alarm is active, so a reclaim is refused. */
+  isCorrupt: boolean;
+  /** The first member whose defragmentation would cost the quorum, and the members that make no progress. */
+  outage: { name: string; failing: string[] } | null;
+  /** Why the NOSPACE alarm would stay active, even if the defragmentation frees enough space. */
+  obstacle: ContractError | null;
+}
+
+export interface ResizedMember {
+  name: string;
+  beforeBytes: number;
+  afterBytes: number;
+  quotaBytes: number | null;
+}
+
+/** If the stream fails, the last event names the step that failed. */
+export type ReclaimEvent =
+  | { kind: 'compacting' }
+  /** `isRepeated` is true if another client had already compacted that far. */
+  | { kind: 'compacted'; revision: number; isRepeated: boolean }
+  /** A member that stays much larger than the others is defragmented a second time. */
+  | { kind: 'defragmenting'; name: string }
+  /** `unverified` names the members whose progress was unknown, if the quorum depended on them. */
+  | {
+      kind: 'defragmented';
+      name: string;
+      beforeBytes: number;
+      afterBytes: number;
+      unverified: string[];
+    }
+  /** The reclaim checks that every defragmented member is below its quota. */
+  | { kind: 'checking' }
+  | { kind: 'checked'; members: ResizedMember[] }
+  | { kind: 'disarming' }
+  /** The reclaim waits for the members to report that the alarm is gone. */
+  | { kind: 'confirming' }
+  | { kind: 'disarmed' }
+  | { kind: 'done' };
+
+/** Returns the revision to compact to, or null if the history is already compacted that far. */
+export function reclaimTarget(
+  { revision, compactRevision }: History,
+  keepRevisions: number,
+): number | null {
+  const target = revision - keepRevisions;
+  return target > Math.max(1, compactRevision ?? 0) ? target : null;
+}
+
+/** Returns whether a reclaim is refused unless the user accepts that writes stop during a defragmentation. */
+export function needsConsent({ skipped, outage }: ReclaimPlan): boolean {
+  return skipped.length > 0 && outage !== null;
+}

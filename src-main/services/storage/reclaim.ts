@@ -1,0 +1,166 @@
+/** Compacts the history, defragments each member and disarms the NOSPACE alarm, for the UI and the command line. */
+import { CodedError } from '#base/errors.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
+import { defragOrder } from '#contract/storage/defrag-order.ts';
+import { needsConsent, type ReclaimEvent, type ReclaimPlan } from '#contract/storage/reclaim.ts';
+import type { StorageMember, StorageView } from '#contract/storage/view.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { storageMessage } from '#messages/storage.ts';
+import { maintenanceEffect } from '../members/quorum-guard.ts';
+import { failure, toContractError } from '../shared/errors.ts';
+import { disarmObstacle, fullMember } from './free-space.ts';
+import type { StorageInspector } from './storage.ts';
+
+/** The members report a disarmed alarm with their next status. */
+const DISARM_WAIT_MS = 15_000;
+/** Members have the same data, so one that stays this much larger had not finished its compaction. */
+const UNEVEN_FACTOR = 1.5;
+
+export type ReclaimedStorage = Pick<
+  StorageInspector,
+  'examine' | 'viewWhere' | 'compact' | 'defragment' | 'disarm'
+>;
+type Request = StreamParsed<'storage.reclaim'>;
+type Events<Result = void> = AsyncGenerator<ReclaimEvent, Result>;
+
+interface Resized extends StorageMember {
+  beforeBytes: number;
+}
+
+export async function planReclaim(
+  storage: ReclaimedStorage,
+  requiresAll: boolean,
+): Promise<ReclaimPlan> {
+  const { view, nodes } = await storage.examine();
+  return planOf(view, nodes, requiresAll);
+}
+
+/** Stops at the first failure, so that at most one member is unavailable. A consumer that leaves stops it between steps. */
+export async function* reclaim(storage: ReclaimedStorage, request: Request): Events {
+  const { view, nodes } = await storage.examine();
+  const plan = planOf(view, nodes, request.requiresAll);
+  const members = requireSafe(plan, request);
+  if (request.compactTo !== null) yield* compact(storage, request, request.compactTo);
+  const resized = yield* defragment(storage, request, members);
+  yield { kind: 'checking' };
+  const full = fullMember(resized);
+  if (full !== null) throw full;
+  yield {
+    kind: 'checked',
+    members: resized.map(({ name, beforeBytes, dbSizeBytes, quotaBytes }) => ({
+      name,
+      beforeBytes,
+      afterBytes: dbSizeBytes,
+      quotaBytes,
+    })),
+  };
+  if (plan.isFull) yield* disarm(storage, request, view.alarms);
+  yield { kind: 'done' };
+}
+
+function planOf(view: StorageView, nodes: readonly NodeView[], requiresAll: boolean): ReclaimPlan {
+  const hasFiles = view.store !== 'database';
+  const members = hasFiles ? defragOrder(view.members) : [];
+  const learners = view.members.filter(({ role }) => role === 'learner');
+  const skipped = [
+    ...view.unreachable.flatMap(({ name, error, why }) =>
+      why === 'notStarted' ? [] : { name, reason: error },
+    ),
+    ...learners.map(({ name }) => ({ name, reason: storageMessage('learnerSkipped').text })),
+  ];
+  const [outage = null] = members.flatMap(({ name }) => {
+    const { risk, failing } = maintenanceEffect(nodes, name);
+    return risk === 'noQuorum' ? { name, failing } : [];
+  });
+  const emptied = members.map((member) => ({ ...member, dbSizeBytes: 0 }));
+  const obstacle = disarmObstacle({ ...view, members: [...emptied, ...learners] }, requiresAll);
+  return {
+    revision: view.revision,
+    compactRevision: view.compactRevision,
+    members,
+    skipped: hasFiles ? skipped : [],
+    isFull: view.alarms.some(({ type }) => type === 'NOSPACE'),
+    isCorrupt: view.alarms.some(({ type }) => type === 'CORRUPT'),
+    outage,
+    obstacle: obstacle && toContractError(obstacle),
+  };
+}
+
+/**
+ * Returns the requested members in their current order. It throws now if a later step would be refused, when the
+ * history has already been deleted. The cluster may have changed since the user saw the plan.
+ */
+function requireSafe(plan: ReclaimPlan, { nodes, insist }: Request): StorageMember[] {
+  if (plan.isCorrupt) {
+    const hint = storageMessage('findCorrupt');
+    throw failure('FailedPrecondition', storageMessage('reclaimCorrupt'), hint);
+  }
+  const gone = nodes.find((node) => !plan.members.some(({ name }) => name === node));
+  if (gone !== undefined) {
+    const message = storageMessage('reclaimMemberGone', { name: gone });
+    throw failure('FailedPrecondition', message, storageMessage('reclaimAgain'));
+  }
+  if (plan.outage !== null && needsConsent(plan) && !insist) {
+    const { name, failing } = plan.outage;
+    const hint = storageMessage('repairFirst', { names: failing.join(', ') });
+    throw failure('FailedPrecondition', storageMessage('reclaimOutage', { name }), hint);
+  }
+  return plan.members.filter(({ name }) => nodes.includes(name));
+}
+
+async function* compact(
+  storage: ReclaimedStorage,
+  { clusterId }: Request,
+  revision: number,
+): Events {
+  yield { kind: 'compacting' };
+  let isRepeated = false;
+  try {
+    await storage.compact({ clusterId, revision, physical: true });
+  } catch (error) {
+    if (!(error instanceof CodedError) || error.code !== 'Compacted') throw error;
+    isRepeated = true;
+  }
+  yield { kind: 'compacted', revision, isRepeated };
+}
+
+async function* defragment(
+  storage: ReclaimedStorage,
+  { clusterId, insist }: Request,
+  members: readonly StorageMember[],
+): Events<Resized[]> {
+  async function* once(member: StorageMember): Events<Resized> {
+    const { name } = member;
+    yield { kind: 'defragmenting', name };
+    const result = await storage.defragment({ clusterId, node: name, insist });
+    const { beforeBytes, afterBytes, unverified = [] } = result;
+    yield { kind: 'defragmented', name, beforeBytes, afterBytes, unverified };
+    return { ...member, beforeBytes, dbSizeBytes: afterBytes };
+  }
+  const resized: Resized[] = [];
+  for (const member of members) resized.push(yield* once(member));
+  const limitBytes = UNEVEN_FACTOR * Math.min(...resized.map(({ dbSizeBytes }) => dbSizeBytes));
+  for (const member of resized.filter(({ dbSizeBytes }) => dbSizeBytes > limitBytes)) {
+    member.dbSizeBytes = (yield* once(member)).dbSizeBytes;
+  }
+  return resized;
+}
+
+async function* disarm(
+  storage: ReclaimedStorage,
+  { clusterId, requiresAll }: Request,
+  alarms: StorageView['alarms'],
+): Events {
+  yield { kind: 'disarming' };
+  // A member may have raised its own alarm meanwhile.
+  const current = await storage.viewWhere(() => true, 0);
+  for (const memberId of new Set([...alarms, ...current.alarms].map((one) => one.memberId))) {
+    await storage.disarm({ clusterId, memberId, type: 'NOSPACE', requiresAll });
+  }
+  yield { kind: 'confirming' };
+  const isClear = (view: StorageView) => view.alarms.length === 0 && view.members.length > 0;
+  if (!isClear(await storage.viewWhere(isClear, DISARM_WAIT_MS))) {
+    throw failure('NoSpace', storageMessage('alarmReturned'), storageMessage('findFull'));
+  }
+  yield { kind: 'disarmed' };
+}

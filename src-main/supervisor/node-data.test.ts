@@ -92,9 +92,11 @@ it.each<[string, (paths: NodePaths) => Promise<unknown>]>([
   [
     'only its command line names the folder',
     ({ dataDir }) => {
-      const child = spawn(process.execPath, ['-', `--data-dir=${dataDir}`]);
+      const script = "console.log('started'); setInterval(() => {}, 1000)";
+      const child = spawn(process.execPath, ['-e', script, '--', `--data-dir=${dataDir}`]);
       onTestFinished(() => void child.kill('SIGKILL'));
-      return once(child, 'spawn');
+      // The `spawn` event does not guarantee that the system already lists the new command line.
+      return once(child.stdout, 'data');
     },
   ],
 ])('keeps the files of a running node if %s', async (_, arrange) => {

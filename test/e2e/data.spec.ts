@@ -17,6 +17,7 @@ test('a watch shows puts through every node once, and holds events while paused'
   expect(nodes).toHaveLength(3);
   await goTo(page, 'watch');
   await screenshots(page, 'watch-empty');
+  await page.getByTestId('watch-new').click();
   await page.getByTestId('watch-key').fill('/live/');
   await page.getByTestId('watch-start').click();
   await expect(page.getByTestId('watch-status')).toBeVisible();

@@ -117,15 +117,14 @@ test(
     const pane = page.getByTestId('watch-pane');
     await expect(pane).toBeFocused();
     expect(await pane.evaluate(isMarked)).toBe(true);
-    // The button disappears with its watch. The focus moves to its container, not to the next button.
+    // The button disappears with its watch. The focus moves to the next tab, not to that tab's close button.
     await page.keyboard.press('w');
     await page.keyboard.type('/b/');
     await page.keyboard.press('Enter');
     await expect(page.getByTestId('watch-session')).toHaveCount(2);
-    await page.getByRole('button', { name: 'Close the watch on /b/' }).press('Enter');
+    await page.getByRole('button', { name: 'Close /b/' }).press('Enter');
     await expect(page.getByTestId('watch-session')).toHaveCount(1);
-    await expect(page.locator('main :focus')).toHaveCount(1);
-    await expect(page.locator('main button:focus')).toHaveCount(0);
+    await expect(page.getByTestId('watch-session').locator('[aria-current=true]')).toBeFocused();
   },
 );
 
@@ -134,6 +133,7 @@ test(
   inFull,
   async ({ page }) => {
     await goTo(page, 'watch');
+    await page.getByTestId('watch-new').click();
     await page.getByTestId('watch-key').fill('/a/');
     await page.getByTestId('watch-key').press('Enter');
     await expect(page.getByTestId('watch-status')).toHaveText('Live');
@@ -223,7 +223,7 @@ test(
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
     await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
-    await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Paused while you read');
     await client.put('/k/later', 'x');
     await expect(pane.getByTestId('watch-held')).toContainText('1 ');
     expect(await stumbles(page)).toEqual([]);
@@ -278,7 +278,7 @@ test(
     await check('a lease');
     // Open two watches and an event in one of them.
     await goTo(page, 'watch');
-    await page.getByTestId('watch-key').press('Enter');
+    await page.getByTestId('watch-all').click();
     await page.getByTestId('watch-new').click();
     await page.getByTestId('watch-key').fill('/reach/');
     await page.getByTestId('watch-key').press('Enter');
@@ -415,6 +415,7 @@ test(
   inFull,
   async ({ page, target: { client } }) => {
     await goTo(page, 'watch');
+    await page.getByTestId('watch-new').click();
     await page.getByTestId('watch-key').fill('/');
     await page.getByTestId('watch-key').press('Enter');
     const pane = page.getByTestId('watch-pane');
@@ -459,6 +460,7 @@ test(
   inFull,
   async ({ page }) => {
     await goTo(page, 'watch');
+    await page.getByTestId('watch-new').click();
     await page.getByTestId('watch-key').fill('/zh/');
     await page.getByTestId('watch-key').press('Enter');
     await expect(page.getByTestId('watch-status')).toHaveText('Live');

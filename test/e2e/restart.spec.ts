@@ -97,8 +97,9 @@ test.describe('a restart', inFull, () => {
       [node = ''] = await endpoints(page);
       await page.evaluate(RECORD_NOTIFICATIONS);
       await goTo(page, 'watch');
-      await page.getByTestId('watch-start').click();
-      await page.getByTestId('watch-rules-open').click();
+      await page.getByTestId('watch-all').click();
+      await page.getByTestId('watch-more').click();
+      await page.getByTestId('menu-rules').click();
       await page.getByTestId('rule-threshold').fill('1');
       await page.getByTestId('rule-add').click();
       await page.keyboard.press('Escape');

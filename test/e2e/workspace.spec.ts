@@ -18,7 +18,7 @@ test(
     const etcd = new EtcdConnection([`http://${nodes[0]}`]);
     await fillStore(etcd).finally(() => etcd.dispose());
     await goTo(page, 'watch');
-    await page.getByTestId('watch-start').click();
+    await page.getByTestId('watch-all').click();
     await expect(page.getByTestId('watch-status')).toHaveText('Live');
     await goTo(page, 'clients');
     await page.getByTestId('clients-record').click();

@@ -115,12 +115,13 @@ test('keys', async () => {
 test('watch', async () => {
   shop?.startSelling();
   await goTo('watch');
+  await page.getByTestId('watch-new').click();
   await page.getByTestId('watch-key').fill('/shop/orders/');
   await page.getByTestId('watch-key').press('Enter');
   await page.getByTestId('watch-new').click();
   await page.getByTestId('watch-key').fill('/shop/stock/');
   await page.getByTestId('watch-key').press('Enter');
-  await expect(page.getByTestId('watch-say')).toContainText(/[3-9]\d events/);
+  await expect(page.getByTestId('watch-count')).toHaveText(/^[2-9]\d events/);
   await take('watch', 600);
 });
 

@@ -124,6 +124,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
 
       // A restart invalidates the token, and the app signs in again automatically.
       await goTo(page, 'watch');
+      await page.getByTestId('watch-new').click();
       await page.getByTestId('watch-key').fill('/app/');
       await page.getByTestId('watch-start').click();
       await expect(page.getByTestId('watch-status')).toBeVisible();

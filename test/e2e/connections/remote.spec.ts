@@ -38,6 +38,7 @@ test.describe('a remote etcd', () => {
     await goTo(page, 'keys');
     await expect(page.getByTestId('key-row').filter({ hasText: '/far/key' })).toHaveCount(1);
     await goTo(page, 'watch');
+    await page.getByTestId('watch-new').click();
     await page.getByTestId('watch-key').fill('/far/');
     await page.getByTestId('watch-start').click();
     await expect(page.getByTestId('watch-status')).toBeVisible();

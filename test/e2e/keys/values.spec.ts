@@ -141,7 +141,7 @@ test('Kubernetes objects are YAML in the key pane and in a watch', {
   await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2' }));
   await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2hunter2' }));
   const rows = page.getByTestId('watch-event');
-  await expect(rows).toHaveText([/Deployment\s*spec: \{/, /Secret · masked/, /Secret · masked/]);
+  await expect(rows).toHaveText([/Deployment\s*spec: \{/, /Secret · masked/, /password: <masked/]);
   await rows.last().click();
   await expect(page.getByTestId('watch-diff')).toContainText('password: <masked');
   await expect(page.locator('body')).not.toContainText(LEAK);

@@ -1,78 +1,143 @@
 <script lang="ts">
-import { type KeyContext, layoutKey, runsOf, type Span } from '#lib/text/key-parts.ts';
+import {
+  type KeyRun,
+  lastSegmentStart,
+  layoutKey,
+  omittedLength,
+  type Span,
+  separatorOf,
+} from '#lib/text/key-parts.ts';
+import { cellsOf } from '#lib/text/key-width.ts';
+import { addName, namesLike } from '#lib/text/names-on-screen.ts';
 import ExactText from './ExactText.svelte';
 
-interface Props extends KeyContext {
+interface Props {
   /** The key, as returned by `displayBytes`. The other texts have the same form. */
   shown: string;
+  /** The prefix that the list already shows. Its complete folders are not drawn. */
+  prefix?: string | undefined;
   /** Ranges of `shown` to highlight. */
   marks?: readonly Span[] | undefined;
+  /** Shows the complete key on several lines, without `prefix` and `marks`. */
+  wrap?: boolean | undefined;
+  /** The keys of all rendered rows. By default the mounted names are used, which draws a changed row twice. */
+  visible?: readonly string[] | undefined;
+  /** Further keys from which this one must differ. */
+  above?: string | undefined;
+  below?: string | undefined;
 }
 
-/** Shows a key on one line of a list. If it does not fit, the parts that it shares with its neighbours go first. */
-const { shown, prefix, above, below, visible, marks = [] }: Props = $props();
-const { omitted, dimmed, parts } = $derived(layoutKey(shown, { prefix, above, below, visible }));
+/** Draws a key. If it does not fit, it is cut as key-parts.ts describes, but its text stays complete. */
+const { shown, prefix = '', marks = [], wrap = false, visible, above, below }: Props = $props();
+
+const omitted = $derived(omittedLength(shown, prefix));
+const name = $derived(shown.slice(omitted));
+const runs = $derived.by(() => {
+  const folder = shown.slice(0, omitted);
+  const given = [...(visible ?? []), above ?? '', below ?? ''].map((key) =>
+    omitted > 0 && key.startsWith(folder) ? key.slice(omitted) : key,
+  );
+  return layoutKey(name, {
+    others: visible === undefined ? [...given, ...namesLike(name)] : given,
+    marks: marks.map(([from, to]) => [from - omitted, to - omitted]),
+    separator: separatorOf(shown),
+  });
+});
 /** Most keys have nothing to mark, and a list renders thousands of them a second. */
 const isPlain = $derived(!/[\\ \u3000]/.test(shown));
+
+$effect(() => (visible === undefined && !wrap ? addName(name) : undefined));
 </script>
 
-{#snippet text(from: number, to: number)}{#if isPlain}{shown.slice(from, to)}{:else}<ExactText
-      {shown}
+{#snippet text({ from, to }: KeyRun)}{#if isPlain}{name.slice(from, to)}{:else}<ExactText
+      shown={name}
       {from}
       {to}
     />{/if}{/snippet}
 
-<span class="mono name"
-  >{#if omitted > 0}<span class="omitted">{@render text(0, omitted)}</span
-    >{/if}{#each parts as part, index (index)}<span
-      class="ell {part.kind}"
-      class:faint={part.to <= dimmed}
-      style:min-width={part.kind === 'tail' ? undefined : `${part.minChars}ch`}
-      ><bdi dir="ltr"
-        >{#each runsOf(part, dimmed, marks) as { from, to, style }, run (run)}{#if style === 'marked'}<mark
-              >{@render text(from, to)}</mark
-            >{:else}<span class:faint={style === 'dimmed'}>{@render text(from, to)}</span
-            >{/if}{/each}</bdi
-      ></span
-    >{/each}</span
->
+{#if wrap}
+  {@const last = lastSegmentStart(shown)}
+  <bdi class="mono wrap" dir="ltr" data-key-name
+    ><span class="dimmed"><ExactText {shown} to={last} /></span><span class="last"
+      ><ExactText {shown} from={last} /></span
+    ></bdi
+  >
+{:else}
+  <span class="mono name" style:grid-template-columns="minmax(0, calc({cellsOf(name)}ch + 1px))" data-key-name
+    ><bdi dir="ltr"
+      >{#if omitted > 0}<span class="omitted" data-omitted><ExactText {shown} to={omitted} /></span
+        >{/if}{#each runs as run, index (index)}{#if run.gapCells !== null}<span
+            class="gap"
+            style:--from={run.gapCells}
+            style:--until={run.minCells}
+            data-gap
+          ></span>{/if}{#if run.style === 'marked'}<mark class="run" style:--from={run.minCells}
+            >{@render text(run)}</mark
+          >{:else}<span class="run" class:dimmed={run.style === 'dimmed'} style:--from={run.minCells}
+            >{@render text(run)}</span
+          >{/if}{/each}</bdi
+    ></span
+  >
+{/if}
 
 <style>
   .name {
-    position: relative;
-    display: flex;
+    display: grid;
     min-width: 0;
-    overflow: hidden;
   }
-  .name > span {
+  .name > bdi {
+    container-type: inline-size;
+    overflow: hidden;
+    text-overflow: ellipsis;
     white-space: pre;
   }
-  /* Screen readers still get the complete key. */
+  /*
+   * The large factor makes the font size either zero or normal, depending on the width of the name. Text without a size
+   * is still copied and read by screen readers. Half a pixel is left for the rounding of each run.
+   */
+  .run {
+    font-size: clamp(0px, (100cqi - 0.5px - var(--from) * 1ch) * 10000, 1em);
+  }
+  .gap {
+    font-size: clamp(
+      0px,
+      min(100cqi - 0.5px - var(--from) * 1ch, var(--until) * 1ch + 0.5px - 100cqi) * 10000,
+      1em
+    );
+    forced-color-adjust: auto;
+  }
+  .gap::before {
+    content: '…' / '';
+  }
   .omitted {
-    position: absolute;
-    width: 1px;
-    height: 1px;
-    overflow: hidden;
-    opacity: 0;
+    font-size: 0;
   }
-  /* The factors are so far apart that a part shrinks only after the previous one has reached its minimum. */
-  .shared {
-    flex-shrink: 1000000000000;
-    /* Puts the ellipsis at the start. */
-    direction: rtl;
+  /* Text without a size would otherwise make the line taller. */
+  .run,
+  .gap,
+  .omitted {
+    line-height: 0;
   }
-  .distinct {
-    flex-shrink: 1000000;
-  }
-  .distinct + .distinct {
-    flex-shrink: 1;
-  }
-  .tail {
-    flex: none;
+  .gap,
+  .dimmed {
+    color: var(--key-folder, var(--fg-3));
   }
   mark {
     border-radius: 2px;
     background: var(--warn-soft);
     color: var(--fg-1);
+  }
+  .wrap {
+    display: block;
+    min-width: 0;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+  /* The last segment moves to a new line rather than break at a hyphen. */
+  .last {
+    display: inline-block;
+    max-width: 100%;
+    vertical-align: top;
+    text-decoration: inherit;
   }
 </style>

@@ -99,3 +99,53 @@ describe('VirtualWindow', () => {
     expect(window.scrollTop).toBe(0);
   });
 });
+
+describe('headings', () => {
+  function headed(rows: number[], count = 100): VirtualWindow {
+    const list = new VirtualWindow(undefined, 0);
+    list.resize(count, 10, 50);
+    list.setHeadings(rows);
+    return list;
+  }
+  const onScreen = (list: VirtualWindow, row: number) => list.rowTop(row) - list.scrollTop;
+
+  it('each takes a line above its row', () => {
+    const list = headed([0, 3]);
+    expect([0, 2, 3].map((row) => list.rowTop(row))).toEqual([10, 30, 50]);
+    expect(list.heightPx).toBe(1_020);
+    list.onScroll(40);
+    expect(list.range.from).toBe(3);
+  });
+
+  it('rows hold still when headings appear above them, also in a list of a million rows', () => {
+    const list = headed([], 1_000_000);
+    list.reveal(600_000);
+    const before = onScreen(list, 600_000);
+    list.setHeadings([599_000, 599_500]);
+    expect(onScreen(list, 600_000)).toBe(before);
+    list.shiftRows(7, 1_000_007, [599_007]);
+    expect(onScreen(list, 600_007)).toBe(before);
+  });
+
+  it('the last row stays in view when headings appear at the end', () => {
+    const list = headed([]);
+    list.reveal(99);
+    list.setHeadings([97]);
+    expect(list.isVisible(99)).toBe(true);
+  });
+
+  it('a revealed row is not below the sticky heading', () => {
+    const list = headed([0]);
+    list.reveal(99);
+    list.reveal(20);
+    expect(onScreen(list, 20)).toBe(10);
+  });
+
+  it('a position names the same row with other headings', () => {
+    const list = headed([0, 3, 8]);
+    list.onScroll(234);
+    const other = headed([15]);
+    other.scrollTo(list.position);
+    expect(onScreen(other, 22)).toBe(onScreen(list, 22));
+  });
+});

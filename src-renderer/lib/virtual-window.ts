@@ -3,6 +3,8 @@
  * million pixels, Firefox to 17.9), and compositors lose pixel precision well below that. A taller list therefore keeps
  * an offset between its real and virtual positions: small steps scroll pixel by pixel, and dragging the scroll bar
  * jumps proportionally.
+ *
+ * A row can have a heading, which takes a line of its own above it. Indexes always count rows, not lines.
  */
 
 export const MAX_HEIGHT_PX = 4_000_000;
@@ -27,6 +29,8 @@ export class VirtualWindow {
   #scrollTop = 0;
   /** The virtual scroll position minus the real position. */
   #shift = 0;
+  /** The rows that have a heading, in ascending order. */
+  #headed: readonly number[] = [];
 
   constructor(maxHeightPx = MAX_HEIGHT_PX, overscanRows = OVERSCAN_ROWS) {
     this.#maxHeightPx = maxHeightPx;
@@ -47,6 +51,25 @@ export class VirtualWindow {
     this.#place(staysAtEnd ? this.#maxVirtualTop : Math.min(virtual, this.#maxVirtualTop));
   }
 
+  /** Sets the rows that have a heading. The first visible row keeps its place, and so do both ends of the list. */
+  setHeadings(headed: readonly number[]): void {
+    if (headed.length + this.#headed.length === 0 || headed === this.#headed) return;
+    const { virtualTop, isAtEnd } = this;
+    const anchor = this.#rowAt(virtualTop);
+    const offsetPx = this.#topOf(anchor) - virtualTop;
+    this.#headed = headed;
+    if (virtualTop > 0) this.#place(isAtEnd ? this.#maxVirtualTop : this.#topOf(anchor) - offsetPx);
+  }
+
+  /** Scrolls by a number of rows after rows were added or removed above the viewport, and sets the new layout. */
+  shiftRows(rows: number, count: number, headed: readonly number[]): void {
+    const anchor = this.#rowAt(this.virtualTop);
+    const offsetPx = this.#topOf(anchor) - this.virtualTop;
+    this.#count = count;
+    this.#headed = headed;
+    this.#place(this.#topOf(anchor + rows) - offsetPx);
+  }
+
   /** Height of the element that makes the scroll bar. */
   get heightPx(): number {
     return Math.min(this.#virtualHeight, this.#maxHeightPx);
@@ -60,8 +83,19 @@ export class VirtualWindow {
     return this.#scrollTop + this.#shift;
   }
 
+  /** The scroll position as if there were no headings. It stays valid when they change. */
+  get position(): number {
+    const first = this.firstRow;
+    return first * this.#rowPx + Math.max(0, this.virtualTop - this.#topOf(first));
+  }
+
+  /** The first row that is at least partly visible, or whose heading is. */
+  get firstRow(): number {
+    return this.#rowAt(this.virtualTop);
+  }
+
   get range(): RowRange {
-    const first = Math.floor(this.virtualTop / this.#rowPx);
+    const first = this.firstRow;
     const seen = Math.ceil(this.#viewportPx / this.#rowPx) + 1;
     return {
       from: Math.max(0, Math.min(first - this.#overscanRows, this.#count)),
@@ -71,7 +105,7 @@ export class VirtualWindow {
 
   /** Returns a row's offset inside the element of `heightPx`. */
   rowTop(index: number): number {
-    return index * this.#rowPx - this.#shift;
+    return this.#topOf(index) - this.#shift;
   }
 
   /** Records a scroll by the user and returns the real position. */
@@ -93,14 +127,24 @@ export class VirtualWindow {
     return this.#scrollTop;
   }
 
-  scrollTo(virtualTop: number): void {
-    this.#place(virtualTop);
+  /** Scrolls to a `position`. */
+  scrollTo(position: number): void {
+    const row = Math.floor(position / this.#rowPx);
+    const withinPx = position - row * this.#rowPx;
+    const showsHeading = withinPx === 0 && this.#headed.includes(row);
+    this.#place(this.#topOf(row) + (showsHeading ? -this.#rowPx : withinPx));
+  }
+
+  isVisible(index: number): boolean {
+    const top = this.#topOf(index) - this.virtualTop;
+    return top >= 0 && top + this.#rowPx <= this.#viewportPx;
   }
 
   /** Scrolls a row fully into view by the shortest distance. Returns the real position to set. */
   reveal(index: number): number {
-    const top = index * this.#rowPx;
-    const bottom = top + this.#rowPx;
+    const bottom = this.#topOf(index) + this.#rowPx;
+    // The current heading sticks to the top, where it would cover the row.
+    const top = bottom - this.#rowPx * (this.#headed.length > 0 ? 2 : 1);
     if (top < this.virtualTop) this.#place(top);
     else if (bottom > this.virtualTop + this.#viewportPx) this.#place(bottom - this.#viewportPx);
     return this.#scrollTop;
@@ -108,7 +152,10 @@ export class VirtualWindow {
 
   /** The number of rows that Page Up and Page Down move by. */
   get pageRows(): number {
-    return Math.max(1, Math.floor(this.#viewportPx / this.#rowPx) - 1);
+    const lines = Math.floor(this.#viewportPx / this.#rowPx);
+    const first = this.firstRow;
+    const headings = this.#headed.filter((row) => row >= first && row < first + lines).length;
+    return Math.max(1, lines - headings - 1);
   }
 
   get isAtEnd(): boolean {
@@ -116,7 +163,7 @@ export class VirtualWindow {
   }
 
   get #virtualHeight(): number {
-    return this.#count * this.#rowPx;
+    return (this.#count + this.#headed.length) * this.#rowPx;
   }
 
   get #maxVirtualTop(): number {
@@ -129,6 +176,17 @@ export class VirtualWindow {
 
   get #maxShift(): number {
     return this.#maxVirtualTop - this.#maxReal;
+  }
+
+  /** Returns the virtual position of a row, below its heading. */
+  #topOf(index: number): number {
+    return (index + this.#headed.findLastIndex((row) => row <= index) + 1) * this.#rowPx;
+  }
+
+  /** Returns the row at a virtual position. A heading belongs to the row below it. */
+  #rowAt(virtualTop: number): number {
+    const line = Math.floor(virtualTop / this.#rowPx);
+    return line - this.#headed.findLastIndex((row, before) => row + before < line) - 1;
   }
 
   #isAtEdge(scrollTop: number): boolean {

@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { Snippet } from 'svelte';
 import Icon from '../Icon.svelte';
 import type { IconName } from '../icons.ts';
 
@@ -31,6 +32,8 @@ interface Props {
   onkeydown?: ((event: KeyboardEvent) => void) | undefined;
   onblur?: (() => void) | undefined;
   element?: HTMLInputElement | undefined;
+  /** Controls inside the field, at its right end. */
+  children?: Snippet | undefined;
 }
 
 let {
@@ -57,6 +60,7 @@ let {
   onkeydown,
   onblur,
   element = $bindable(),
+  children,
 }: Props = $props();
 
 const id = $props.id();
@@ -95,6 +99,7 @@ const described = $derived(error ? `${id}-error` : hint ? `${id}-hint` : undefin
       </datalist>
     {/if}
     {#if kbd && value === ''}<kbd class="kbd" aria-hidden="true">{kbd}</kbd>{/if}
+    {@render children?.()}
   </div>
   {#if error}
     <p class="xs t-danger under" id="{id}-error" role="alert">{error}</p>
@@ -125,7 +130,7 @@ const described = $derived(error ? `${id}-error` : hint ? `${id}-hint` : undefin
   .box :global(svg) {
     color: var(--fg-3);
   }
-  .box:focus-within {
+  .box:has(input:focus) {
     border-color: var(--accent);
     outline: var(--focus-width) solid var(--accent);
     outline-offset: -1px;

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { type Snippet, tick, untrack } from 'svelte';
 import { useApp } from '#lib/context.ts';
+import { type FolderGroup, groupAt } from '#lib/text/key-folders.ts';
 import {
   MAX_HEIGHT_PX,
   OVERSCAN_ROWS,
@@ -22,6 +23,11 @@ interface Props {
   row: Snippet<[number, RowState]>;
   /** The column headers: a row of the grid that does not scroll. */
   heads?: Snippet | undefined;
+  /** Gives these rows a heading, which sticks to the top while they scroll. Screen readers skip it, so a row must name its folder. */
+  groups?: readonly FolderGroup[] | undefined;
+  heading?: Snippet<[FolderGroup]> | undefined;
+  /** Draws a hairline below each row. */
+  lined?: boolean | undefined;
   /** Defaults to the row height of the density setting. */
   rowPx?: number | undefined;
   kind?: 'grid' | 'treegrid' | 'listbox' | undefined;
@@ -67,6 +73,9 @@ let {
   label,
   row,
   heads,
+  groups = [],
+  heading,
+  lined = true,
   rowPx,
   kind = 'grid',
   levelOf,
@@ -119,14 +128,35 @@ const position = untrack(() => scroll);
 /** The position to restore. Rows may load late, so it applies until it is reached or the list is moved. */
 let restoredPx = untrack(() => position?.topPx) || null;
 
+const headed = $derived(groups.map(({ from }) => from));
+
+/** Passes the rows and headings to the model. New headings must not push the cursor out of view. */
+function updateModel(): void {
+  const cursor = untrack(() => active);
+  model.resize(count, height, viewportPx);
+  const wasVisible = cursor >= 0 && model.isVisible(cursor);
+  model.setHeadings(headed);
+  if (wasVisible && !model.isVisible(cursor)) model.reveal(cursor);
+}
+
+/** Returns the heading that sticks to the top, and how far the end of its group has pushed it out. */
+function stuckHeading(): { group: FolderGroup; top: number } | null {
+  const group = groupAt(groups, model.firstRow);
+  if (group === undefined || model.rowTop(group.from) - height >= model.scrollTop) return null;
+  return { group, top: Math.min(0, model.rowTop(group.to - 1) - model.scrollTop) };
+}
+
 const layout = $derived.by(() => {
   void version;
-  model.resize(count, height, viewportPx);
+  updateModel();
   if (restoredPx !== null) model.scrollTo(restoredPx);
   const { from, to } = model.range;
   const rows: { index: number; top: number }[] = [];
   for (let index = from; index < to; index++) rows.push({ index, top: model.rowTop(index) });
-  return { rows, from, to, heightPx: model.heightPx };
+  const headings = groups
+    .filter((group) => group.from >= from && group.from < to)
+    .map((group) => ({ group, top: model.rowTop(group.from) - height }));
+  return { rows, headings, stuck: stuckHeading(), from, to, heightPx: model.heightPx };
 });
 const activeShown = $derived(active >= layout.from && active < layout.to);
 
@@ -147,8 +177,8 @@ $effect(() => {
 // Reports the rendered range, so that the owner can load missing rows.
 $effect(() => {
   const { from, to } = layout;
-  if (viewportPx > 0 && model.virtualTop === restoredPx) restoredPx = null;
-  if (position !== undefined) position.topPx = restoredPx ?? model.virtualTop;
+  if (viewportPx > 0 && model.position === restoredPx) restoredPx = null;
+  if (position !== undefined) position.topPx = restoredPx ?? model.position;
   untrack(() => onrange?.(from, to));
 });
 
@@ -179,15 +209,13 @@ function toIndex(index: number): void {
 
 /** Scrolls a row into view by the shortest distance. */
 export function reveal(index: number): void {
-  model.resize(count, height, viewportPx);
+  updateModel();
   toIndex(index);
 }
 
 /** Scrolls by a number of rows, to make up for rows that were added or removed above the viewport. */
 export function shift(rows: number): void {
-  const top = model.virtualTop + rows * height;
-  model.resize(count, height, viewportPx);
-  model.scrollTo(top);
+  model.shiftRows(rows, count, headed);
   version++;
 }
 
@@ -293,12 +321,19 @@ function onrowclick(event: MouseEvent, index: number): void {
 }
 </script>
 
+{#snippet headingAt({ group, top }: { group: FolderGroup; top: number })}
+  <div class="heading" style:height="{height}px" style:transform="translateY({top}px)" aria-hidden="true">
+    {@render heading?.(group)}
+  </div>
+{/snippet}
+
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (a grid or listbox takes the focus for its rows) -->
 <div
   bind:this={scroller}
   bind:clientHeight={clientPx}
   class="list"
   class:pointed={activeShown}
+  class:lined
   role={kind}
   tabindex="0"
   aria-label={label}
@@ -315,7 +350,11 @@ function onrowclick(event: MouseEvent, index: number): void {
   {#if heads}
     <div class="heads-place" role="rowgroup" bind:offsetHeight={headsPx}>{@render heads()}</div>
   {/if}
+  {#if layout.stuck !== null}
+    <div class="stuck" style:top="{headsPx}px" data-testid="stuck-heading">{@render headingAt(layout.stuck)}</div>
+  {/if}
   <div class="sizer" style:height="{layout.heightPx}px" role="presentation">
+    {#each layout.headings as place, slot (slot)}{@render headingAt(place)}{/each}
     {#each layout.rows as { index, top } (rowKey(index))}
       <!-- svelte-ignore a11y_click_events_have_key_events (the list takes the keys for its rows) -->
       <div
@@ -365,14 +404,20 @@ function onrowclick(event: MouseEvent, index: number): void {
   .heads-place {
     position: sticky;
     top: 0;
-    z-index: 1;
+    z-index: 2;
     background: var(--bg-0);
+  }
+  .stuck {
+    position: sticky;
+    z-index: 1;
+    height: 0;
   }
   .sizer {
     position: relative;
     min-width: 100%;
   }
-  .row {
+  .row,
+  .heading {
     position: absolute;
     top: 0;
     left: 0;
@@ -381,6 +426,8 @@ function onrowclick(event: MouseEvent, index: number): void {
     /* Containment stops a change in one row from laying out the others. */
     contain: strict;
     outline: none;
+  }
+  .lined .row {
     border-bottom: 1px solid var(--line-1);
   }
   .row:hover {

@@ -32,6 +32,12 @@ it('slicing does not split an escape, or mark an inner space as trailing', () =>
   expect(rendered(exactParts(shown, 7))).toBe('x');
 });
 
+it('a series of escapes can be sliced between two of them', () => {
+  const shown = displayBytes(Uint8Array.of(0xfd, 0xfe, 0xff));
+  expect(rendered(exactParts(shown, 0, 4))).toBe('[\\xfd]');
+  expect(rendered(exactParts(shown, 4))).toBe('[\\xfe\\xff]');
+});
+
 it('multi-line text keeps its indentation and line breaks', () => {
   const text = '{\n  "a":  "\u200b\\n",\t1 \n}';
   expect(rendered(exactLines(text))).toBe('{\n  "a":  "[\\xe2\\x80\\x8b]\\n",\t1[·]\n}');

@@ -36,9 +36,13 @@ function partsOf(shown: string, odd: RegExp, from: number, to: number): ExactPar
   };
   for (const { 0: found, index } of shown.matchAll(odd)) {
     if (index >= to) break;
-    if (index >= from) {
+    // Of a series of escapes, the range gets those that start in it.
+    const step = found.startsWith('\\') ? BACKSLASH.length : 1;
+    const offset = (edge: number) => Math.ceil(Math.max(0, edge - index) / step) * step;
+    const inRange = found.slice(offset(from), offset(to));
+    if (inRange !== '') {
       plainUntil(index);
-      parts.push(partOf(found));
+      parts.push(partOf(inRange));
     }
     at = Math.max(at, index + found.length);
   }

@@ -1,69 +1,160 @@
 import { describe, expect, test } from 'vitest';
-import { type KeyContext, layoutKey, runsOf } from './key-parts.ts';
+import { type Random, seededRandom } from '#base/prng.ts';
+import { lastSegmentStart, layoutKey, omittedLength } from './key-parts.ts';
+import { cellsOf } from './key-width.ts';
 
-/** Returns what remains visible in the narrowest column. */
-function narrowest(key: string, context: KeyContext): string {
-  return layoutKey(key, context)
-    .parts.map(({ kind, from, to, minChars }) => {
-      if (kind === 'tail' || to - from <= minChars) return key.slice(from, to);
-      return kind === 'shared' ? '…' : `${key.slice(from, from + minChars - 1)}…`;
+/** Returns what is visible at a width, by the rules of KeyName's styles. */
+function drawn(key: string, cells: number, others: readonly string[] = []): string {
+  return layoutKey(key, { others })
+    .map(({ from, to, minCells, gapCells }) => {
+      if (cells >= minCells) return key.slice(from, to);
+      return gapCells !== null && cells >= gapCells ? '…' : '';
     })
     .join('');
 }
 
-describe('layoutKey', () => {
-  test('omits the complete folders of the prefix, but never the entire key', () => {
-    expect(layoutKey('/registry/pods/a', { prefix: '/registry/po' }).omitted).toBe(10);
-    expect(layoutKey('/registry/pods/', { prefix: '/registry/pods/' }).omitted).toBe(10);
-    expect(layoutKey('/other/a', { prefix: '/registry/' }).omitted).toBe(0);
-    expect(layoutKey('/', { prefix: '/' }).omitted).toBe(0);
+function widthOf(text: string): number {
+  return cellsOf(text.replaceAll('…', '.'));
+}
+
+describe('a key without rivals', () => {
+  const key = '/config/production/eu-west-1/checkout/logging.yaml';
+
+  test.each([
+    [50, key],
+    [49, '/config/…/eu-west-1/checkout/logging.yaml'],
+    [40, '/config/…/checkout/logging.yaml'],
+    [30, '/config/…/logging.yaml'],
+    [21, '/…/logging.yaml'],
+  ])('loses whole folders from the middle at %i cells', (cells, expected) => {
+    expect(drawn(key, cells)).toBe(expected);
   });
 
-  test('keeps rows distinguishable that are not adjacent', () => {
-    const visible = ['production', 'staging'].flatMap((stage) =>
-      [1, 2, 3].map((n) => `/registry/pods/${stage}-eu-west/checkout-gateway-stable-${n}`),
+  test.each([
+    ['app:sessions:eu-west-1:user:8f14e45fceea167a', 34, 'app:…:user:8f14e45fceea167a'],
+    ['com.example.billing.invoices.retention.days', 30, 'com.….invoices.retention.days'],
+    ['notification-dispatcher-d29bd05a1-56a49', 30, 'notification-…-d29bd05a1-56a49'],
+    ['0123456789abcdefghijklmnopqrstuvwxyzABCD', 26, '01234567…opqrstuvwxyzABCD'],
+    ['/配置/生产环境/华东一区/支付网关/日志级别', 30, '/配置/…/支付网关/日志级别'],
+  ])('%s is cut once at %i cells', (name, cells, expected) => {
+    expect(drawn(name, cells)).toBe(expected);
+  });
+});
+
+describe('keys with the same ending', () => {
+  const drawAll = (keys: string[], cells: number) => keys.map((key) => drawn(key, cells, keys));
+
+  test('keep the folder in which they differ', () => {
+    const keys = ['production', 'staging'].map(
+      (stage) => `/config/${stage}/eu-west-1/checkout/level`,
     );
-    const shown = visible.map((key, i) =>
-      narrowest(key, { above: visible[i - 1], below: visible[i + 1], visible }),
+    expect(drawAll(keys, 28)).toEqual(['/config/production/…/level', '/config/staging/…/level']);
+    const services = ['checkout', 'inventory'].map(
+      (name) => `/config/production/eu-west-1/${name}/level`,
     );
-    expect(new Set(shown).size).toBe(visible.length);
+    expect(drawAll(services, 26)).toEqual([
+      '/config/…/checkout/level',
+      '/config/…/inventory/level',
+    ]);
   });
 
-  test('keeps neighbours distinguishable wherever they differ', () => {
-    const keys = [
-      '/registry/deployments/team-billing-production/checkout-service-frontend',
-      '/registry/deployments/team-billing-staging/checkout-service-frontend',
-      '/registry/deployments/team-billing-staging/checkout-service-worker-frontend',
-      '/registry/events/default/checkout-7d9f8b6c5d-abcde.17f0000000000001',
-      '/registry/events/default/checkout-7d9f8b6c5d-abcde.17f0000000000002',
-    ];
-    const shown = keys.map((key, i) => narrowest(key, { above: keys[i - 1], below: keys[i + 1] }));
-    expect(new Set(shown).size).toBe(keys.length);
-    expect(shown[0]).toContain('prod');
-    expect(shown[1]).toContain('stag');
-    expect(shown[2]).toContain('work');
-    for (const text of shown) expect(text.length).toBeLessThan(40);
+  test('get a second cut if they differ only in the middle of 1 KB', () => {
+    const keys = ['A', 'B'].map((middle) => `${'x'.repeat(512)}${middle}${'y'.repeat(511)}`);
+    for (const text of drawAll(keys, 40)) expect(text).toMatch(/^x+…[AB]y+…y+$/);
+  });
+});
+
+const WORDS = [
+  ...[
+    'config',
+    'production',
+    'staging',
+    'eu-west-1',
+    'eu-west-2',
+    'recommendation-engine',
+    'a',
+    'b',
+    'v1',
+  ],
+  ...[
+    'logging.yaml',
+    'notification-dispatcher-d29bd05a1-56a49',
+    'two words',
+    '支付网关',
+    '生产环境',
+    '😀😀',
+  ],
+  ...['\\xff\\xfe', 'line\\x0abreak', '0123456789abcdef'.repeat(3)],
+];
+
+/** Returns an unsorted list of keys that are variations of each other. */
+function randomList(random: Random): string[] {
+  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
+  const separator = pick(['/', '/', '/', ':', '.', '-', '']);
+  const lead = separator === '/' ? pick(['/', '']) : '';
+  const lists = [Array.from({ length: pick([2, 3, 4, 5, 6, 8, 80]) }, () => pick(WORDS))];
+  while (lists.length < 10) {
+    const words = pick(lists);
+    lists.push(words.toSpliced(random.below(words.length), pick([1, 1, 1, 0]), pick(WORDS)));
+  }
+  return [...new Set(lists.map((words) => lead + words.join(separator)))];
+}
+
+describe.each([1, 2, 3])('random lists of seed %i', (seed) => {
+  const random = seededRandom(seed);
+  const lists = Array.from({ length: 25 }, () => randomList(random));
+  const widths = [20, 35, 50, 70, 110];
+
+  test('the runs cover each character once, and split no escape or surrogate pair', () => {
+    for (const key of lists.flat()) {
+      const texts = layoutKey(key).map(({ from, to }) => key.slice(from, to));
+      expect(texts.join('')).toBe(key);
+      expect(texts.filter((text) => /^[\uDC00-\uDFFF]|\\(x.?)?$/.test(text))).toEqual([]);
+      expect(texts.length).toBeLessThan(60);
+    }
   });
 
-  test('covers every character once, and splits no escape or surrogate pair', () => {
-    for (const key of ['', 'a', '/a/', '😀'.repeat(30), `x${'\\x0a'.repeat(12)}y`]) {
-      for (let cut = 0; cut <= key.length; cut++) {
-        const { parts } = layoutKey(key, { above: `${key.slice(0, cut)}!` });
-        const texts = parts.map(({ from, to }) => key.slice(from, to));
-        expect(texts.join('')).toBe(key);
-        for (const text of texts) expect(text).not.toMatch(/^[\uDC00-\uDFFF]|\\(x.?)?$/);
+  test('a single key is complete if it fits, and otherwise is cut once and fits', () => {
+    for (const [key = ''] of lists) {
+      for (const cells of widths.slice(2)) {
+        const text = drawn(key, cells);
+        expect(text.split('…'), key).toHaveLength(cellsOf(key) <= cells ? 1 : 2);
+        expect(widthOf(text), key).toBeLessThanOrEqual(cells);
+        const last = key.slice(lastSegmentStart(key));
+        if (cellsOf(last) <= 45) expect(text.endsWith(last), text).toBe(true);
       }
     }
   });
 
-  test('dims the folders that repeat the row above, except for matches', () => {
-    const { dimmed } = layoutKey('/app/eu/b', { above: '/app/eu/a' });
-    const runs = runsOf({ kind: 'distinct', from: 0, to: 9, minChars: 0 }, dimmed, [[5, 7]]);
-    expect(runs.map(({ style, to }) => `${style} ${to}`)).toEqual([
-      'dimmed 5',
-      'marked 7',
-      'dimmed 8',
-      'plain 9',
-    ]);
+  test('two keys never look the same, and overflow only if nothing more can be hidden', () => {
+    for (const keys of lists) {
+      const shortest = keys.map((key) => drawn(key, 0, keys));
+      for (const cells of widths) {
+        const texts = keys.map((key) => drawn(key, cells, keys));
+        expect(texts).toEqual([...new Set(texts)]);
+        expect(texts.filter((text, i) => widthOf(text) > cells && text !== shortest[i])).toEqual(
+          [],
+        );
+      }
+    }
   });
+});
+
+test('dims the folder, except for matches', () => {
+  const runs = layoutKey('/app/eu/b', { marks: [[5, 7]] });
+  expect(runs.map(({ style, to }) => `${style} ${to}`)).toEqual([
+    'dimmed 5',
+    'marked 7',
+    'dimmed 8',
+    'plain 9',
+  ]);
+});
+
+test('omits the complete folders of a prefix, but never the entire key', () => {
+  expect(omittedLength('/registry/pods/a', '/registry/po')).toBe(10);
+  expect(omittedLength('/registry/pods/', '/registry/pods/')).toBe(10);
+  expect(omittedLength('app.db.host', 'app.db.')).toBe(7);
+  expect(omittedLength('/other/a', '/registry/')).toBe(0);
+  expect(omittedLength('/a', '')).toBe(0);
+  expect(omittedLength('/', '/')).toBe(0);
 });

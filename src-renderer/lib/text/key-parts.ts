@@ -1,140 +1,251 @@
-/** Decides which parts of a key give way first when a list is too narrow for it. */
+/**
+ * Decides how a key is cut when its column is too narrow. The layout does not depend on the width: it gives each part
+ * of the key the width below which that part is hidden, and CSS applies these thresholds without any measurement.
+ *
+ * One gap opens in the middle and grows folder by folder. It stops at the last segment, and at the folders that tell
+ * the key from the other keys shown. Only if that is not enough does a second gap open, and the last segment shorten.
+ */
+import { cellsOf } from './key-width.ts';
 
 /** A half-open range of characters. */
 export type Span = readonly [from: number, to: number];
-
-export interface KeyContext {
-  /** The prefix that the list already shows. Its complete folders are omitted. */
-  prefix?: string | undefined;
-  /** The keys in the rows above and below. */
-  above?: string | undefined;
-  below?: string | undefined;
-  /** The keys of all visible rows, from which this one must be distinguishable too. */
-  visible?: readonly string[] | undefined;
-}
-
-export interface KeyPart {
-  /** `shared` is elided first, from its start. `distinct` parts are elided next, from their ends, and `tail` never. */
-  kind: 'shared' | 'distinct' | 'tail';
-  from: number;
-  to: number;
-  /** The width that the part keeps, including the ellipsis. */
-  minChars: number;
-}
-
-export interface KeyLayout {
-  /** The number of leading characters that are not shown. */
-  omitted: number;
-  /** The end of the folders that repeat the row above. */
-  dimmed: number;
-  parts: KeyPart[];
-}
-
-/** Long keys often differ at the end, so up to this many final characters stay visible. */
-const TAIL_CHARS = 12;
-/** The most context that stays visible before the first differing character. */
-const LEAD_CHARS = 12;
-/** The characters that stay visible from the first differing one, including the ellipsis. */
-const DIFFERENCE_CHARS = 5;
-
-/** Splits a key, as returned by `displayBytes`, so that it stays distinguishable from its neighbours. */
-export function layoutKey(
-  shown: string,
-  { prefix = '', above, below, visible = [] }: KeyContext,
-): KeyLayout {
-  const omitted = shown.startsWith(prefix)
-    ? folderStart(shown, Math.min(prefix.length, shown.length - 1))
-    : 0;
-  const others = [above, below].filter((key): key is string => key !== undefined && key !== shown);
-  const differences = others.map((other) => sharedStart(shown, other)).sort((a, b) => a - b);
-  // Without neighbours, the last segment identifies the key best.
-  if (differences.length === 0) differences.push(folderStart(shown, shown.length - 1));
-  // Rows in the middle of a folder differ from their neighbours only in the name, and from other rows in the folder.
-  const folder = folderStart(shown, differences[0] ?? 0);
-  const branch = Math.max(
-    -1,
-    ...visible.map((key) => sharedStart(shown, key)).filter((at) => at < folder),
-  );
-  if (branch >= omitted) differences.unshift(branch);
-
-  const parts: KeyPart[] = [{ kind: 'shared', from: omitted, to: shown.length, minChars: 2 }];
-  const split = (kind: KeyPart['kind'], from: number, keptUntil: number): void => {
-    const last = parts.at(-1) as KeyPart;
-    if (last.kind !== 'shared' && from < last.from + last.minChars) {
-      last.minChars = Math.max(last.minChars, keptUntil - last.from);
-      return;
-    }
-    last.to = from;
-    parts.push({ kind, from, to: shown.length, minChars: keptUntil - from });
-  };
-  for (const difference of differences) {
-    const at = Math.max(omitted, Math.min(difference, shown.length - 1));
-    split('distinct', Math.max(omitted, wordStart(shown, at)), at + DIFFERENCE_CHARS);
-  }
-  const tail = tailStart(shown);
-  const isTailShared = others.length > 0 && others.every((key) => key.endsWith(shown.slice(tail)));
-  // A key in more than three pieces is hard to read.
-  if (parts.length === 2 && tail > omitted && !isTailShared) split('tail', tail, shown.length);
-
-  const repeated = above === undefined ? 0 : Math.min(sharedStart(shown, above), shown.length - 1);
-  return {
-    omitted,
-    dimmed: Math.max(omitted, folderStart(shown, repeated)),
-    parts: parts
-      .filter(({ from, to }) => from < to)
-      .map((part) => ({ ...part, minChars: Math.min(part.minChars, part.to - part.from) })),
-  };
-}
 
 export interface KeyRun {
   from: number;
   to: number;
   style: 'plain' | 'dimmed' | 'marked';
+  /** The run is visible from this width. Zero means always. */
+  minCells: number;
+  /** The width from which an ellipsis stands for the run while it is hidden, or null if an earlier ellipsis does. */
+  gapCells: number | null;
 }
 
-/** Splits a part where its style changes. */
-export function runsOf({ from, to }: KeyPart, dimmed: number, marks: readonly Span[]): KeyRun[] {
-  const inner = [dimmed, ...marks.flat()].filter((at) => at > from && at < to);
-  const starts = [from, ...new Set(inner)].sort((a, b) => a - b);
-  return starts.map((start, i) => {
-    const isMarked = marks.some(([first, end]) => first <= start && start < end);
-    const style = isMarked ? 'marked' : start < dimmed ? 'dimmed' : 'plain';
-    return { from: start, to: starts[i + 1] ?? to, style };
+export interface KeyContext {
+  /** The other names in the list. Those without the same `endingOf` are ignored. */
+  others?: readonly string[];
+  /** The ranges to highlight. */
+  marks?: readonly Span[];
+  separator?: string;
+}
+
+/** A word with the separator before it: the smallest part that can be hidden. */
+interface Word {
+  from: number;
+  /** The start of the word itself. It equals `from` if there is no separator. */
+  body: number;
+  to: number;
+  isKept: boolean;
+  minCells: number;
+}
+
+/** Words that are hidden together: a folder, or one word of the last segment or of a very long folder. */
+type Unit = readonly Word[];
+
+/** These final characters are always visible, so only keys that share them can be confused. */
+const ENDING_CHARS = 4;
+/** A longer segment is cut like a key without folders, because it rarely fits. */
+const LONG_SEGMENT_CHARS = 60;
+/** Nothing more is hidden below the first width, and no column is wider than the second. */
+const MIN_CELLS = 14;
+const MAX_CELLS = 240;
+/** Steps that save less than this share of the width are merged, which limits the number of elements. */
+const MIN_STEP_SHARE = 1 / 12;
+/** The most words that are kept for one rival. Only a text that repeats itself would need more. */
+const MAX_KEPT_WORDS = 6;
+/** Matches a separator and a word. A long word is split, but never inside an escape or a surrogate pair. */
+const WORD =
+  /([/:._ -]?)(?:\\x[c-f][0-9a-f](?:\\x[89ab][0-9a-f]){1,3}|\\x[0-9a-f]{2}|[^/:._ \\-]{1,16}(?![^/:._ \\-])|[^/:._ \\-]{1,8}|.)/gsu;
+
+export function endingOf(name: string): string {
+  return name.slice(-ENDING_CHARS);
+}
+
+/** Returns the character that separates the folders of a key. */
+export function separatorOf(key: string): string {
+  return key.includes('/') || !key.includes(':') ? '/' : ':';
+}
+
+/** Returns the start of the last segment, which includes a trailing separator. */
+export function lastSegmentStart(key: string, separator = separatorOf(key)): number {
+  return key.slice(0, -1).lastIndexOf(separator) + 1;
+}
+
+/**
+ * Returns the length of the complete folders of `prefix`, which a list need not repeat. It is never the entire key. A
+ * prefix that ends with punctuation counts as a folder, because the user can choose the separator.
+ */
+export function omittedLength(key: string, prefix: string): number {
+  if (!key.startsWith(prefix)) return 0;
+  if (prefix.length < key.length && /[^\p{L}\p{N}]$/u.test(prefix)) return prefix.length;
+  return lastSegmentStart(key.slice(0, prefix.length + 1), separatorOf(key));
+}
+
+/** Splits a name, as returned by `displayBytes`, into runs that cover each character once. */
+export function layoutKey(
+  name: string,
+  { others = [], marks = [], separator = separatorOf(name) }: KeyContext = {},
+): KeyRun[] {
+  const words = [...name.matchAll(WORD)].map(({ 0: text, 1: lead = '', index: from }): Word => {
+    const to = from + text.length;
+    const isKept = to > name.length - ENDING_CHARS;
+    return { from, body: from + lead.length, to, isKept, minCells: 0 };
+  });
+  const lastStart = lastSegmentStart(name, separator);
+  const cells = cellsOf(name);
+  if (cells > MIN_CELLS) {
+    const stages = stagesOf(name, unitsOf(name, words, separator, lastStart), lastStart, others);
+    setThresholds(name, words, stages, cells);
+  }
+  return runsOf(words, lastStart, marks);
+}
+
+function unitsOf(name: string, words: Word[], separator: string, lastStart: number): Unit[] {
+  const segments: Word[][] = [];
+  for (const word of words) {
+    if (segments.length === 0 || name[word.from] === separator) segments.push([word]);
+    else segments.at(-1)?.push(word);
+  }
+  return segments.flatMap((segment) => {
+    const isSplit =
+      endOf(segment) > lastStart || endOf(segment) - startOf(segment) > LONG_SEGMENT_CHARS;
+    return isSplit ? segment.map((word) => [word]) : [segment];
   });
 }
 
-function sharedStart(a: string, b: string): number {
-  let at = 0;
-  while (at < a.length && a[at] === b[at]) at++;
-  return at;
+function startOf(unit: Unit | undefined): number {
+  return unit?.[0]?.from ?? 0;
 }
 
-/** Returns the position after the last slash before `at`, or 0. */
-function folderStart(text: string, at: number): number {
-  return at <= 0 ? 0 : text.lastIndexOf('/', at - 1) + 1;
+function endOf(unit: Unit | undefined): number {
+  return unit?.at(-1)?.to ?? 0;
 }
 
-/** Returns the start of the segment around `at` or, in a long segment, the start of a nearby word. */
-function wordStart(text: string, at: number): number {
-  const segment = folderStart(text, at);
-  if (at - segment <= LEAD_CHARS) return segment;
-  const separator = text.slice(at - LEAD_CHARS, at).search(/[-_.: ]/);
-  return separator < 0
-    ? characterStart(text, at - LEAD_CHARS / 2)
-    : at - LEAD_CHARS + separator + 1;
+/** Returns the units in the order in which they are hidden, in stages of increasing harm. */
+function stagesOf(
+  name: string,
+  units: Unit[],
+  lastStart: number,
+  others: readonly string[],
+): Unit[][] {
+  const isFolder = (unit: Unit) => endOf(unit) <= lastStart;
+  const [first] = units;
+  const hasFolders = first !== undefined && isFolder(first);
+  const keepsLast = hasFolders && name.length - lastStart <= LONG_SEGMENT_CHARS;
+  const end = units.findIndex(
+    (unit) => (keepsLast && !isFolder(unit)) || unit.some(({ isKept }) => isKept),
+  );
+  // Without folders the first word stays, so that the cut is in the middle.
+  if (!hasFolders) for (const word of first ?? []) word.isKept = true;
+  const [from, to] = widestGap(name, units, [hasFolders ? 0 : 1, end], others);
+
+  const gap = units.slice(from, to);
+  const gapFolders = gap.filter(isFolder);
+  const isFree = (unit: Unit) => !unit.some(({ isKept }) => isKept);
+  const singleWords = units.flat().map((word) => [word]);
+  return [
+    // The first folder goes last, so that the left edge stays the same for as long as possible.
+    from === 0 ? [...gapFolders.slice(1), ...gapFolders.slice(0, 1)] : gapFolders,
+    gap,
+    units.filter(isFolder),
+    singleWords.filter(isFolder),
+    singleWords,
+  ].map((stage) => stage.filter(isFree));
 }
 
-/** Returns the start of the last segment if that is short, or else of the last words. */
-function tailStart(text: string): number {
-  const from = characterStart(text, text.length - TAIL_CHARS);
-  const separator = text.slice(from, -1).search(text.includes('/', from) ? /\// : /[-_.: ]/);
-  return separator < 0 ? from : from + separator;
+/**
+ * Returns the widest range of units that can be hidden, within `bounds`. A rival is told apart by its first difference
+ * if that is before the range, or by its last difference if that is after it. The words at those places are kept.
+ */
+function widestGap(name: string, units: Unit[], bounds: Span, others: readonly string[]): Span {
+  const ending = endingOf(name);
+  const unitAt = (at: number) => units.findLastIndex((unit) => startOf(unit) <= at);
+  const rivals = others
+    .filter((other) => other.endsWith(ending) && other !== name)
+    .map((other) => ({ other, ...differences(name, other) }))
+    .sort((a, b) => a.last - b.last);
+
+  let [from, end] = bounds;
+  let best = { from, to: from, chars: Number.NEGATIVE_INFINITY, headRivals: 0 };
+  for (let headRivals = 0; headRivals <= rivals.length; headRivals++) {
+    const rival = rivals[headRivals];
+    const to = rival === undefined ? end : Math.min(end, unitAt(rival.last));
+    const chars = startOf(units[to]) - endOf(units[from - 1]);
+    if (to >= 0 && chars > best.chars) best = { from, to, chars, headRivals };
+    if (rival === undefined || to === end) break;
+    from = Math.max(from, unitAt(rival.first) + 1);
+  }
+  const words = units.flat();
+  for (const [index, { other, first, last }] of rivals.entries()) {
+    if (index < best.headRivals) keepDistinct(name, other, words, first, -1);
+    else keepDistinct(name, other, words, last, 1);
+  }
+  return [best.from, best.to];
 }
 
-/** Moves a position back so that it splits neither a surrogate pair nor a \xNN escape. */
-function characterStart(text: string, at: number): number {
-  if (at <= 0) return 0;
-  if (/[\uDC00-\uDFFF]/.test(text.charAt(at))) return at - 1;
-  const backslash = text.lastIndexOf('\\x', at);
-  return backslash >= 0 && at - backslash < 4 ? backslash : at;
+/** Returns the positions in `name` of the first difference from the start, and of the first from the end or -1. */
+function differences(name: string, other: string): { first: number; last: number } {
+  let first = 0;
+  while (first < name.length && name[first] === other[first]) first++;
+  let last = name.length - 1;
+  while (last >= 0 && name[last] === other[last + other.length - name.length]) last--;
+  return { first, last };
+}
+
+/** Keeps the word at a position, and its neighbours in one direction until they form a text that `other` lacks. */
+function keepDistinct(name: string, other: string, words: Word[], at: number, step: 1 | -1): void {
+  const start = words.findIndex(({ to }) => at < to);
+  let [from, to] = [at, at + 1];
+  for (let count = 0; count < MAX_KEPT_WORDS; count++) {
+    const word = words[start + count * step];
+    if (word === undefined) return;
+    word.isKept = true;
+    [from, to] = [Math.min(from, word.from), Math.max(to, word.to)];
+    if (!other.includes(name.slice(from, to))) return;
+  }
+}
+
+/** Hides the units in turn, and gives their words the width that the name had until then. */
+function setThresholds(name: string, words: Word[], stages: Unit[][], fullCells: number): void {
+  const indexOf = new Map(words.map((word, index) => [word, index]));
+  let cells = fullCells;
+  for (const stage of stages) {
+    let threshold = cells;
+    for (const unit of stage) {
+      if (threshold <= MIN_CELLS) return;
+      for (const word of unit.filter(({ minCells }) => minCells === 0)) {
+        const index = indexOf.get(word) ?? 0;
+        const [before, after] = [words[index - 1], words[index + 1]];
+        word.minCells = threshold;
+        cells -= cellsOf(name.slice(word.body, word.to));
+        // A word either needs a new ellipsis, or joins a gap and takes the separator between them along.
+        cells += before?.minCells ? word.from - word.body : 1;
+        if (after?.minCells) cells += after.from - after.body - 1;
+      }
+      if (cells <= Math.min(MAX_CELLS, threshold * (1 - MIN_STEP_SHARE))) threshold = cells;
+    }
+  }
+}
+
+/** Joins the characters that have the same threshold and style. */
+function runsOf(words: readonly Word[], lastStart: number, marks: readonly Span[]): KeyRun[] {
+  const runs: KeyRun[] = [];
+  const edges = [lastStart, ...marks.flat()];
+  const add = (start: number, end: number, minCells: number): void => {
+    for (let from = start; from < end; ) {
+      const to = edges.reduce((next, edge) => (edge > from && edge < next ? edge : next), end);
+      const isMarked = marks.some(([first, last]) => first <= from && from < last);
+      const style = isMarked ? 'marked' : from < lastStart ? 'dimmed' : 'plain';
+      const previous = runs.at(-1);
+      const before = previous?.minCells ?? 0;
+      if (previous?.style === style && before === minCells) previous.to = to;
+      else runs.push({ from, to, style, minCells, gapCells: before < minCells ? before : null });
+      from = to;
+    }
+  };
+  for (const [index, { from, body, to, minCells }] of words.entries()) {
+    // A separator stays for as long as either of its words does.
+    add(from, body, Math.min(minCells, words[index - 1]?.minCells ?? 0));
+    add(body, to, minCells);
+  }
+  return runs;
 }

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { seededRandom } from '#base/prng.ts';
+import { groupAt, groupByFolder, widestName } from './key-folders.ts';
+
+const inFolder = (folder: string, names: string) => names.split(' ').map((name) => folder + name);
+
+test('groups by the deepest folder that three rows share', () => {
+  const keys = ['eu', 'us'].flatMap((region) =>
+    inFolder(`/config/${region}/`, 'a/log bb/log c/log'),
+  );
+  const groups = groupByFolder(keys);
+  expect(groups).toEqual([
+    { folder: '/config/eu/', from: 0, to: 3, count: 3 },
+    { folder: '/config/us/', from: 3, to: 6, count: 3 },
+  ]);
+  expect(widestName(keys, groups)).toBe('bb/log'.length);
+});
+
+test('gives no count for a folder that also has rows below another heading', () => {
+  expect(groupByFolder(inFolder('/app/', 'a b db/x db/y db/z last'))).toEqual([
+    { folder: '/app/', from: 0, to: 2, count: null },
+    { folder: '/app/db/', from: 2, to: 5, count: 3 },
+  ]);
+});
+
+test.each([
+  ['keys without separators', ['a1', 'a2', 'a3']],
+  ['keys in the root', ['/a', '/b', '/c']],
+  ['a folder for each key', ['/a/x', '/b/x', '/c/x']],
+  ['no keys', []],
+])('%s get no heading', (_, keys) => {
+  expect(groupByFolder(keys)).toEqual([]);
+});
+
+test('a key that is named like a folder is not below its heading', () => {
+  const groups = groupByFolder(['/app/', ...inFolder('/app/', 'a b c')]);
+  expect(groups).toEqual([{ folder: '/app/', from: 1, to: 4, count: null }]);
+});
+
+test('takes another separator and group size', () => {
+  expect(groupByFolder(['app::a', 'app::b'], { separator: '::', minRows: 2 })).toEqual([
+    { folder: 'app::', from: 0, to: 2, count: 2 },
+  ]);
+});
+
+test('a part of a list gets the same headings as the entire list, except at its edges', () => {
+  const random = seededRandom(7);
+  const segments = () => Array.from({ length: 1 + random.below(4) }, () => `/${random.below(5)}`);
+  const keys = [...new Set(Array.from({ length: 200 }, () => segments().join('')))].sort();
+  const all = groupByFolder(keys);
+  expect(all.length).toBeGreaterThan(5);
+  for (let from = 0; from + 20 <= keys.length; from++) {
+    const part = groupByFolder(keys.slice(from, from + 20));
+    for (let row = 3; row < 17; row++) {
+      expect(groupAt(part, row)?.folder).toBe(groupAt(all, from + row)?.folder);
+    }
+  }
+});

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { inCluster, leaseId } from '../fields.ts';
+import { inCluster, leaseId, nonEmptyKey } from '../fields.ts';
+import { MAX_SEARCH_PARTS } from '../keys/search.ts';
+import type { LeaseHistory, LeaseState } from './lease-state.ts';
 import type { LeaseTime } from './lease-time.ts';
 import type { LockList } from './locks.ts';
 
@@ -53,6 +55,14 @@ export const LEASE_CALLS = {
     effect: 'read',
     needs: 'leases',
   },
+  /** Returns what `leases.follow` and `leases.locks` have observed of a lease. It sends no request to the cluster. */
+  'leases.history': {
+    input: inCluster({ id: leaseId }),
+    /** null if the lease has not been read, or no longer exists. */
+    output: gives<LeaseHistory | null>(),
+    effect: 'read',
+    needs: 'leases',
+  },
 
   /** Lists some leases for a picker, newest first, each with a few keys that identify it. */
   'leases.choices': {
@@ -75,10 +85,14 @@ export const LEASE_CALLS = {
 export const LEASE_STREAMS = {
   /**
    * Sends the IDs of all leases, then the changes, and the details of each lease as they are read. With `seen`, a
-   * cluster with many leases has details read only for those passed to `leases.look`.
+   * cluster with many leases has details read only for those passed to `leases.look`. With `withKeys`, the details
+   * include the keys however many leases there are.
    */
   'leases.follow': {
-    input: inCluster({ read: z.enum(['all', 'seen']).default('all') }),
+    input: inCluster({
+      read: z.enum(['all', 'seen']).default('all'),
+      withKeys: z.boolean().optional(),
+    }),
     output: gives<LeaseChange>(),
     effect: 'read',
     needs: 'leases',
@@ -94,6 +108,16 @@ export const LEASE_STREAMS = {
   'leases.locks': {
     input: inCluster({}),
     output: gives<LockList>(),
+    effect: 'read',
+    needs: 'leases',
+  },
+  /**
+   * Finds the leases that have every word in one of their keys or in their ID, ignoring case, and sends the result
+   * whenever it changes. It covers the leases that an open `leases.follow` lists.
+   */
+  'leases.search': {
+    input: inCluster({ words: z.array(nonEmptyKey).min(1).max(MAX_SEARCH_PARTS) }),
+    output: gives<LeaseSearch>(),
     effect: 'read',
     needs: 'leases',
   },
@@ -113,8 +137,28 @@ export interface LeaseRow extends LeaseTime {
   /** null if the keys were not read. */
   keyCount: number | null;
   firstKey: Uint8Array | null;
+  /** An earlier `firstKey` that is still attached. A list shows it instead, so that the row keeps its place. */
+  steadyKey?: Uint8Array;
+  /** One of the keys belongs to a lock or an election. */
+  hasLockKey?: true;
   /** This app keeps the lease alive. */
   keepAlive: boolean;
+  state: LeaseState;
+}
+
+export interface LeaseMatch {
+  id: string;
+  /** The key that contains most of the words; null if only the ID matches. */
+  key: Uint8Array | null;
+}
+
+export interface LeaseSearch {
+  matches: LeaseMatch[];
+  /** The number of leases whose keys were all searched. The search is complete if this and `skipped` add up to `total`. */
+  searched: number;
+  /** The number of leases whose keys the user cannot read, or that exceed the limit of keys. */
+  skipped: number;
+  total: number;
 }
 
 export interface LeaseChoice extends LeaseTime {

@@ -1,6 +1,7 @@
 /** The locks and elections of a cluster, as etcd's clients write them. */
 
 import type { ValuePreview } from '../values/preview.ts';
+import type { LeaseState } from './lease-state.ts';
 import type { LeaseTime } from './lease-time.ts';
 
 export interface LockList {
@@ -27,6 +28,8 @@ export interface Lock {
   waiting: number;
   /** The holder's lease, in seconds; null if its key has none. */
   lease: LeaseTime | null;
+  /** The state of that lease; absent if there is none. */
+  leaseState?: LeaseState;
   /** For how long the holder has held it; null if it took over before the stream was opened. */
   heldMs: number | null;
 }

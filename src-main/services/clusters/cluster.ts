@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
+import { followLeasePause, leasePauseFile } from '#base/lease-pause.ts';
 import type { ConnectionType } from '#contract/clusters/capabilities.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClientSettings, ClusterKind, ClusterTraits } from '#contract/clusters/summary.ts';
@@ -152,8 +153,10 @@ export class Cluster implements Disposable {
       }),
     );
     this.kubernetes = this.#disposables.add(new StoreFinder(this, times.clock, times.isOnDemand));
+    const pauseFile = this.folder === null ? undefined : leasePauseFile(this.folder);
+    const lastPausedMs = followLeasePause(pauseFile, times.clock);
     this.leases = this.#disposables.add(
-      new LeaseInspector(this.etcd, times.clock, () => this.monitor.applied()),
+      new LeaseInspector(this.etcd, times.clock, () => this.monitor.applied(), lastPausedMs),
     );
     this.storage = this.#disposables.add(
       new StorageInspector({

@@ -13,6 +13,7 @@ export function leaseHandlers(
       'leases.keepAlive': (input) => cluster(input).leases.keepAlive(input),
       'leases.keys': (input) => cluster(input).leases.keys(input),
       'leases.ttl': (input) => cluster(input).leases.ttl(input),
+      'leases.history': async (input) => cluster(input).leases.history(input),
       'leases.choices': (input) => cluster(input).leases.choices(),
       'leases.look': (input) => cluster(input).leases.refreshLeases(input),
     },
@@ -20,7 +21,7 @@ export function leaseHandlers(
       'leases.follow': {
         mode: 'queue',
         sizeOf: sizeOfLeaseChange,
-        open: ({ clusterId, read }, sink) => cluster({ clusterId }).leases.follow(sink, read),
+        open: (input, sink) => cluster(input).leases.follow(sink, input.read, input.withKeys),
       },
       'leases.count': {
         mode: 'latest',
@@ -29,6 +30,10 @@ export function leaseHandlers(
       'leases.locks': {
         mode: 'latest',
         open: (input, sink) => cluster(input).leases.locks(sink),
+      },
+      'leases.search': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).leases.search(input.words, sink),
       },
       'leases.orphans': {
         mode: 'latest',

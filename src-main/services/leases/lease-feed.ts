@@ -10,7 +10,10 @@ const ID_BYTES = 18;
 const ROW_BYTES = 120;
 
 export function sizeOfLeaseChange(change: LeaseChange): ItemSize {
-  const keys = change.rows.reduce((sum, row) => sum + (row.firstKey?.length ?? 0), 0);
+  const keys = change.rows.reduce(
+    (sum, { firstKey, steadyKey }) => sum + (firstKey?.length ?? 0) + (steadyKey?.length ?? 0),
+    0,
+  );
   return {
     // Rows are expensive for the renderer, so they count extra against the stream's window.
     count: 1 + 4 * change.rows.length,
@@ -28,6 +31,7 @@ export class LeaseFeed implements StreamSource {
   readonly #sink: StreamSink<LeaseChange>;
   readonly #onDispose: () => void;
   readonly #read: 'all' | 'seen';
+  readonly #withKeys: boolean;
   /**
    * Whether there were many leases at the start. It is fixed then, so that small changes do not switch the read mode.
    */
@@ -42,18 +46,24 @@ export class LeaseFeed implements StreamSource {
   constructor(
     register: LeaseRegister,
     sink: StreamSink<LeaseChange>,
-    read: 'all' | 'seen',
+    { read, withKeys }: { read: 'all' | 'seen'; withKeys: boolean },
     onDispose: () => void,
   ) {
     this.#register = register;
     this.#sink = sink;
     this.#read = read;
+    this.#withKeys = withKeys;
     this.#onDispose = onDispose;
   }
 
   /** Whether leases that are not visible should be read too. */
   get readsAll(): boolean {
     return this.#started && (this.#read === 'all' || !this.#areMany);
+  }
+
+  /** Whether the keys of those leases should be read too. */
+  get readsAllKeys(): boolean {
+    return this.readsAll && this.#withKeys;
   }
 
   /** Receives the changes of one polling round. */

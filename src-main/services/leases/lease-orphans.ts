@@ -1,6 +1,7 @@
 /** Finds leases without keys, either by scanning all keys or by querying each lease, whichever is cheaper. */
 import { setImmediate } from 'node:timers/promises';
 import type { OrphanCheck } from '#contract/leases/leases.ts';
+import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { withLeases } from '../keys/key-leases.ts';
@@ -66,6 +67,23 @@ async function areKeysQuicker(
   return count < leases * KEYS_PER_LEASE;
 }
 
+/** Scans the keys with a prefix. Yields those of each page that have a lease, and the progress among all keys. */
+export async function* leasedKeys(
+  etcd: EtcdConnection,
+  prefix: Uint8Array,
+  signal: AbortSignal,
+): AsyncGenerator<{ rows: KeyValue[]; looked: number; total: number }, undefined> {
+  const scan = { prefix, keysOnly: true, revision: 0, mayMix: true };
+  const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
+  let looked = 0;
+  for await (const { rows, revision, remaining } of scanPages(etcd, scan, signal)) {
+    const total = looked + remaining;
+    looked += rows.length;
+    const page = await withLeases(etcd, rows, { revision }, limits);
+    yield { rows: page.filter(({ lease }) => lease !== 0n), looked, total };
+  }
+}
+
 async function* scanKeys(
   etcd: EtcdConnection,
   register: LeaseRegister,
@@ -74,19 +92,13 @@ async function* scanKeys(
 ): AsyncGenerator<OrphanCheck, undefined> {
   const total = ids.length;
   const found = new Map<bigint, LeaseKeys>();
-  const scan = { prefix: new Uint8Array(), keysOnly: true, revision: 0, mayMix: true };
-  let scanned = 0;
-  for await (const { rows, revision, remaining } of scanPages(etcd, scan, signal)) {
-    const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
-    for (const { key, lease } of await withLeases(etcd, rows, { revision }, limits)) {
-      if (lease === 0n) continue;
+  for await (const { rows, ...keys } of leasedKeys(etcd, new Uint8Array(), signal)) {
+    for (const { key, lease } of rows) {
       const known = found.get(lease);
       // Copy the key, because a slice would keep the whole response in memory.
       if (known === undefined) found.set(lease, { keyCount: 1, firstKey: new Uint8Array(key) });
       else known.keyCount += 1;
     }
-    const keys = { looked: scanned + rows.length, total: scanned + remaining };
-    scanned += rows.length;
     yield { checked: 0, total, orphans: 0, isDone: false, keys };
   }
   let orphans = 0;

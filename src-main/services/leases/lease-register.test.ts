@@ -13,7 +13,7 @@ const etcd = {
   leaseTimeToLive: async (id: bigint, keys: boolean) => {
     const rule = { code: 'PermissionDenied', outcome: 'refused', elsewhere: false } as const;
     if (keys && id === FOREIGN) throw new RemoteError({ ...rule, endpoint: '' }, 'denied');
-    return { TTL: 60, grantedTTL: 60, keys: keys ? ['/app/a'] : [] };
+    return { TTL: 60, grantedTTL: 60, keys: keys ? [Buffer.from('/app/a')] : [] };
   },
 } as unknown as EtcdConnection;
 

@@ -1,5 +1,8 @@
+import { equalBytes } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
+import type { LeaseState } from '#contract/leases/lease-state.ts';
 import type { LeaseRow } from '#contract/leases/leases.ts';
+import { isLockKey } from '#contract/leases/lock-keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import {
@@ -9,6 +12,7 @@ import {
   leaseTimeOf,
 } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
+import { LeaseObserver } from './lease-observer.ts';
 import { LeaseReader } from './lease-reader.ts';
 
 /** Concurrent LeaseTimeToLive calls. */
@@ -25,9 +29,11 @@ const FEW_LEASES = 500;
  * A lease that expires within this time is read in every round, because it is about to be renewed or to expire. This
  * covers the last 5 seconds, which the renderer highlights by its own clock.
  */
-export const EXPIRING_MS = 7_000;
+const EXPIRING_MS = 7_000;
 /** TTLs are whole seconds, so a smaller difference is rounding. */
 const READING_ERROR_MS = 1_000;
+/** Only this many keys of a lease are checked for those of a lock. */
+const MAX_LOCK_CHECKS = 1_000;
 
 export interface LeaseKeys {
   keyCount: number;
@@ -41,6 +47,12 @@ export type WithKeys = 'always' | 'due' | 'never';
 interface CachedLease extends LeaseReading {
   keyCount: number | null;
   firstKey: Uint8Array | null;
+  /** The first key when the keys were first read, for as long as it stays attached. */
+  steadyKey: Uint8Array | null;
+  hasLockKey: boolean;
+  state: LeaseState;
+  /** When the next renewal will be late. */
+  lateAtMs: number;
   readAtMs: number;
   keysReadAtMs: number;
   isGone: boolean;
@@ -52,6 +64,10 @@ const UNREAD: CachedLease = {
   isOverdue: false,
   keyCount: null,
   firstKey: null,
+  steadyKey: null,
+  hasLockKey: false,
+  state: 'unobserved',
+  lateAtMs: Number.POSITIVE_INFINITY,
   readAtMs: Number.NEGATIVE_INFINITY,
   keysReadAtMs: Number.NEGATIVE_INFINITY,
   isGone: false,
@@ -70,6 +86,7 @@ export class LeaseRegister {
   readonly #etcd: EtcdConnection;
   readonly #clock: Clock;
   readonly #isKept: (id: bigint) => boolean;
+  readonly #observer: LeaseObserver;
   /** Ordered by the time of the last reading, oldest first. */
   readonly #known = new Map<bigint, CachedLease>();
   readonly #unread = new Set<bigint>();
@@ -79,11 +96,17 @@ export class LeaseRegister {
   #loaded = false;
   total = 0;
 
-  constructor(etcd: EtcdConnection, clock: Clock, isKept: (id: bigint) => boolean) {
+  constructor(
+    etcd: EtcdConnection,
+    clock: Clock,
+    isKept: (id: bigint) => boolean,
+    observer = new LeaseObserver(clock),
+  ) {
     this.reader = new LeaseReader(etcd, clock);
     this.#etcd = etcd;
     this.#clock = clock;
     this.#isKept = isKept;
+    this.#observer = observer;
   }
 
   /** Whether the ids have been read, so that an empty register means there are no leases. */
@@ -137,6 +160,7 @@ export class LeaseRegister {
     const all = (await this.#etcd.leases()).leases.map((lease) => lease.ID);
     this.#loaded = true;
     const living = new Set(all);
+    this.#observer.retain(living);
     for (const id of this.#known.keys()) if (!living.has(id)) this.remove(id);
     this.total = all.length;
     // The server may list a revoked lease for a moment longer.
@@ -153,11 +177,20 @@ export class LeaseRegister {
       if (keys.keyCount === 0 && this.#known.size < 2 * MAX_LEASES) this.#list(id);
       const known = this.#known.get(id);
       if (known === undefined) continue;
-      this.#known.set(id, { ...known, ...keys, keysReadAtMs });
+      this.#known.set(id, { ...known, ...keys, steadyKey: keys.firstKey, keysReadAtMs });
       if (!this.#unread.has(id)) this.#rows.add(id);
       // The user is waiting for the orphans, so leases with keys move to the end of the read queue.
       else if (keys.keyCount > 0 && this.#unread.delete(id)) this.#unread.add(id);
     }
+  }
+
+  /** Records the keys of a lease that were read for another purpose. */
+  takeKeysOf(id: bigint, keys: readonly Uint8Array[]): void {
+    const known = this.#known.get(id);
+    if (known === undefined) return;
+    const after = { ...known, ...keyFacts(id, keys, known), keysReadAtMs: this.#clock.nowMs() };
+    this.#known.set(id, after);
+    if (differs(known, after)) this.touch(id);
   }
 
   remove(id: bigint): void {
@@ -191,16 +224,15 @@ export class LeaseRegister {
     return take(this.#known.keys(), max);
   }
 
-  /** Returns up to `max` leases that are expected to expire within `ms`. */
-  expiringWithin(ms: number, max: number): bigint[] {
-    const untilMs = this.#clock.nowMs() + ms;
-    const found: bigint[] = [];
-    for (const [id, known] of this.#known) {
-      if (known.expiresAtMs > untilMs) continue;
-      found.push(id);
-      if (found.length >= max) break;
-    }
-    return found;
+  /** Returns up to `max` leases that are about to expire, or whose renewal is late by their last reading. */
+  urgent(max: number): bigint[] {
+    const nowMs = this.#clock.nowMs();
+    return this.#find(max, (one) => Math.min(one.expiresAtMs - EXPIRING_MS, one.lateAtMs) <= nowMs);
+  }
+
+  /** Returns up to `max` leases whose keys have never been requested. */
+  withUnreadKeys(max: number): bigint[] {
+    return this.#find(max, ({ keysReadAtMs }) => keysReadAtMs === UNREAD.keysReadAtMs);
   }
 
   /** Reads those of the leases whose reading is stale, and returns how many that were. */
@@ -231,13 +263,17 @@ export class LeaseRegister {
   row(id: bigint): LeaseRow | null {
     const known = this.#known.get(id);
     if (known === undefined || this.#unread.has(id)) return null;
+    const { steadyKey, firstKey } = known;
     return {
       id: leaseToHex(id) ?? '0',
       ...leaseTimeAt(known, this.#clock.nowMs()),
       ...(known.isGone && { ttl: -1 }),
       keyCount: known.keyCount,
-      firstKey: known.firstKey,
+      firstKey,
+      ...(steadyKey !== null && !isSameKey(steadyKey, firstKey) && { steadyKey }),
+      ...(known.hasLockKey && { hasLockKey: true }),
       keepAlive: this.#isKept(id),
+      state: known.state,
     };
   }
 
@@ -250,6 +286,15 @@ export class LeaseRegister {
     return change;
   }
 
+  #find(max: number, isWanted: (lease: CachedLease) => boolean): bigint[] {
+    const found: bigint[] = [];
+    for (const [id, known] of this.#known) {
+      if (found.length >= max) break;
+      if (isWanted(known)) found.push(id);
+    }
+    return found;
+  }
+
   #list(id: bigint): void {
     if (this.#known.has(id)) return;
     this.#known.set(id, UNREAD);
@@ -260,10 +305,12 @@ export class LeaseRegister {
 
   async #readOne(id: bigint, wantsKeys: boolean): Promise<void> {
     if (!this.#known.has(id)) return;
+    const sentAtMs = this.#clock.nowMs();
     const { response, hasKeys } = await this.reader.read(id, wantsKeys);
     // The lease may have been removed or read again during the request.
     const known = this.#known.get(id);
     if (known === undefined) return;
+    this.#observer.record(id, response, sentAtMs);
     const now = this.#clock.nowMs();
     const reading = leaseReadingOf(response, now);
     const isSame = Math.abs(known.expiresAtMs - reading.expiresAtMs) <= READING_ERROR_MS;
@@ -271,14 +318,13 @@ export class LeaseRegister {
       ...known,
       ...reading,
       ...(isSame && { expiresAtMs: known.expiresAtMs }),
+      ...(hasKeys && keyFacts(id, response.keys, known)),
+      state: this.#observer.stateOf(id),
+      lateAtMs: this.#observer.lateAtMs(id),
       readAtMs: now,
       isGone: leaseTimeOf(response) === null,
     };
     if (wantsKeys) after.keysReadAtMs = now;
-    if (hasKeys) {
-      after.keyCount = response.keys.length;
-      after.firstKey = response.keys[0] ?? null;
-    }
     if (after.isGone && !known.isGone) this.total -= 1;
     // A lease that is about to expire is always reported, because another client may renew it.
     const isEnding = after.expiresAtMs - now <= EXPIRING_MS;
@@ -295,19 +341,36 @@ export class LeaseRegister {
   }
 }
 
+function keyFacts(
+  id: bigint,
+  keys: readonly Uint8Array[],
+  { steadyKey }: CachedLease,
+): Pick<CachedLease, 'keyCount' | 'firstKey' | 'steadyKey' | 'hasLockKey'> {
+  const firstKey = keys[0] ?? null;
+  const lease = leaseToHex(id);
+  return {
+    keyCount: keys.length,
+    firstKey,
+    steadyKey: keys.find((key) => isSameKey(key, steadyKey)) ?? firstKey,
+    hasLockKey: keys.slice(0, MAX_LOCK_CHECKS).some((key) => isLockKey(key, lease)),
+  };
+}
+
 function differs(a: CachedLease, b: CachedLease): boolean {
   return (
     a.expiresAtMs !== b.expiresAtMs ||
     a.grantedTtl !== b.grantedTtl ||
     a.keyCount !== b.keyCount ||
     a.isGone !== b.isGone ||
-    !isSameKey(a.firstKey, b.firstKey)
+    a.state !== b.state ||
+    a.hasLockKey !== b.hasLockKey ||
+    !isSameKey(a.firstKey, b.firstKey) ||
+    !isSameKey(a.steadyKey, b.steadyKey)
   );
 }
 
 function isSameKey(a: Uint8Array | null, b: Uint8Array | null): boolean {
-  if (a === null || b === null) return a === b;
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
+  return a === null || b === null ? a === b : equalBytes(a, b);
 }
 
 function take(ids: Iterable<bigint>, max: number): bigint[] {

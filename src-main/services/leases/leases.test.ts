@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '#base/clock.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { type LeaseChange, MANY_LEASES } from '#contract/leases/leases.ts';
@@ -127,4 +127,78 @@ it('LeaseInspector recounts the leases only after the applied index changes', as
   expect(totals).toEqual([1]);
   stream.dispose();
   leases.dispose();
+});
+
+/** Follows one lease with a TTL of 30 s, whose server the test controls. */
+function observing() {
+  const clock = new FakeClock();
+  const server = { startedAtMs: 0, raftTerm: 2, isDown: false, pausedAtMs: -1, keys: ['/b'] };
+  const etcd = {
+    leases: async () => {
+      if (server.isDown) throw new Error('connection refused');
+      return { leases: [{ ID: 1n }] };
+    },
+    leaseTimeToLive: async () => ({
+      header: { raftTerm: server.raftTerm },
+      TTL: Math.floor(29.9 - (clock.nowMs() - server.startedAtMs) / 1_000),
+      grantedTTL: 30,
+      keys: server.keys.map((key) => Buffer.from(key)),
+    }),
+  } as unknown as EtcdConnection;
+  server.startedAtMs = clock.nowMs();
+  const leases = new LeaseInspector(etcd, clock, undefined, () => server.pausedAtMs);
+  onTestFinished(() => leases.dispose());
+  const changes: LeaseChange[] = [];
+  const open = () => leases.follow({ push: (one) => void changes.push(one), end: () => {} }, 'all');
+  const pass = async (seconds: number) => {
+    for (let i = 0; i <= seconds; i++) {
+      if (i > 0) clock.advance(1_000);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  };
+  const restartTtl = () => {
+    server.startedAtMs = clock.nowMs();
+  };
+  return { server, open, pass, restartTtl, row: () => followedLeases(changes).leases.get('1') };
+}
+
+it.each([
+  ['nothing else has happened', {}, 'renewing'],
+  ['the term has changed', { raftTerm: 3 }, 'unobserved'],
+  ['expiry was paused', { pausedAtMs: 5 }, 'unobserved'],
+  ['a request has failed', { isDown: true }, 'unobserved'],
+])('LeaseInspector judges a restarted TTL when %s', async (_, change, state) => {
+  const { server, open, pass, restartTtl, row } = observing();
+  open();
+  await pass(5);
+  Object.assign(server, change);
+  restartTtl();
+  await pass(1);
+  server.isDown = false;
+  await pass(1);
+  expect(row()?.state).toBe(state);
+});
+
+it('LeaseInspector continues its observations when the stream is opened again', async () => {
+  const { open, pass, restartTtl, row } = observing();
+  const stream = open();
+  await pass(2);
+  stream.dispose();
+  await pass(10);
+  restartTtl();
+  open();
+  await pass(0);
+  expect(row()?.state).toBe('renewing');
+});
+
+it('LeaseInspector keeps the key that labels a lease until it is deleted', async () => {
+  const { server, open, pass, row } = observing();
+  open();
+  await pass(0);
+  server.keys = ['/a/1', '/b'];
+  await pass(6);
+  expect(`${row()?.firstKey} ${row()?.steadyKey} ${row()?.hasLockKey}`).toBe('/a/1 /b true');
+  server.keys = ['/a/1', '/c'];
+  await pass(6);
+  expect(row()?.steadyKey).toBeUndefined();
 });

@@ -1,13 +1,15 @@
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import type { LastPausedMs } from '#base/lease-pause.ts';
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
-import type { LeaseChange, OrphanCheck } from '#contract/leases/leases.ts';
+import type { LeaseChange, LeaseSearch, OrphanCheck } from '#contract/leases/leases.ts';
 import type { LockList } from '#contract/leases/locks.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { LeaseKeeper, renewOnce } from '#remote/lease-keeper.ts';
+import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
@@ -16,9 +18,11 @@ import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
 import { leaseChoices } from './lease-choices.ts';
 import { LeaseFeed } from './lease-feed.ts';
+import { LeaseObserver } from './lease-observer.ts';
 import { checkOrphans } from './lease-orphans.ts';
 import { inOrder } from './lease-reader.ts';
-import { EXPIRING_MS, LeaseRegister, type WithKeys } from './lease-register.ts';
+import { LeaseRegister, type WithKeys } from './lease-register.ts';
+import { LeaseSearcher } from './lease-search.ts';
 import { followLocks } from './lock-tracker.ts';
 
 const POLL_MS = 1_000;
@@ -29,12 +33,11 @@ const FEW_IDS = 5_000;
 const CONCURRENCY = 32;
 /** The maximum number of leases that are read for the first time in one round. */
 const FIRST_READS = 500;
-const MAX_EXPIRING = 200;
+/** The maximum number of leases per round that are read because they expire soon or their renewal is late. */
+const MAX_URGENT = 200;
 /** A lease may have a million keys, and the user has requested them. */
 const ALL_KEYS_TIMEOUT_MS = 30_000;
-/**
- * Rows refreshed per round even if they are not visible, because the list is sorted by TTL and other clients may renew.
- */
+/** Rows refreshed per round even if they are not visible, so that every lease has a state. */
 const BACKGROUND_READS = 32;
 /** Consecutive failed rounds before the stream fails, so that it survives an election. */
 const MAX_FAILED_ROUNDS = 5;
@@ -46,6 +49,8 @@ export class LeaseInspector implements Disposable {
   readonly #keeper: LeaseKeeper;
   readonly #poller: Poller;
   readonly #register: LeaseRegister;
+  readonly #observer: LeaseObserver;
+  readonly #searcher: LeaseSearcher;
   readonly #applied: () => string | null;
   readonly #feeds = new Set<LeaseFeed>();
   /** The value of `applied` when the leases were last counted. */
@@ -57,22 +62,32 @@ export class LeaseInspector implements Disposable {
    * `applied` returns a token that changes whenever the members apply an entry, which includes every grant and revoke.
    * It returns null if that is unknown.
    */
-  constructor(etcd: EtcdConnection, clock: Clock, applied: () => string | null = () => null) {
+  constructor(
+    etcd: EtcdConnection,
+    clock: Clock,
+    applied: () => string | null = () => null,
+    lastPausedMs?: LastPausedMs,
+  ) {
     this.#etcd = etcd;
     this.#clock = clock;
     this.#applied = applied;
     this.#keeper = new LeaseKeeper(etcd, () => this.#readIdsSoon(), clock);
-    this.#register = new LeaseRegister(etcd, clock, (id) => this.#keeper.has(id));
+    this.#observer = new LeaseObserver(clock, lastPausedMs);
+    this.#searcher = new LeaseSearcher(etcd, clock);
+    this.#register = new LeaseRegister(etcd, clock, (id) => this.#keeper.has(id), this.#observer);
     const isIdle = () => this.#feeds.size === 0 && this.#failedRounds === 0;
     const intervalMs = () => (isIdle() ? IDS_EVERY_MS : POLL_MS);
     this.#poller = new Poller({ read: () => this.#round(), intervalMs, clock });
   }
 
-  follow(sink: StreamSink<LeaseChange>, read: 'all' | 'seen'): StreamSource {
-    const feed = new LeaseFeed(this.#register, sink, read, () => {
+  follow(sink: StreamSink<LeaseChange>, read: 'all' | 'seen', withKeys = false): StreamSource {
+    const feed = new LeaseFeed(this.#register, sink, { read, withKeys }, () => {
       this.#feeds.delete(feed);
       subscription.dispose();
-      if (this.#feeds.size === 0) this.#register.clear();
+      if (this.#feeds.size > 0) return;
+      this.#register.clear();
+      this.#searcher.clear();
+      this.#observer.noteAbsence();
     });
     this.#feeds.add(feed);
     this.#idsReadAtMs = Number.NEGATIVE_INFINITY;
@@ -95,7 +110,16 @@ export class LeaseInspector implements Disposable {
   }
 
   locks(sink: StreamSink<LockList>): StreamSource {
-    return followLocks(this.#etcd, this.#clock, sink);
+    return followLocks(this.#etcd, this.#clock, this.#observer, sink);
+  }
+
+  search(words: readonly Uint8Array[], sink: StreamSink<LeaseSearch>): StreamSource {
+    const listIds = () => (this.#register.isLoaded ? this.#register.ids() : null);
+    return pausable(sink, (signal) => this.#searcher.search(words, listIds, signal));
+  }
+
+  history(input: CallParsed<'leases.history'>): CallOutput<'leases.history'> {
+    return this.#observer.historyOf(hexToLease(input.id));
   }
 
   orphans(sink: StreamSink<OrphanCheck>): StreamSource {
@@ -129,8 +153,11 @@ export class LeaseInspector implements Disposable {
   }
 
   async renew(input: CallParsed<'leases.renew'>): Promise<CallOutput<'leases.renew'>> {
-    const ttl = await this.#renewOnce(input);
-    await this.#readAgain(hexToLease(input.id));
+    const id = hexToLease(input.id);
+    // It is noted twice, because a poll may read the lease at any time in between.
+    this.#observer.noteOwnRenewal(id);
+    const ttl = await this.#renewOnce(input).finally(() => this.#observer.noteOwnRenewal(id));
+    await this.#readAgain(id);
     return { ttl };
   }
 
@@ -155,7 +182,9 @@ export class LeaseInspector implements Disposable {
     if (time === null) {
       throw failure('NotFound', featuresMessage('leaseGone', { id: formatLeaseId(input.id) }));
     }
-    return { ...time, keys: inOrder(lease).keys };
+    const { keys } = inOrder(lease);
+    this.#register.takeKeysOf(hexToLease(input.id), keys);
+    return { ...time, keys };
   }
 
   choices(): Promise<CallOutput<'leases.choices'>> {
@@ -229,6 +258,7 @@ export class LeaseInspector implements Disposable {
       this.#failedRounds = 0;
     } catch (error) {
       this.#failedRounds += 1;
+      this.#observer.noteOutage();
       this.#idsReadAtMs = Number.NEGATIVE_INFINITY;
       this.#countedAt = null;
       throw error;
@@ -244,12 +274,16 @@ export class LeaseInspector implements Disposable {
 
   async #readRows(): Promise<void> {
     const register = this.#register;
-    const first = register.firstUnread(FIRST_READS);
-    const expiring = register.expiringWithin(EXPIRING_MS, MAX_EXPIRING);
+    const withKeys = [...this.#feeds].some((feed) => feed.readsAllKeys);
+    const unread = register.firstUnread(FIRST_READS);
+    const keyless = withKeys ? register.withUnreadKeys(FIRST_READS - unread.length) : [];
+    const first = [...unread, ...keyless];
     // First readings take priority over refreshing other rows.
-    const others = first.length > 0 ? [] : register.oldest(BACKGROUND_READS);
-    await this.#read([...expiring, ...first, ...others], 'never');
-    if (register.unreadCount > 0) this.#poller.runSoon();
+    const hasMore = first.length === FIRST_READS;
+    const others = hasMore ? [] : register.oldest(BACKGROUND_READS);
+    const ids = [...register.urgent(MAX_URGENT), ...first, ...others];
+    await this.#read(ids, withKeys ? 'due' : 'never');
+    if (hasMore) this.#poller.runSoon();
   }
 
   /** Reads leases, and publishes their TTLs before requesting their keys. */

@@ -13,6 +13,7 @@ import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import { type LeaseReading, leaseReadingOf, leaseTimeAt } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
+import { LeaseObserver } from './lease-observer.ts';
 import { LeaseReader } from './lease-reader.ts';
 import { type LockQueue, readQueue } from './lock-queue.ts';
 
@@ -42,15 +43,17 @@ interface Tracked {
 export function followLocks(
   etcd: LockEtcd,
   clock: Clock,
+  observer: LeaseObserver,
   sink: StreamSink<LockList>,
 ): StreamSource {
-  const tracker = new LockTracker(etcd, clock);
+  const tracker = new LockTracker(etcd, clock, observer);
   let failedRounds = 0;
   let hasLoaded = false;
   const intervalMs = () => (failedRounds === 0 && tracker.isCatchingUp ? POLL_MS / 10 : POLL_MS);
   const poller = new Poller({ read: () => tracker.update(), intervalMs, clock });
   poller.follow((error) => {
     failedRounds = error === null ? 0 : failedRounds + 1;
+    if (error !== null) observer.noteOutage();
     hasLoaded ||= error === null;
     if (error === null) sink.push(tracker.list());
     else if (!hasLoaded || failedRounds >= MAX_FAILED_ROUNDS) sink.end(error);
@@ -62,6 +65,7 @@ export class LockTracker {
   readonly #etcd: LockEtcd;
   readonly #clock: Clock;
   readonly #reader: LeaseReader;
+  readonly #observer: LeaseObserver;
   /** The revision at which the keys of each lease were read. Both maps have their oldest reading first. */
   readonly #leases = new Map<bigint, number>();
   readonly #locks = new Map<string, Tracked>();
@@ -72,7 +76,8 @@ export class LockTracker {
   #unread = 0;
   #isPartial = false;
 
-  constructor(etcd: LockEtcd, clock: Clock) {
+  constructor(etcd: LockEtcd, clock: Clock, observer = new LeaseObserver(clock)) {
+    this.#observer = observer;
     this.#etcd = etcd;
     this.#clock = clock;
     this.#reader = new LeaseReader(etcd, clock);
@@ -105,6 +110,7 @@ export class LockTracker {
     // Without a revision, anything may have changed.
     this.#revision = header?.revision || this.#revision + 1;
     const living = new Set(leases.map(({ ID }) => ID));
+    this.#observer.retain(living);
     for (const id of this.#leases.keys()) {
       if (living.has(id)) continue;
       this.#leases.delete(id);
@@ -180,7 +186,10 @@ export class LockTracker {
 
   async #readTtl(lease: string | null): Promise<Tracked['lease']> {
     if (lease === null) return null;
-    const response = await this.#etcd.leaseTimeToLive(hexToLease(lease), false);
+    const id = hexToLease(lease);
+    const sentAtMs = this.#clock.nowMs();
+    const response = await this.#etcd.leaseTimeToLive(id, false);
+    this.#observer.record(id, response, sentAtMs);
     return leaseReadingOf(response, this.#clock.nowMs());
   }
 
@@ -202,6 +211,9 @@ export class LockTracker {
       waiting: queue.total - 1,
       kind: hasValues ? 'election' : 'lock',
       lease: lease === null ? null : leaseTimeAt(lease, nowMs),
+      ...(holder.lease !== null && {
+        leaseState: this.#observer.stateOf(hexToLease(holder.lease)),
+      }),
       heldMs: heldSinceMs === null ? null : nowMs - heldSinceMs,
     };
   }

@@ -1,0 +1,184 @@
+/** Searches all keys of all leases. etcd has no index for that, so the keys of each lease are read and cached. */
+import { type Clock, sleep } from '#base/clock.ts';
+import { utf8Decode } from '#contract/escapes.ts';
+import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
+import type { LeaseMatch, LeaseSearch } from '#contract/leases/leases.ts';
+import type { EtcdConnection } from '#remote/connection.ts';
+import { RemoteError } from '#remote/errors.ts';
+import { leaseToHex } from '../shared/ids.ts';
+import { inParallel } from '../shared/parallel.ts';
+import { leasedKeys } from './lease-orphans.ts';
+import { LeaseReader } from './lease-reader.ts';
+
+const CONCURRENCY = 32;
+/** Leases that are read between two progress reports. */
+const PAGE = 500;
+/** The maximum number of cached keys. A lease that does not fit is reported as skipped. */
+const MAX_SEARCHED_KEYS = 500_000;
+/** The maximum number of keys that are looked up by their prefix. */
+const MAX_PREFIX_KEYS = 5_000;
+const ROUND_MS = 1_000;
+/** Cached keys are read again after this time, oldest first and at most REFRESHED_PER_ROUND in a round. */
+const REFRESH_MS = 5_000;
+const REFRESHED_PER_ROUND = 100;
+
+interface Entry {
+  /** null if the keys could not be read, or are too many. */
+  keys: readonly { key: Uint8Array; folded: string }[] | null;
+  readAtMs: number;
+}
+
+/** Returns the key of a lease that matches best, or null if a word is in none of its keys and not in its ID. */
+type Matcher = (id: bigint, keys: NonNullable<Entry['keys']>) => LeaseMatch | null;
+
+export class LeaseSearcher {
+  readonly #etcd: EtcdConnection;
+  readonly #clock: Clock;
+  readonly #maxKeys: number;
+  #reader: LeaseReader;
+  /** Ordered by the time of the reading, oldest first. */
+  readonly #entries = new Map<bigint, Entry>();
+  #keyCount = 0;
+
+  constructor(etcd: EtcdConnection, clock: Clock, maxKeys = MAX_SEARCHED_KEYS) {
+    this.#etcd = etcd;
+    this.#clock = clock;
+    this.#maxKeys = maxKeys;
+    this.#reader = new LeaseReader(etcd, clock);
+  }
+
+  clear(): void {
+    this.#entries.clear();
+    this.#keyCount = 0;
+    this.#reader = new LeaseReader(this.#etcd, this.#clock);
+  }
+
+  /**
+   * Yields the result whenever it changes, until `signal` aborts. `listIds` returns the current leases, or null while
+   * they are unknown.
+   */
+  async *search(
+    words: readonly Uint8Array[],
+    listIds: () => readonly bigint[] | null,
+    signal: AbortSignal,
+  ): AsyncGenerator<LeaseSearch, undefined> {
+    const match = matcherOf(words);
+    const results = new Map<bigint, { entry: Entry; found: LeaseMatch | null }>();
+    const isLong = (listIds()?.length ?? 0) - this.#entries.size > PAGE;
+    const early = isLong ? await this.#findByPrefix(words, match, signal) : null;
+    let sent = '';
+    while (!signal.aborted) {
+      const ids = listIds();
+      if (ids === null) {
+        await sleep(ROUND_MS, this.#clock);
+        continue;
+      }
+      const hasMore = await this.#refresh(ids, signal);
+      const result: LeaseSearch = { matches: [], searched: 0, skipped: 0, total: ids.length };
+      for (const id of results.keys()) if (!this.#entries.has(id)) results.delete(id);
+      for (const id of ids) {
+        const entry = this.#entries.get(id);
+        if (entry?.keys === null) result.skipped += 1;
+        else if (entry !== undefined) result.searched += 1;
+        if (entry?.keys && results.get(id)?.entry !== entry) {
+          results.set(id, { entry, found: match(id, entry.keys) });
+        }
+        const found = entry?.keys ? results.get(id)?.found : early?.get(id);
+        if (found) result.matches.push(found);
+      }
+      const signature = signatureOf(result);
+      if (signature !== sent) yield result;
+      sent = signature;
+      if (!hasMore) await sleep(ROUND_MS, this.#clock);
+    }
+  }
+
+  /** Reads one page of new leases, or else some stale ones. Returns whether more new leases remain. */
+  async #refresh(ids: readonly bigint[], signal: AbortSignal): Promise<boolean> {
+    const living = new Set(ids);
+    for (const id of this.#entries.keys()) if (!living.has(id)) this.#delete(id);
+    const unread = ids.filter((id) => !this.#entries.has(id));
+    const staleAtMs = this.#clock.nowMs() - REFRESH_MS;
+    const stale = [...this.#entries]
+      .slice(0, unread.length > PAGE ? 0 : REFRESHED_PER_ROUND)
+      .flatMap(([id, { readAtMs }]) => (readAtMs <= staleAtMs ? [id] : []));
+    await inParallel([...unread.slice(0, PAGE), ...stale], CONCURRENCY, async (id) => {
+      if (!signal.aborted) await this.#read(id);
+    });
+    return unread.length > PAGE;
+  }
+
+  async #read(id: bigint): Promise<void> {
+    const reader = this.#reader;
+    const { response, hasKeys } = await reader.read(id, true);
+    // The cache was cleared during the request, perhaps for another user.
+    if (reader !== this.#reader) return;
+    // The reader throttles long lists of keys, so the previous list stays.
+    let keys = this.#entries.get(id)?.keys ?? null;
+    this.#delete(id);
+    if (hasKeys) {
+      const fits = this.#keyCount + response.keys.length <= this.#maxKeys;
+      keys = fits ? response.keys.map((key) => ({ key, folded: fold(key) })) : null;
+    }
+    this.#keyCount += keys?.length ?? 0;
+    this.#entries.set(id, { keys, readAtMs: this.#clock.nowMs() });
+  }
+
+  #delete(id: bigint): void {
+    this.#keyCount -= this.#entries.get(id)?.keys?.length ?? 0;
+    this.#entries.delete(id);
+  }
+
+  /** Finds the keys that start with the first word, which takes a few requests however many leases there are. */
+  async #findByPrefix(
+    [prefix = new Uint8Array()]: readonly Uint8Array[],
+    match: Matcher,
+    signal: AbortSignal,
+  ): Promise<Map<bigint, LeaseMatch>> {
+    const found = new Map<bigint, LeaseMatch>();
+    try {
+      for await (const { rows, looked } of leasedKeys(this.#etcd, prefix, signal)) {
+        for (const { key, lease } of rows) {
+          const one = match(lease, [{ key: new Uint8Array(key), folded: fold(key) }]);
+          if (one !== null && !found.has(lease)) found.set(lease, one);
+        }
+        if (looked >= MAX_PREFIX_KEYS) break;
+      }
+    } catch (error) {
+      // A user who may not read this range may still list the keys of a lease.
+      if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
+    }
+    return found;
+  }
+}
+
+function matcherOf(words: readonly Uint8Array[]): Matcher {
+  const terms = words.map(fold).map((text) => ({ text, matchesId: leaseIdMatcher(text) }));
+  return (lease, keys) => {
+    const id = leaseToHex(lease) ?? '0';
+    const missing = new Set(terms.filter(({ matchesId }) => !matchesId(id)));
+    let best: { key: Uint8Array | null; count: number } = { key: null, count: 0 };
+    for (const { key, folded } of keys) {
+      const contained = terms.filter(({ text }) => folded.includes(text));
+      for (const term of contained) missing.delete(term);
+      if (contained.length > best.count) best = { key, count: contained.length };
+      if (best.count === terms.length) break;
+    }
+    return missing.size === 0 ? { id, key: best.key } : null;
+  };
+}
+
+/** Returns the bytes in lower case, one character for each, so that text can also be found in a binary key. */
+function fold(bytes: Uint8Array): string {
+  const text = utf8Decode(bytes);
+  if (text !== null) return Buffer.from(text.toLowerCase()).toString('latin1');
+  return Buffer.from(bytes)
+    .toString('latin1')
+    .replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+}
+
+/** Returns a text that is equal for equal results, in any order. */
+function signatureOf({ matches, searched, skipped, total }: LeaseSearch): string {
+  const found = matches.map(({ id, key }) => `${id} ${Buffer.from(key ?? []).toString('hex')}`);
+  return [searched, skipped, total, ...found.sort()].join();
+}

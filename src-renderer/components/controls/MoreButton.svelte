@@ -1,0 +1,45 @@
+<script lang="ts">
+// The ⋯ button, with the menu of the actions that are too rare for a button of their own.
+
+import Menu, { type MenuItem } from '../overlays/Menu.svelte';
+import IconButton from './IconButton.svelte';
+
+interface Props {
+  label: string;
+  size?: 'md' | 'sm';
+  /** Called only while the menu is open. */
+  items: () => MenuItem[];
+  note?: string | null;
+  testid: string;
+  onopen?: () => void;
+}
+
+const { label, size = 'md', items, note = null, testid, onopen }: Props = $props();
+
+let button: HTMLButtonElement | undefined = $state();
+let isOpen = $state(false);
+</script>
+
+<IconButton
+  icon="more"
+  {size}
+  {label}
+  haspopup="menu"
+  expanded={isOpen}
+  {testid}
+  bind:element={button}
+  onclick={() => {
+    onopen?.();
+    isOpen = !isOpen;
+  }}
+/>
+<Menu
+  open={isOpen}
+  anchor={button}
+  {label}
+  items={isOpen ? items() : []}
+  {note}
+  align="end"
+  testid="{testid}-menu"
+  onclose={() => (isOpen = false)}
+/>

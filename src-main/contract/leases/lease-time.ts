@@ -1,3 +1,6 @@
+/** The largest TTL that etcd grants. */
+export const MAX_TTL_SECONDS = 9_000_000_000;
+
 /** The times of an existing lease, in seconds. */
 export interface LeaseTime {
   /** The time left; 0 if the lease is overdue. */

@@ -32,6 +32,7 @@ import { MEMBER_CALLS } from './members/members.ts';
 import { NOTE_CALLS } from './notes/notes.ts';
 import { FAULT_CALLS } from './raft/faults.ts';
 import { SCENARIO_CALLS } from './raft/scenarios.ts';
+import { SAMPLE_CALLS } from './sample/sample.ts';
 import { SNAPSHOT_CALLS } from './snapshots/snapshots.ts';
 import { STORAGE_CALLS } from './storage/storage.ts';
 import { USER_CALLS } from './users/users.ts';
@@ -75,6 +76,7 @@ export const CALLS = {
   ...DATABASE_CALLS,
   ...FAULT_CALLS,
   ...SCENARIO_CALLS,
+  ...SAMPLE_CALLS,
   ...NOTE_CALLS,
 } as const satisfies Calls;
 

@@ -24,6 +24,7 @@ import { OVERVIEW_STREAMS } from './overview/overview.ts';
 import { RAFT_STREAMS } from './raft/raft.ts';
 import { READS_STREAMS } from './raft/reads.ts';
 import { SCENARIO_STREAMS } from './raft/scenarios.ts';
+import { SAMPLE_STREAMS } from './sample/sample.ts';
 import { SNAPSHOT_STREAMS } from './snapshots/snapshots.ts';
 import { STORAGE_STREAMS } from './storage/storage.ts';
 import { WATCH_STREAMS } from './watch/watch.ts';
@@ -53,6 +54,7 @@ export const STREAMS = {
   ...RAFT_STREAMS,
   ...READS_STREAMS,
   ...SCENARIO_STREAMS,
+  ...SAMPLE_STREAMS,
   ...LOG_STREAMS,
   ...EXPERIMENT_STREAMS,
 } as const satisfies Calls;

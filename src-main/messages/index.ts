@@ -17,6 +17,7 @@ import { kubernetesMessage } from './kubernetes.ts';
 import { kubernetesCodecMessage } from './kubernetes-codec.ts';
 import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
+import { sampleMessage } from './sample.ts';
 import { shardingMessage } from './sharding.ts';
 import { snapshotsMessage } from './snapshots.ts';
 import { storageMessage } from './storage.ts';
@@ -47,6 +48,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...remoteMessage.templates,
   ...kubernetesMessage.templates,
   ...rendererMessage.templates,
+  ...sampleMessage.templates,
   ...storageMessage.templates,
   ...storesMessage.templates,
   ...shardingMessage.templates,

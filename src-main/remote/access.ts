@@ -1,5 +1,6 @@
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
+import { OWN_USER_AGENT } from '#base/etcd-release.ts';
 import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback, isSocketPath } from './endpoint.ts';
@@ -20,6 +21,8 @@ export interface AccessSettings {
   keepAliveMs?: number | undefined;
   /** The default timeout of a call. */
   timeoutMs?: number | undefined;
+  /** The start of the user agent. The default identifies the app. */
+  userAgent?: string | undefined;
 }
 
 export const DEFAULT_TIMEOUT_MS = 5_000;
@@ -75,6 +78,17 @@ export class Access implements Disposable {
 
   get keepAliveMs(): number {
     return this.#settings.keepAliveMs ?? DEFAULT_KEEP_ALIVE_MS;
+  }
+
+  get userAgent(): string {
+    return this.#settings.userAgent ?? OWN_USER_AGENT;
+  }
+
+  /** Returns an access with the current settings for a separate client of a cluster that needs no tunnel. */
+  asClient(userAgent: string): Access {
+    const access = new Access({ ...this.#settings, userAgent }, this.clock);
+    access.identity = this.identity;
+    return access;
   }
 
   /** The factor that scales every timeout, because a slow link slows all calls. */

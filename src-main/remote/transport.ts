@@ -1,7 +1,6 @@
 /** A grpc-js client that can be tied to the one connection whose cluster has been identified. */
 
 import { ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
-import { OWN_USER_AGENT } from '#base/etcd-release.ts';
 import type { Access } from './access.ts';
 import { certificateName, type Endpoint, isSocketPath } from './endpoint.ts';
 import type { Kine } from './kine/kine.ts';
@@ -55,7 +54,7 @@ export class Transport {
       socket === null ? endpoint.address : `unix:${socket}`,
       new GuardedCredentials(inner, () => this.clusterId === undefined),
       {
-        'grpc.primary_user_agent': OWN_USER_AGENT,
+        'grpc.primary_user_agent': access.userAgent,
         'grpc.keepalive_time_ms': access.keepAliveMs,
         'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
         // etcd closes a connection that sends pings without an open call. clientv3 has the same default.

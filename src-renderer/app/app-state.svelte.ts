@@ -24,6 +24,7 @@ import { BrowserDraftStore } from '#views/keys/detail/drafts/draft-store.ts';
 import { BrowserData, type WebStorage } from './clusters/browser-data.ts';
 import { Guard } from './clusters/guard.svelte.ts';
 import { Leftovers } from './clusters/leftovers.svelte.ts';
+import { SampleControls } from './clusters/samples.svelte.ts';
 import { removeRecent } from './palette/recents.ts';
 import { viewOf } from './sections.ts';
 import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
@@ -78,6 +79,7 @@ export class AppState implements AppContext {
   readonly clusters: ClustersStore;
   readonly overview: OverviewStore;
   readonly injected: FaultsStore;
+  readonly samples: SampleControls;
   readonly connection: ConnectionStore;
   readonly guard = new Guard();
   readonly browserData: BrowserData;
@@ -163,6 +165,7 @@ export class AppState implements AppContext {
     this.leftovers = new Leftovers(client, this.browserData);
     this.overview = new OverviewStore(client);
     this.injected = new FaultsStore(client);
+    this.samples = new SampleControls(client, this);
     this.connection = new ConnectionStore(client, () => Date.now());
     this.snapshotOpener = new SnapshotOpener(client, ({ id }) => {
       if (this.dialog === 'snapshot') this.dialog = null;
@@ -483,6 +486,7 @@ export class AppState implements AppContext {
     this.clusters.dispose();
     this.overview.dispose();
     this.injected.dispose();
+    this.samples.dispose();
     this.connection.dispose();
   }
 }

@@ -2,6 +2,7 @@ import { createContext, getContext, setContext } from 'svelte';
 import type { AppInfo } from '#contract/app/app.ts';
 import type { ClientSettings, ClusterSummary } from '#contract/clusters/summary.ts';
 import type { NodeFaults } from '#contract/raft/raft.ts';
+import type { SampleStatus } from '#contract/sample/sample.ts';
 import type { Shell } from '#contract/shell/command.ts';
 import type { Messages, ParamsOf } from './i18n/catalogue.ts';
 import type { en } from './i18n/en.ts';
@@ -41,6 +42,19 @@ export interface FirstSteps {
   connectProgram(): void;
   /** Dismisses the first steps permanently. */
   close(): void;
+}
+
+/** The sample applications of the local clusters. A start or stop that fails shows a toast. */
+export interface Samples {
+  /** Returns null if no sample is known to exist. */
+  statusOf(clusterId: string): SampleStatus | null;
+  /** Returns whether the application is being started or stopped. */
+  isBusy(clusterId: string): boolean;
+  canStart(cluster: ClusterSummary): boolean;
+  /** Resolves with whether it succeeded. */
+  start(clusterId: string): Promise<boolean>;
+  /** Also removes the application's keys. */
+  stop(clusterId: string): Promise<void>;
 }
 
 /** The services that every component can use without a prop. */
@@ -94,6 +108,7 @@ export interface AppContext {
   showDiagnostics(): void;
   /** The suggestions for a new user. Null once they are dismissed or the user has more clusters. */
   readonly firstSteps: FirstSteps | null;
+  readonly samples: Samples;
   /** Offers actions in the palette until the returned function is called. */
   offer(actions: () => readonly PaletteAction[]): () => void;
 }

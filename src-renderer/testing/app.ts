@@ -33,6 +33,13 @@ export function fakeApp(change: Partial<AppContext> = {}): AppContext {
     lostSinceMs: null,
     shell: 'bash',
     firstSteps: null,
+    samples: {
+      statusOf: () => null,
+      isBusy: () => false,
+      canStart: () => false,
+      start: async () => false,
+      stop: async () => {},
+    },
     navigate: ignore,
     goTo: ignore,
     setPlace: ignore,

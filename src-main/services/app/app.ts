@@ -25,6 +25,7 @@ import { loadNotes } from '../notes/notes.ts';
 import { OwnNotes } from '../notes/own-notes.ts';
 import { loadScenarios } from '../raft/scenarios/load.ts';
 import { ScenarioService } from '../raft/scenarios/service.ts';
+import { SampleApplications } from '../sample/applications.ts';
 import { type Handlers, Session } from '../session/dispatcher.ts';
 import { ClusterMarks, protectClusters } from '../session/protection.ts';
 import { AppLog } from './app-log.ts';
@@ -131,6 +132,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     );
     const ownNotes = await OwnNotes.open(dataDir, logger);
     const experiments = new NotesExperiments(clusters, clock, logger);
+    const samples = new SampleApplications(clusters, clock);
     const open = createHandlers({
       info,
       settings,
@@ -142,6 +144,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       notes,
       ownNotes,
       experiments,
+      samples,
       scenarios,
     });
     const handlers: Handlers = {
@@ -172,6 +175,7 @@ export async function createApp(options: AppOptions): Promise<App> {
         // This comes first, because closing a session would start its scenario's cleanup and delay the exit.
         scenarios.abandon();
         for (const session of [...sessions]) session.dispose();
+        samples.dispose();
         try {
           await experiments.close();
           await clusters.close(nodes);

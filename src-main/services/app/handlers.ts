@@ -18,6 +18,8 @@ import { type NoteServices, noteHandlers } from '../notes/handlers.ts';
 import { raftHandlers } from '../raft/handlers.ts';
 import { scenarioHandlers } from '../raft/scenarios/handlers.ts';
 import type { ScenarioService } from '../raft/scenarios/service.ts';
+import type { SampleApplications } from '../sample/applications.ts';
+import { sampleHandlers } from '../sample/handlers.ts';
 import type { Handlers } from '../session/dispatcher.ts';
 import type { ClusterLookup } from '../session/feature-handlers.ts';
 import { storageHandlers } from '../storage/handlers.ts';
@@ -28,6 +30,7 @@ import { type AppServices, appHandlers } from './app-handlers.ts';
 import { packageRoot } from './package-root.ts';
 
 export interface Services extends AppServices, NoteServices {
+  samples: SampleApplications;
   scenarios: ScenarioService;
 }
 
@@ -54,6 +57,7 @@ export function createHandlers(services: Services): Handlers {
     memberHandlers(cluster),
     noteHandlers(services),
     raftHandlers(cluster),
+    sampleHandlers(services.samples),
     scenarioHandlers(services.scenarios, cluster),
     storageHandlers(cluster),
     userHandlers(cluster),

@@ -1,5 +1,5 @@
 import { idToHex } from '#base/bytes.ts';
-import { OWN_USER_AGENT } from '#base/etcd-release.ts';
+import { OWN_USER_AGENT, SAMPLE_USER_AGENT } from '#base/etcd-release.ts';
 import { RecentMap } from '#base/recent-map.ts';
 import type { ClientRef, ClientView } from '#contract/clients/rows.ts';
 import { isLockKey } from '#contract/leases/lock-keys.ts';
@@ -13,6 +13,7 @@ const MAX_DISCONNECTED = 50;
 const MAX_LEASE_HOLDERS = 50_000;
 const RATE_WINDOW_SECONDS = 5;
 const OWN: ClientRef = { id: 'own', name: 'Raftdeck', pid: null, isOwn: true };
+const SAMPLE: ClientRef = { id: 'sample', name: 'sample-application', pid: null, isOwn: false };
 
 /** A caller as one node sees it. */
 export interface Sighting {
@@ -65,7 +66,7 @@ export class ClientDirectory {
       if (known !== undefined) known.seenMs = this.#nowMs();
       else if (sighting.caller.address !== '') fresh.set(keyOf(sighting), sighting);
     }
-    const others = [...fresh.values()].filter(({ caller }) => !isOwn(caller));
+    const others = [...fresh.values()].filter(({ caller }) => builtInClient(caller) === null);
     const processes = await this.#findProcesses(others);
     const byKey = new Map(others.map((sighting, i) => [keyOf(sighting), processes[i]]));
     for (const [key, { caller }] of fresh) {
@@ -139,15 +140,12 @@ export class ClientDirectory {
   }
 
   #clientFor(caller: Caller, process: NamedProcess | undefined): Client {
-    const ref: ClientRef = isOwn(caller)
-      ? OWN
-      : {
-          id: process === undefined ? `c${++this.#lastId}` : `p${process.pid}`,
-          name:
-            process?.name || (/:[1-9]\d*$/.test(caller.address) ? caller.address : 'unix socket'),
-          pid: process?.pid ?? null,
-          isOwn: false,
-        };
+    const ref: ClientRef = builtInClient(caller) ?? {
+      id: process === undefined ? `c${++this.#lastId}` : `p${process.pid}`,
+      name: process?.name || (/:[1-9]\d*$/.test(caller.address) ? caller.address : 'unix socket'),
+      pid: process?.pid ?? null,
+      isOwn: false,
+    };
     const client = this.#clients.get(ref.id) ?? { ref, caller, counts: new Map() };
     this.#clients.set(ref.id, client);
     return client;
@@ -233,8 +231,10 @@ function noHoldings(): Holdings {
   return { watches: [], leases: [] };
 }
 
-function isOwn({ userAgent }: Caller): boolean {
-  return userAgent.startsWith(OWN_USER_AGENT);
+/** The app and its sample application share a process, so only their user agents distinguish them. */
+function builtInClient({ userAgent }: Caller): ClientRef | null {
+  if (userAgent.startsWith(OWN_USER_AGENT)) return OWN;
+  return userAgent.startsWith(SAMPLE_USER_AGENT) ? SAMPLE : null;
 }
 
 /** The connections of a Unix socket have no address, so the user agent is all that distinguishes them. */

@@ -139,7 +139,7 @@ describe('capabilities', () => {
     expect(rejected.sort().join(' ')).toBe(
       'clusters.clone clusters.pauseLeaseExpiry clusters.programs clusters.secure clusters.setDatabase clusters.start clusters.stop ' +
         'clusters.unsecure faults.follow logs.follow logs.older members.forceNewCluster nodes.kill nodes.pause ' +
-        'nodes.restart nodes.resume nodes.start nodes.stop storage.raiseQuota storage.setAutoCompaction',
+        'nodes.restart nodes.resume nodes.start nodes.stop sample.start sample.stop storage.raiseQuota storage.setAutoCompaction',
     );
   });
 

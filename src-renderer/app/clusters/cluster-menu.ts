@@ -63,6 +63,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     ...(can(cluster, 'etcd')
       ? [{ id: 'connect', label: w('connect'), icon: 'terminal' as const, run: dialog('connect') }]
       : []),
+    ...app.samples.menuItems(cluster),
     ...(can(cluster, 'write') ? protectionItems(app, cluster) : []),
     ...(can(cluster, 'leasePause') && !cluster.readOnly ? [leaseExpiryItem(app, cluster)] : []),
     ...(hasProcesses && !cluster.readOnly

@@ -12,6 +12,7 @@ const DEFRAGMENT = 'defragment 碎片整理';
 /** By item id. A view also has the keywords of its actions, because those are offered only while it is open. */
 const KEYWORDS: Readonly<Record<string, string>> = {
   undo: UNDO,
+  'cluster-sample-start': 'demo example data try 演示 示例 数据',
   'action-overview.checks': DIAGNOSE,
   'action-keys.operations': UNDO,
   'action-keys.create': 'new create add put set 新建 添加',

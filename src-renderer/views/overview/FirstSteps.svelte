@@ -1,100 +1,120 @@
 <script lang="ts">
-import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+// The section "Try it": the sample application, and what a new user may want to do next.
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
+import Icon from '#components/Icon.svelte';
+import { sampleMessages } from '#components/sample/messages.ts';
+import SampleButton from '#components/sample/SampleButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type FirstSteps, useApp, useMessages } from '#lib/context.ts';
-import { overviewMessages } from './messages.ts';
+import { firstStepsMessages } from './first-steps-messages.ts';
 
 interface Props {
   cluster: ClusterSummary;
-  client: ContractClient;
   steps: FirstSteps;
 }
 
-const { cluster, client, steps }: Props = $props();
+type Link = 'keys' | 'watch' | 'program' | 'fail' | 'app';
+
+const COLUMNS = 4;
+
+const { cluster, steps }: Props = $props();
 const app = useApp();
-const w = useMessages(overviewMessages);
+const w = useMessages(firstStepsMessages);
+const s = useMessages(sampleMessages);
 
-const adding = new Call();
+const status = $derived(app.samples.statusOf(cluster.id));
+const canStart = $derived(app.samples.canStart(cluster));
+const sentence = $derived(
+  status?.state === 'paused' ? s(`paused_${status.reason}`) : w(status?.state ?? 'idle'),
+);
+const links = $derived.by((): Link[] => {
+  const forSample: Link[] = canStart ? [] : ['keys', 'watch'];
+  const canElect = can(cluster, 'raft') && cluster.nodeCount > 1;
+  const rest: Link[] = canElect ? ['fail', 'app'] : ['app'];
+  const hasSpace = forSample.length + rest.length < COLUMNS;
+  return hasSpace ? [...forSample, 'program', ...rest] : [...forSample, ...rest];
+});
 
-async function addSamples(): Promise<void> {
-  const clusterId = cluster.id;
-  const result = await adding.write({ action: 'keys.addSamples', clusterId }, () =>
-    client.call('keys.addSamples', { clusterId }),
-  );
-  if (!result.ok) return;
-  if (result.value.added === 0) app.toasts.done(w('firstSamplesThere'));
-  app.navigate('keys');
-}
+const OPEN: Record<Link, () => void> = {
+  keys: () => app.navigate('keys'),
+  watch: () => app.navigate('watch', { key: '/', prefix: '1' }),
+  program: () => steps.connectProgram(),
+  fail: () => app.navigate('raft', { lab: 'scenarios' }),
+  app: () => steps.connectApp(),
+};
 </script>
 
-<section class="first" aria-labelledby="first-title" data-testid="first-steps">
+<section aria-labelledby="first-title" data-testid="first-steps" data-sample={status?.state}>
   <div class="head">
-    <p>
-      <b id="first-title">{w('firstTitle', { n: cluster.nodeCount })}</b>
-      <span class="dim">{w('firstText')}</span>
-    </p>
-    <IconButton size="sm" icon="close" label={w('firstClose')} testid="first-close" onclick={steps.close} />
+    <h2 id="first-title" class="strong nowrap">{w('title')}</h2>
+    <p class="sm faint grow" role="status" data-testid="first-say">{sentence}</p>
+    {#if status !== null && !cluster.readOnly}
+      <Button
+        variant="quiet"
+        busy={app.samples.isBusy(cluster.id)}
+        testid="sample-stop"
+        onclick={() => void app.samples.stop(cluster.id)}>{w(status.state === 'stopped' ? 'remove' : 'stop')}</Button>
+    {/if}
+    <IconButton icon="close" label={w('close')} testid="first-close" onclick={steps.close} />
   </div>
   <ul>
-    <li>
-      <Button
-        variant="primary"
-        busy={adding.isRunning}
-        busyLabel={w('firstSamplesBusy')}
-        testid="first-samples"
-        onclick={() => void addSamples()}>{w('firstSamples')}</Button>
-      <p class="dim">{w('firstSamplesText')}</p>
-    </li>
-    <li>
-      <Button testid="first-app" onclick={steps.connectApp}>{w('firstApp')}</Button>
-      <p class="dim">{w('firstAppText')}</p>
-    </li>
-    <li>
-      <Button testid="first-program" onclick={steps.connectProgram}>{w('firstClient')}</Button>
-      <p class="dim">{w('firstClientText')}</p>
-    </li>
-    {#if can(cluster, 'raft')}
+    {#if canStart}
       <li>
-        <Button testid="first-fail" onclick={() => app.navigate('raft', { lab: 'scenarios' })}>
-          {w('firstFail')}
-        </Button>
-        <p class="dim">{w('firstFailText')}</p>
+        <SampleButton {cluster} variant="primary" />
+        <p class="sm dim">{w('sampleText')}</p>
       </li>
     {/if}
+    {#each links as link (link)}
+      <li>
+        <button type="button" class="step strong" data-testid="first-{link}" onclick={OPEN[link]}>
+          {w(link)}<Icon name="right" size={12} />
+        </button>
+        <p class="sm dim">{w(`${link}Text`)}</p>
+      </li>
+    {/each}
   </ul>
 </section>
 
 <style>
-  .first {
+  section {
     flex: none;
     padding: var(--s-3) var(--gutter) var(--s-4);
     border-bottom: 1px solid var(--line-1);
-    background: var(--bg-1);
   }
   .head {
     display: flex;
     align-items: center;
-    justify-content: space-between;
-    gap: var(--s-3);
+    gap: var(--s-2);
   }
   ul {
     display: grid;
-    grid-template-columns: repeat(4, minmax(0, 1fr));
+    grid-template-columns: repeat(4, minmax(min-content, 280px));
     gap: var(--s-3) var(--s-5);
-    margin: var(--s-2) 0 0;
+    margin: var(--s-1) 0 0;
     padding: 0;
     list-style: none;
   }
   li p {
-    margin-top: var(--s-1);
-    font-size: var(--text-sm);
-    line-height: 16px;
+    margin-top: 2px;
   }
-  @container pane (max-width: 800px) {
+  .step {
+    display: inline-flex;
+    align-items: center;
+    gap: var(--s-2);
+    height: var(--h-control);
+    padding: 0;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    white-space: nowrap;
+    cursor: pointer;
+  }
+  .step:hover {
+    text-decoration: underline;
+  }
+  @container pane (max-width: 760px) {
     ul {
       grid-template-columns: repeat(2, minmax(0, 1fr));
     }

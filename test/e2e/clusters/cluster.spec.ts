@@ -20,9 +20,6 @@ test(
     await screenshots(page, 'overview');
 
     // The getting-started suggestions are shown until they are dismissed.
-    await page.getByTestId('first-samples').click();
-    await expect(page.getByTestId('key-row').first()).toContainText('/config/eu/checkout/currency');
-    await goTo(page, 'overview');
     await page.getByTestId('first-fail').click();
     await expect(page.getByTestId('scenario-list')).toBeVisible();
     await goTo(page, 'overview');
